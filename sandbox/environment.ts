@@ -1,5 +1,5 @@
 /** Everything that the sandbox reads from the machine it runs on: directories, the search path, the few variables it heeds. */
-import { homedir } from 'node:os';
+import { homedir, totalmem } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -43,7 +43,16 @@ export function etcdFsyncs(): boolean {
 
 /** The whole environment, for build tools (go, pip, npm) that need the user's own settings such as proxies. */
 export function toolEnvironment(): NodeJS.ProcessEnv {
-  return { ...process.env };
+  return { ...goRuntimeSettings(), ...process.env };
+}
+
+/**
+ * Go collects garbage whenever its heap has doubled, which is a large part of the work of a compiler or an API server. Where memory is plentiful
+ * they collect a third as often.
+ */
+function goRuntimeSettings(): Record<string, string> {
+  const bytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  return bytes >= 20 * 1024 ** 3 ? { GOGC: '300' } : {};
 }
 
 /**
@@ -51,7 +60,7 @@ export function toolEnvironment(): NodeJS.ProcessEnv {
  * nothing in the sandbox can reach a real account by accident.
  */
 export function inheritedEnvironment(): Record<string, string> {
-  const kept: Record<string, string> = {};
+  const kept = goRuntimeSettings();
   for (const name of ['PATH', 'HOME', 'TMPDIR', 'LANG', 'LC_ALL', 'TZ', 'USER']) {
     const value = process.env[name];
     if (value !== undefined) kept[name] = value;
