@@ -8,6 +8,7 @@ import type { RestoreDependencies } from './dependencies.ts';
 import { autoscaledIn } from './objects/created-object.ts';
 import { judgeObjects, mentions } from './objects/judge-objects.ts';
 import { LiveKinds } from './objects/live-kinds.ts';
+import { indexMessages, type MessageIndex } from './objects/message-index.ts';
 import { keyOf } from './objects/saved-objects.ts';
 import { nameOf } from './objects/summarize.ts';
 import { readModifiers } from './prepared/modifiers.ts';
@@ -33,6 +34,7 @@ export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput
   if (input.content !== undefined) demandContent(content, input.backup, input.content);
   const saved = new Map(objects.map((one) => [keyOf(one), one]));
   const messages = [...(await refusalsOf(deps, input)), ...(await messagesOf(deps, input))];
+  const index = indexMessages(messages);
   const mapping = Object.fromEntries(
     planned.flatMap(({ from, namespace }) => (from !== null && namespace !== null ? [[from, namespace]] : [])),
   );
@@ -44,22 +46,29 @@ export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput
   const until = pace.now() + adoptionSeconds * 1000;
   for (;;) {
     const live = await LiveKinds.of(cluster, pace.signal());
-    const seen = await judgeObjects({ planned, saved, messages, live, context });
-    if (seen.withoutOwner === 0 || pace.now() >= until) return summed(deps, input, seen, planned, messages);
+    const seen = await judgeObjects({ planned, saved, messages: index, live, context });
+    if (seen.withoutOwner === 0 || pace.now() >= until)
+      return summed(deps, input, seen, unexplained(messages, index, planned));
     pace.report(`${seen.withoutOwner} objects wait for their owners to take them back`);
     await pace.sleep(pauseMs);
   }
+}
+
+/** The messages that name no object of the plan. */
+function unexplained(messages: readonly RunMessage[], index: MessageIndex, planned: readonly PlannedObject[]) {
+  const rest = new Set(messages);
+  for (const one of planned)
+    for (const message of index(one))
+      if (rest.has(message) && (message.object !== undefined || mentions(message.text, one.name))) rest.delete(message);
+  return [...rest];
 }
 
 async function summed(
   { regions }: RestoreDependencies,
   input: JudgeInput,
   { failures, uncompared, restored, asSaved, left }: Awaited<ReturnType<typeof judgeObjects>>,
-  planned: readonly PlannedObject[],
-  messages: readonly RunMessage[],
+  other: readonly RunMessage[],
 ): Promise<Judgement> {
-  const names = planned.map(({ name }) => name);
-  const other = messages.filter(({ text }) => !names.some((name) => mentions(text, name)));
   return {
     ...{ restored, asSaved, left },
     failed: failures.length,

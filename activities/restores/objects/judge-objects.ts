@@ -7,6 +7,7 @@ import { meetsModifier } from '../prepared/prepare-object.ts';
 import { comparable, differences } from './comparable.ts';
 import { type CreatedContext, lostFields, notCompared } from './created-object.ts';
 import type { LiveKinds } from './live-kinds.ts';
+import type { MessageIndex } from './message-index.ts';
 import { ownerPath } from './owners.ts';
 import { keyOf, type SavedObject } from './saved-objects.ts';
 import { nameOf } from './summarize.ts';
@@ -17,7 +18,7 @@ const kindsAtOnce = 6;
 export interface JudgingSources {
   readonly planned: readonly PlannedObject[];
   readonly saved: ReadonlyMap<string, SavedObject>;
-  readonly messages: readonly RunMessage[];
+  readonly messages: MessageIndex;
   readonly live: LiveKinds;
   readonly context: CreatedContext;
 }
@@ -54,7 +55,7 @@ function judgeOne(
 ) {
   const kept = saved.get(keyOf({ ...object, namespace: object.from }));
   const differs = found === null || kept === undefined ? [] : stillDiffers(object, found, kept, context);
-  const failure = failureOf(object, found !== null, differs, messages, live.silence(object.resource));
+  const failure = failureOf(object, found !== null, differs, messages(object), live.silence(object.resource));
   const why = found === null || kept === undefined ? 'under another name' : notCompared(kept, found, context);
   return {
     failure,
@@ -87,7 +88,7 @@ export function failureOf(
   const object = nameOf(planned);
   const said = messages.find(({ text, namespace, object: about }) =>
     about === undefined
-      ? mentions(text, planned.name) && (namespace === null || namespace === planned.namespace)
+      ? (namespace === null || namespace === planned.namespace) && mentions(text, planned.name)
       : about === object,
   );
   const told = said === undefined ? '' : `; ${said.object === undefined ? 'Velero: ' : ''}${vendorWords(said.text)}`;
