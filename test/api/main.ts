@@ -64,6 +64,11 @@ async function conform(cases: number): Promise<number> {
     const fixed = ['--seed', '1', '--generation-deterministic', '--exclude-checks', leftOut.join()];
     const checking = spawn(path, [...args, ...fixed, '--request-timeout', '30'], {
       cwd: folder,
+      env: {
+        ...process.env,
+        ...{ PYTHONPATH: import.meta.dirname, PYTHONDONTWRITEBYTECODE: '1', SCHEMATHESIS_HOOKS: 'hooks' },
+        WORKFLOW_ID_PREFIX: world.workflowId.replace(/[^/]+$/, ''),
+      },
       stdio: 'inherit',
     });
     // Whoever has seen enough gets the summary, and nothing is left behind.
@@ -89,7 +94,7 @@ async function known(world: CliWorld): Promise<string> {
   // A stream of events goes on for as long as its recovery.
   return `max-stream-events = 2
 [dictionaries]
-recoveries = { values = ${JSON.stringify(ids)} }
+recoveries = { values = ${JSON.stringify(claims)} }
 plans = { values = ${JSON.stringify([plan?.hash])} }
 [parameters]
 "path.workflowId" = { dictionary = "recoveries", probability = 0.8 }
