@@ -39,6 +39,8 @@ const reasonCodes: Readonly<Record<string, Code>> = {
  */
 const admissionCodes: readonly (readonly [RegExp, Code])[] = [
   [/exceeded quota: /, 'quota-exceeded'],
+  // With status 500, as if the server were in trouble; no repeat makes the object smaller.
+  [/etcdserver: request is too large|trying to send message larger than max/, 'rejected-by-api'],
   // The use of a new quota is not counted yet.
   [/status unknown for quota: /, 'unavailable'],
   // The API server asked in vain, so nothing was changed.

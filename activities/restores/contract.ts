@@ -116,6 +116,18 @@ export interface SurveyInput extends VeleroPlace, RecoveryIdentity, RestoreSelec
   readonly veleroVersion?: string;
   /** Whether this recovery makes volumes from their snapshots by itself; default no. */
   readonly ownVolumes?: boolean;
+  /** `server`: each creation is tried as a dry run. */
+  readonly validate?: 'server';
+}
+
+/** What the API server said to dry runs of the creations. */
+export interface DryRunFindings {
+  readonly accepted: number;
+  readonly refused: number;
+  /** The first ten, each with the reason. */
+  readonly refusals: readonly string[];
+  /** `12 whose namespace does not exist yet`. */
+  readonly untried: readonly string[];
 }
 
 export interface NamespaceState {
@@ -215,6 +227,8 @@ export interface RestoreSurvey {
   /** With `ownVolumes`: those that are to be made, at most 50, and how many they are. */
   readonly volumes?: readonly SnapshotVolume[];
   readonly volumeCount?: number;
+  /** With `validate`. */
+  readonly dryRuns?: DryRunFindings;
 }
 
 export interface FindBackupInput extends VeleroPlace {

@@ -36,6 +36,7 @@ export const selection = {
   existing: z.enum(['keep', 'update', 'recreate']),
   modifiers,
   restoreStatus: z.exactOptional(texts),
+  validate: z.exactOptional(z.literal('server')),
   zones: z.exactOptional(labels),
   lists: z.object(store),
   engine: z.exactOptional(z.enum(['auto', 'direct', 'velero'])),

@@ -2,6 +2,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { breaks } from '../breaks.ts';
 import { parseResults } from '../velero/results.ts';
 import { backupSummary } from '../velero/translate.ts';
+import { dryRunCreations } from './apply/dry-run.ts';
 import { shareOut } from './apply/engine-facts.ts';
 import { claimFindings } from './claim-findings.ts';
 import type { PlannedObject, RestoreSurvey, SurveyInput } from './contract.ts';
@@ -16,6 +17,9 @@ import type { SavedObject } from './objects/saved-objects.ts';
 import { selectObjects } from './objects/select-objects.ts';
 import { summarize } from './objects/summarize.ts';
 import { deadWebhooks } from './objects/webhooks.ts';
+import { readModifiers } from './prepared/modifiers.ts';
+import type { PrepareContext } from './prepared/prepare-object.ts';
+import { type RestoredVolumes, restoredVolumes } from './prepared/volumes.ts';
 import { expectedOf } from './readiness.ts';
 import { openSaved, type SavedBackup } from './saved/open-saved.ts';
 import { storeList } from './stored-list.ts';
@@ -104,6 +108,25 @@ export async function surveySaved(
     expected: expectedOf(objects),
     ...(share !== undefined && { engines: share }),
     ...(input.ownVolumes && volumesToMake(objects, selected, infos, input.backup)),
+    ...(input.validate === 'server' && {
+      dryRuns: await dryRunCreations(objects, {
+        cluster,
+        live,
+        pace,
+        saved,
+        context: dryRunContext(input, restoredVolumes(saved, volumes)),
+      }),
+    }),
+  };
+}
+
+function dryRunContext(
+  { recoveryId, workflowId, backup, ...input }: SurveyInput,
+  volumes: RestoredVolumes,
+): PrepareContext {
+  return {
+    ...{ recoveryId, workflowId, backup, volumes, restoreName: 'dry-run', keepNodePorts: false, restoreStatus: [] },
+    ...{ mapping: input.namespaceMapping, modifiers: readModifiers(input.modifiers) },
   };
 }
 

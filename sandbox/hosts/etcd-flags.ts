@@ -11,8 +11,13 @@ import { parseStaticPod } from './static-pod.ts';
 const limits = { timeoutMs: 60_000, intervalMs: 100 };
 
 /** Gives a flag of the host's etcd another value, or takes it away; the supervisor restarts a member whose manifest changes. */
-export function setEtcdFlag({ manifests }: HostDirectory, flag: string, value: string | null): void {
-  const file = join(manifests, 'etcd.yaml');
+export function setEtcdFlag(host: HostDirectory, flag: string, value: string | null): void {
+  setFlag(host, 'etcd', flag, value);
+}
+
+/** The same for any static pod. */
+export function setFlag({ manifests }: HostDirectory, pod: string, flag: string, value: string | null): void {
+  const file = join(manifests, `${pod}.yaml`);
   const manifest = parse(readFileSync(file, 'utf8')) as { spec: { containers: [{ command: string[] }] } };
   const [container] = manifest.spec.containers;
   const others = container.command.filter((word) => !word.startsWith(`--${flag}=`));

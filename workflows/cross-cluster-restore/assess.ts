@@ -69,6 +69,7 @@ export async function assess(
           zones: input.zoneMapping ?? {},
         },
         ...(input.restoreStatus !== undefined && { restoreStatus: input.restoreStatus }),
+        ...(input.validate !== undefined && { validate: input.validate }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...engineWanted(input, seen),
       });

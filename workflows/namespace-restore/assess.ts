@@ -44,6 +44,7 @@ export async function assess(
         existing: input.existing ?? 'keep',
         modifiers: (input.modifiers ?? []) as Parameters<typeof surveyRestore>[0]['modifiers'],
         ...(input.restoreStatus !== undefined && { restoreStatus: input.restoreStatus }),
+        ...(input.validate !== undefined && { validate: input.validate }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...engineWanted(input, health),
         ...((alone || engine === 'direct') && { ownVolumes: true }),

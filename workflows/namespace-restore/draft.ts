@@ -36,7 +36,7 @@ export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: Restore
           ? 'the backup does not say when it was taken'
           : `backup ${backup.name} was taken at ${takenAt}`,
     },
-    preconditions: [...preconditionsOf(survey), ...volumePreconditions(survey, facts)],
+    preconditions: [...preconditionsOf(survey), ...volumePreconditions(survey, facts), ...dryRunPreconditions(survey)],
     warnings: [
       ...told,
       `Every object with what is done with it: s3://${survey.list.bucket}/${survey.list.key}`,
@@ -112,4 +112,20 @@ function preconditionsOf({ claims, claimsWithData }: RestoreSurvey): Preconditio
     make('storage classes of new claims are there', 'no-storage-class', false, 'lacks its class'),
     make('nodes are in the zones of restored volumes', 'zone-without-nodes', false, 'is of a zone without nodes'),
   ];
+}
+
+/** Nothing is said to be accepted where nothing was tried. */
+function dryRunPreconditions({ dryRuns }: RestoreSurvey): Precondition[] {
+  if (dryRuns === undefined) return [];
+  const { accepted, refused, refusals, untried } = dryRuns;
+  const advice = 'Change them with `modifiers`, or start without `validate` to restore the others.';
+  const tried: Precondition = {
+    ...{ name: 'the API server accepts the new objects', blocking: true, met: refused === 0 },
+    detail: `${accepted} accepted in a dry run${refused === 0 ? '' : `, ${refused} refused: ${refusals.join('; ')}. ${advice}`}`,
+  };
+  const notTried: Precondition = {
+    ...{ name: 'every new object can be tried', blocking: false, met: untried.length === 0 },
+    detail: untried.length === 0 ? `${accepted + refused} were tried` : `not tried: ${untried.join('; ')}`,
+  };
+  return accepted + refused === 0 ? [notTried] : [tried, notTried];
 }

@@ -59,6 +59,12 @@ export const restoreSelectionFields = {
     .describe(
       'Who restores: `direct` this recovery itself, many objects at once; `velero` its server; `auto` directly wherever the result is the same. Default `auto`.',
     ),
+  validate: z
+    .literal('server')
+    .optional()
+    .describe(
+      '`server`: each creation is tried as a dry run while the plan is made, and the restore is refused if one is. Default: only changes of existing objects are tried.',
+    ),
   onCancel: z
     .enum(['take-back', 'leave'])
     .optional()

@@ -36,6 +36,8 @@ export interface RestoreSelection {
   readonly restoreStatus?: readonly string[];
   /** Who restores; default `auto`. */
   readonly engine?: EngineChoice;
+  /** `server`: creations are tried as dry runs, too. */
+  readonly validate?: 'server';
   /** What a cancel does with what was created by then; default `take-back`. */
   readonly onCancel?: 'take-back' | 'leave';
 }

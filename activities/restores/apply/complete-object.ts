@@ -14,6 +14,7 @@ import type { ApplySources, End } from './apply-sources.ts';
 import { changedSince } from './changed-since.ts';
 import { contentMark } from './content-mark.ts';
 import { appliedByServer, statusWriter } from './field-managers.ts';
+import { isServerAway } from './refusals.ts';
 
 /** What an object did not get back. */
 interface Lack {
@@ -43,7 +44,8 @@ export async function completeCreated(
     try {
       made = await lanes.call(change);
     } catch (error) {
-      if (!(error instanceof RekindleError)) throw error;
+      // The repeat finds the object, and looks at what it has by then.
+      if (!(error instanceof RekindleError) || isServerAway(error)) throw error;
       lacks.push({ code: error.code, why: error.message });
     }
   }

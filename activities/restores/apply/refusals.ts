@@ -31,6 +31,14 @@ const patience = {
 
 const soon = { next: 'repeat', pauseMs: 500 } as const;
 
+/** Whether a failed call says nothing about its object: the API server, or the etcd behind it, did not answer. */
+export function isServerAway({ code, message }: RekindleError): boolean {
+  return (
+    code === 'reply-lost' ||
+    (code === 'unavailable' && !/failed calling webhook |status unknown for quota/.test(message))
+  );
+}
+
 /** @throws the error itself where it concerns all objects: no rights at all, or a server that stays away */
 export function judgeRefusal(error: unknown, waitedMs: number): Answer {
   if (!(error instanceof RekindleError)) throw error;

@@ -2,13 +2,14 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { BulkWrites, KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
 import { applyObjects } from '../../../activities/restores/apply/apply-objects.ts';
 import { takeBackCreated } from '../../../activities/restores/apply/take-back.ts';
 import type { AppliedChunk, ApplyInput, PlannedObject } from '../../../activities/restores/contract.ts';
 import type { RestoreDependencies } from '../../../activities/restores/dependencies.ts';
 import { resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
+import { surveyRestore } from '../../../activities/restores/survey.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
 import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
@@ -26,12 +27,13 @@ export interface DirectRestore {
   /** Called after each creation that was answered. */
   onCreated: (kind: Kind, created: number) => void;
   cancel(): void;
+  validate(): ReturnType<typeof surveyRestore>;
   apply(): Promise<AppliedChunk>;
   takeBack(way: 'take-back' | 'leave', applied: AppliedChunk): ReturnType<typeof takeBackCreated>;
 }
 
 /** In whose name objects are restored, so that flow schemas can mean them alone. */
-export const restorers = 'restorers';
+export const restorers = 'rekindle:namespace-restore-existing';
 
 const roleBinding: Kind = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -40,8 +42,8 @@ const roleBinding: Kind = {
   namespaced: false,
 };
 
-export async function openAppliedGround(): Promise<AppliedGround> {
-  const bare = await openBareCluster();
+export async function openAppliedGround(hosts = 1): Promise<AppliedGround> {
+  const bare = await openBareCluster(hosts);
   const admin = connectKubernetes({ prod: { context: 'prod', kubeconfig: bare.kubeconfig } }).cluster('prod');
   await admin.create<KubernetesObject>(roleBinding, {
     metadata: { name: 'tests' },
@@ -66,6 +68,15 @@ async function openRestore(
   const run: DirectRestore = {
     onCreated: () => {},
     cancel: () => cancel.abort(),
+    validate: () =>
+      surveyRestore(deps, {
+        ...input,
+        namespaces: null,
+        resources: null,
+        selector: null,
+        engine: 'direct',
+        validate: 'server',
+      }),
     apply: () => applyObjects(deps, input),
     takeBack: (way, { list }) =>
       takeBackCreated(
@@ -117,4 +128,13 @@ function planOf({ kind, object: { metadata } }: SeededObject): PlannedObject {
   const { name, namespace = null } = metadata;
   const about = { resource: resourceOf(kind), kind: kind.kind, from: namespace, namespace, name };
   return { ...about, action: 'create', engine: 'direct' };
+}
+
+/** A namespace of many ConfigMaps. */
+export function manyObjects(namespace: string, many = 600): readonly SeededObject[] {
+  const maps = Array.from({ length: many }, (_, index): SeededObject => {
+    const metadata = { namespace, name: `settings-${index}` };
+    return { kind: kinds.configMap, object: { metadata, data: { index: `${index}` } } };
+  });
+  return [{ kind: kinds.namespace, object: { metadata: { name: namespace } } }, ...maps];
 }

@@ -1,13 +1,16 @@
 /** What is restored directly, against a real API server that refuses, is killed, and is told to stop in the middle. */
+
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
+import type { Kind } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
+import { readManifests } from '../../conformance/objects.ts';
 import { layeredNamespace, notRestored } from '../../worlds/layered-namespace.ts';
 import { configMapKind } from '../../worlds/restore-world.ts';
 import type { SeededObject } from '../../worlds/seeded-backup.ts';
-import { type AppliedGround, openAppliedGround, restorers } from './applied-ground.ts';
+import { type AppliedGround, manyObjects, openAppliedGround, restorers } from './applied-ground.ts';
 
 const ofCluster = (apiVersion: string, kind: string, plural: string): Kind => {
   return { apiVersion, kind, plural, namespaced: false };
@@ -29,15 +32,6 @@ beforeAll(async () => {
   ground = await openAppliedGround();
 });
 afterAll(() => ground?.bare.close());
-
-/** A namespace of many ConfigMaps. */
-function manyObjects(namespace: string, many = 600): readonly SeededObject[] {
-  const maps = Array.from({ length: many }, (_, index): SeededObject => {
-    const metadata = { namespace, name: `settings-${index}` };
-    return { kind: configMapKind, object: { metadata, data: { index: `${index}` } } };
-  });
-  return [{ kind: kinds.namespace, object: { metadata: { name: namespace } } }, ...maps];
-}
 
 describe('objects that are restored directly', () => {
   it('are all there after a webhook that timed out, and an API server that was killed and away for half a minute', async () => {
@@ -94,6 +88,41 @@ describe('objects that are restored directly', () => {
       await ground.admin.remove(flowSchema, { name: 'narrow' });
     }
   });
+});
+
+it('objects that are too large for etcd or for the API server are refused, and keep no other from coming back', async () => {
+  const large = [1.7, 2.5, 3.5].map((mebibytes): SeededObject => {
+    const containers = [{ name: 'one', image: 'one:1', args: ['x'.repeat(mebibytes * 1024 ** 2)] }];
+    const kind = { apiVersion: 'v1', kind: 'PodTemplate', plural: 'podtemplates', namespaced: true };
+    return {
+      kind,
+      object: { metadata: { namespace: 'large', name: `of-${mebibytes}` }, template: { spec: { containers } } },
+    };
+  });
+  const restore = await ground.restore('large', [...manyObjects('large', 2), ...large]);
+  expect(await restore.apply()).toMatchObject({ created: 3, failed: 3 });
+});
+
+it('`validate: server` names what the API server would refuse, counts what it cannot try, and creates nothing', async () => {
+  const metadata = { namespace: 'default', name: 'fine' };
+  const objects = [
+    { kind: configMapKind, object: { metadata } },
+    { kind: configMapKind, object: { metadata: { ...metadata, name: 'odd' }, data: { 'no key': '' } } },
+    ...manyObjects('tried', 3),
+  ];
+  const { dryRuns } = await (await ground.restore('tried', objects)).validate();
+  const refusals = [expect.stringMatching(/^ConfigMap default\/odd: .*422/)];
+  expect(dryRuns).toEqual({ accepted: 2, refused: 1, refusals, untried: ['3 whose namespace does not exist yet'] });
+  expect(await notRestored(ground.admin, objects)).toHaveLength(objects.length);
+});
+
+it('with deploy/flow-control.yaml the writes of a restore have a priority level of their own', async () => {
+  for (const object of readManifests(readFileSync('deploy/flow-control.yaml', 'utf8')))
+    await ground.admin.create(object.kind === flowSchema.kind ? flowSchema : priorityLevel, object);
+  const metrics = () => ground.bare.kubectl('get', '--raw', '/metrics');
+  await expect.poll(metrics).toContain('priority_level="rekindle-restores"');
+  await (await ground.restore('own-share', manyObjects('own-share', 50))).apply();
+  expect(await metrics()).toMatch(/_dispatched_requests_total\{flow_schema="rekindle-restores".*\} 51\n/);
 });
 
 describe('a cancel', () => {

@@ -35,6 +35,30 @@ const warningsOf = (...args: Parameters<typeof verdictOf>) => draftOf(...args).w
 const list = 'Every object with what is done with it: s3://artefacts/reports/plan.json';
 
 describe('the plan of a restore tells', () => {
+  it.each([
+    [
+      { accepted: 2 },
+      [
+        [true, true, /^2 accepted in a dry run$/],
+        [false, true, /^2 were tried/],
+      ],
+    ],
+    [
+      { accepted: 1, refused: 1, refusals: ['Pod a/b'] },
+      [
+        [true, false, /1 refused: Pod a\/b/],
+        [false, true, /^2 were/],
+      ],
+    ],
+    [{ untried: ['2 that Velero restores'] }, [[false, false, /^not tried: 2 that/]]],
+  ] as const)('what dry runs have shown, and no more: %j', (found, wanted) => {
+    const dryRuns = { accepted: 0, refused: 0, refusals: [], untried: [], ...found };
+    const { preconditions } = draftOf(surveyOf({ create: 2 }, { dryRuns }));
+    expect(preconditions.filter(({ name }) => name.includes('new object'))).toMatchObject(
+      wanted.map(([blocking, met, detail]) => ({ blocking, met, detail: expect.stringMatching(detail) })),
+    );
+  });
+
   it('how many objects meet what, with a few of each, and where the whole list is', () => {
     const told = { ...samples, create: ['ConfigMap a/b'], keep: ['Secret a/c', 'Secret a/d'] } as typeof samples;
     const warnings = warningsOf(

@@ -87,6 +87,19 @@ describe('a part of the plan', () => {
     expect(told).toEqual(['c: created, and then: its controller has written another status']);
   });
 
+  it('gives the status back also where the API server went away just after the creation', async () => {
+    const status = { phase: 'Built' };
+    world.save(configMap, { metadata: ref('a'), status });
+    const patch = world.cluster.patch.bind(world.cluster);
+    world.cluster.patch = async () => {
+      world.cluster.patch = patch;
+      throw new RekindleError('unavailable', 'ECONNREFUSED');
+    };
+    const { done } = await apply([planned('a')], { restoreStatus: ['configmaps'] });
+    expect([world.cluster.patch, done[0]?.why]).toEqual([patch, undefined]);
+    expect(await world.cluster.read(configMap, ref('a'))).toMatchObject({ status });
+  });
+
   it.each<[string, object, string[]]>([
     ['nobody has written a status', {}, ['it had its status back', 'its fields had their managers back']],
     [
