@@ -56,7 +56,7 @@ export function groupsOf(slug: string): readonly string[] {
     'cluster-recovery': recoveries,
     'config-backup': ['config-restore'],
     // What it breaks on purpose is recovered by these.
-    'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', ...recoveries],
+    'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],
     'namespace-restore': ['namespace-restore-existing'],
   };
   return [slug, ...(options[slug] ?? [])]

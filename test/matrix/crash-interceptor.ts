@@ -11,11 +11,13 @@ const lookMs = 5;
 /** Kills this very process with SIGKILL as ordered, and cancels the run in the activity that the order names. */
 export function crashInterceptor(order: CrashOrder, connect: () => Promise<Client>): ActivityInterceptorsFactory {
   const calls = new Set<string>();
+  const [cancelIn, cancelledCall = '1'] = order.cancelIn?.split('#') ?? [];
+  const cancellable = new Set<string>();
   return ({ info, cancelled }) => ({
     inbound: {
       async execute(input, next) {
         if (!isStruck(order.workflowId, info.workflowExecution?.workflowId ?? '')) return next(input);
-        if (info.activityType === order.cancelIn) {
+        if (info.activityType === cancelIn && cancellable.add(info.activityId).size >= Number(cancelledCall)) {
           await (await connect()).workflow.getHandle(order.workflowId).cancel();
           await cancelled;
         }

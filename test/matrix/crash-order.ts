@@ -21,6 +21,6 @@ export interface CrashOrder {
   readonly write?: string;
   /** A file that does not exist. It is made at the moment of the death, so that no process dies by the same order again. */
   readonly marker: string;
-  /** Activity in which the run is cancelled; null: in none. */
+  /** Activity in which the run is cancelled, `name#2` for its second call; null: in none. */
   readonly cancelIn: string | null;
 }

@@ -5,32 +5,46 @@ import type { ScenarioMatrix } from './scenario-matrix.ts';
 const rehearsed = [{ situation: 'rehearsed' }] as const;
 const end = 'cancelled';
 
-export const matrix: ScenarioMatrix<
-  'rehearsed' | 'cancelled' | 'cancelled-isolating' | 'cancelled-proving' | 'cancelled-checking'
-> = {
+const cancelled = {
+  'cancelled-isolating': rehearsing({ end, cancelledIn: 'isolateNamespaces' }),
+  'cancelled-proving': rehearsing({ end, cancelledIn: 'probeProduction' }),
+  'cancelled-syncing': rehearsing({ end, cancelledIn: 'waitBackupSynced', withVolume: true }),
+  'cancelled-restoring': rehearsing({ end, cancelledIn: 'watchRestore', withVolume: true }),
+  'cancelled-applying': rehearsing({ end, cancelledIn: 'applyObjects' }),
+  'cancelled-judging': rehearsing({ end, cancelledIn: 'judgeRestored' }),
+  'cancelled-waiting': rehearsing({ end, cancelledIn: 'waitRestoredReady' }),
+  'cancelled-checking': rehearsing({ end, cancelledIn: 'checkDrillData' }),
+  'cancelled-proving-again': rehearsing({ end, cancelledIn: 'probeProduction#2' }),
+};
+/** The other points of a restore are cases of the scenarios that restore. */
+const atEffect = [{ situation: 'rehearsed', points: ['effect'] }] as const;
+
+export const matrix: ScenarioMatrix = {
   slug: 'recovery-drill',
   workflowType,
   extras: ['dr'],
+  // Lanes share no lease, so each drill would take the namespaces of the others for leftovers.
+  hosts: 1,
   situations: {
     rehearsed: rehearsing({ end: 'recovered' }),
-    'cancelled-isolating': rehearsing({ end, cancelledIn: 'isolateNamespaces' }),
-    'cancelled-proving': rehearsing({ end, cancelledIn: 'probeProduction' }),
-    cancelled: rehearsing({ end, cancelledIn: 'watchRestore' }),
-    'cancelled-checking': rehearsing({ end, cancelledIn: 'checkDrillData' }),
+    'with-volume': rehearsing({ end: 'recovered', withVolume: true }),
+    ...cancelled,
   },
   entries: {
     surveyDrillGround: rehearsed,
     findEarlierDrills: rehearsed,
     isolateNamespaces: rehearsed,
     probeProduction: [{ situation: 'rehearsed' }, { situation: 'rehearsed', call: 2, points: ['effect'] }],
+    ensureReadOnlyLocation: [{ situation: 'with-volume', points: ['effect'] }],
+    createRestore: [{ situation: 'with-volume', points: ['effect'] }],
+    applyObjects: atEffect,
+    judgeRestored: atEffect,
+    waitRestoredReady: atEffect,
     checkDrillData: rehearsed,
     findDrillRemains: rehearsed,
     removeDrillRemains: [
-      { situation: 'rehearsed' },
-      { situation: 'cancelled-isolating', points: ['effect'] },
-      { situation: 'cancelled-proving', points: ['effect'] },
-      { situation: 'cancelled' },
-      { situation: 'cancelled-checking', points: ['effect'] },
+      ...rehearsed,
+      ...Object.keys(cancelled).map((situation) => ({ situation, points: ['effect'] as const })),
     ],
   },
 };

@@ -10,6 +10,7 @@ import { verify } from './verify.ts';
 import type { CrossMemory, CrossWork } from './work.ts';
 
 export type { CrossFacts } from './facts.ts';
+export { locationSteps } from './steps.ts';
 export type { CrossMemory, CrossWork } from './work.ts';
 
 /** A backup of one cluster is restored into another, which only reads the bucket; what would act twice is held back. */

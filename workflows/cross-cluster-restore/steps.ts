@@ -21,7 +21,8 @@ export function steps(work: CrossWork, memory: CrossMemory, context: ScenarioCon
   ].map((step) => asRehearsed(step, work.rehearsed));
 }
 
-function locationSteps(
+/** After them the target has the backup as it has its own. */
+export function locationSteps(
   { restore, location }: CrossWork & { kind: 'restore' },
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {

@@ -12,6 +12,7 @@ import type { RestoreMemory, RestoreWork } from './work.ts';
 export { assess, type RestoringInput } from './assess.ts';
 export { decide } from './decide.ts';
 export type { RestoreFacts } from './facts.ts';
+export { directName } from './restore-object.ts';
 export { needsVelero, steps } from './steps.ts';
 export { checks } from './verify.ts';
 export type { RestoreMemory, RestoreWork } from './work.ts';

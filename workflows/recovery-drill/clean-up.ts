@@ -2,6 +2,7 @@ import { sleep } from '@temporalio/workflow';
 import type { DrillRemains } from '../../activities/drills/contract.ts';
 import type { SettledRestores } from '../../activities/restores/contract.ts';
 import type { DrillFinding } from '../../contracts/recovery/drill.ts';
+import { directName } from '../namespace-restore/part.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { settleRestores, limits as velero } from '../velero/proxies.ts';
 import { findDrillRemains, limits, removeDrillRemains } from './proxies.ts';
@@ -32,7 +33,7 @@ export async function cleanUp(
   for (const child of memory.children) all.push((await remove(work, child, memory.volumeIds, context)).remains);
   const remains = together(all);
   const listed = await settle(work, memory, context);
-  const restored = memory.restore.restores.length > 0;
+  const restored = restoreNames(memory, context.recoveryId).length > 0;
   const cleanup = judgeCleanup(work, remains, restored ? listed : null, memory.volumeIds);
   memory.record = { ...memory.record, cleanup };
   context.record(memory.record);
@@ -101,19 +102,32 @@ function countOf({ bucketObjects: _beyond, ...ours }: DrillRemains): number {
   return Object.values(ours).reduce((sum, list) => sum + list.length, 0);
 }
 
+/** What restored objects are labelled with, by Velero or by the drill itself. */
+function restoreNames({ restore: { restores, applied } }: DrillMemory, recoveryId: string): string[] {
+  return [...restores, ...(applied === undefined ? [] : [directName(recoveryId)])];
+}
+
 function settle(
   { restore: { restore } }: DrillWork,
-  { restore: { restores } }: DrillMemory,
+  memory: DrillMemory,
   { recoveryId, workflowId }: ScenarioContext,
 ): Promise<SettledRestores> {
   const { cluster, veleroNamespace, region, artefactBucket: bucket } = restore;
   const lists = { region, bucket };
   const limitSeconds = velero.settle;
-  return settleRestores({ cluster, veleroNamespace, names: restores, lists, limitSeconds, recoveryId, workflowId });
+  return settleRestores({
+    cluster,
+    veleroNamespace,
+    names: restoreNames(memory, recoveryId),
+    lists,
+    limitSeconds,
+    recoveryId,
+    workflowId,
+  });
 }
 
 /**
- * One line for each kind of thing that a drill makes, by what was listed after it was taken away. `listed` is null where no Restore was begun: then
+ * One line for each kind of thing that a drill makes, by what was listed after it was taken away. `listed` is null where no restore was begun: then
  * nobody has looked for objects of one, and nothing is said of them. Pure.
  */
 function judgeCleanup(

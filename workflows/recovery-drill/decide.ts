@@ -41,7 +41,7 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   if (restore.work.kind !== 'restore') return refuse('nothing-selected', 'nothing would be restored');
   const work: DrillWork = {
     ...{ source, cluster, names, isolation },
-    store: { region: store.region, bucket },
+    store: { region: store.region, bucket, ...(store.prefix !== undefined && { prefix: store.prefix }) },
     restore: restore.work,
     leftovers: ground.leftovers.map(({ recoveryId }) => recoveryId),
     previous: earlier.drills,

@@ -1,4 +1,5 @@
 import type { NamesInDrill } from '../../activities/drills/contract.ts';
+import type { BackupStore } from '../../activities/velero/contract.ts';
 import type { DrillFinding, DrillRecord, EarlierDrill } from '../../contracts/recovery/drill.ts';
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
 import type { CrossMemory, CrossWork } from '../cross-cluster-restore/part.ts';
@@ -10,7 +11,7 @@ export interface DrillWork {
   readonly cluster: string;
   readonly names: NamesInDrill;
   /** Where the source's Velero keeps its backups. */
-  readonly store: { readonly region: string; readonly bucket: string };
+  readonly store: BackupStore;
   readonly restore: CrossWork & { readonly kind: 'restore' };
   /** Ids of drills that ended without cleaning up. */
   readonly leftovers: readonly string[];

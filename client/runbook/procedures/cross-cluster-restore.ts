@@ -42,7 +42,7 @@ function into(source: NamedCluster, target: NamedCluster): ByHand {
         what: 'Make the backups known there, read-only.',
         commands: `
 BUCKET=${source.facts.buckets.velero === undefined ? '' : quote(source.facts.buckets.velero)}
-${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}" --config region=${quote(source.facts.region)} --access-mode ReadOnly${credentialOf(source)}
+${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.region)} --access-mode ReadOnly${credentialOf(source)}
 sleep 90
 ${velero} backup-location get ${location}
 ${velero} backup get --selector velero.io/storage-location=${location}
@@ -143,7 +143,7 @@ function elsewhere({ facts }: NamedCluster): ByHand {
 CONTEXT=
 PLUGIN=
 BUCKET=${facts.buckets.velero === undefined ? '' : quote(facts.buckets.velero)}
-velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} install --provider aws --plugins "\${PLUGIN:?}" --bucket "\${BUCKET:?}" \\
+velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} install --provider aws --plugins "\${PLUGIN:?}" --bucket "\${BUCKET:?}"${prefixFlag(facts.buckets.veleroPrefix)} \\
   --backup-location-config region=${quote(facts.region)} --snapshot-location-config region=${quote(facts.region)} --secret-file ./credentials --restore-only --wait
 kubectl --context "\${CONTEXT:?}" -n ${quote(facts.velero.namespace)} patch backupstoragelocation default --type merge -p '{"spec":{"accessMode":"ReadOnly"}}'
 sleep 90
@@ -154,4 +154,8 @@ velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)
       },
     ],
   };
+}
+
+function prefixFlag(prefix: string | undefined): string {
+  return prefix === undefined ? '' : ` --prefix ${quote(prefix)}`;
 }

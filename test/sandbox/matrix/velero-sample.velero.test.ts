@@ -8,10 +8,8 @@ const sampled = 3;
 
 // `npm run matrix` runs all of them.
 it(`${sampled} of the cases that need Velero end as they must`, { timeout: 400_000 }, async () => {
-  // The worker of a drill is killed by the tests of drills, and those that need hosts of their own break the whole cluster.
-  const matrices = scenarioMatrices.filter(
-    ({ extras = [], hosts, slug }) => extras.length > 0 && hosts === undefined && slug !== 'recovery-drill',
-  );
+  // Those that need hosts of their own break the whole cluster.
+  const matrices = scenarioMatrices.filter(({ extras = [], hosts }) => extras.length > 0 && hosts === undefined);
   const outcomes = await runMatrix(sharedSandbox(), sampleOf(matrixCases(matrices), sampled), 2);
   expect(outcomes).toHaveLength(sampled);
   expect(outcomes.filter(({ problems }) => problems.length > 0)).toEqual([]);

@@ -81,6 +81,11 @@ describe('a drill', () => {
     expect(decide(admitted, { ...facts, ...change } as DrillFacts)).toMatchObject({ kind: 'refuse', code });
   });
 
+  it('looks for what it added to the bucket in the folder of the backups', () => {
+    const verdict = decide(admitted, { ...facts, store: { ...facts.store, prefix: 'east' } });
+    expect(verdict).toMatchObject({ work: { store: { bucket: 'backups', prefix: 'east' } } });
+  });
+
   it('is not executed while the bucket of the source could be written to', () => {
     const verdict = decide(admitted, { ...facts, store: { ...facts.store, readCredential: null } });
     expect(verdict).toMatchObject({ draft: { preconditions: [{ met: false, blocking: true }] } });

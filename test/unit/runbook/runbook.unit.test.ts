@@ -22,7 +22,7 @@ clusters:
     controlPlane: {hosts: [{name: prod-1, address: 10.0.0.11}, {name: prod-2, address: 'fd00::2'}, {name: prod-3}]}
     autoScalingGroups: [workers a, 'b; reboot']
     velero: {namespace: backups, readCredential: {secret: reader}}
-    buckets: {artefacts: some-artefacts, etcd: some-etcd, velero: some-velero}
+    buckets: {artefacts: some-artefacts, etcd: some-etcd, velero: some-velero, veleroPrefix: east}
     criticalNamespaces: [{name: shop, priority: 2}, {name: ingress, priority: 1}, {name: mail, priority: 2}]
     targets: {recoveryTimeMinutes: 60}
     configBackup: {recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]}
@@ -123,4 +123,10 @@ describe('the runbook', () => {
     );
     expect(makeRunbook({ ...source, cluster: 'prodd' })).toBeNull();
   });
+});
+
+it('each storage location that it makes has the folder of the backups', () => {
+  const alone = { ...inventory, clusters: { prod: inventory.clusters.prod ?? never() } };
+  for (const book of [runbook('prod'), makeRunbook({ ...source, inventory: alone, cluster: 'prod' }) ?? ''])
+    expect(book).toMatch(/--provider aws .*--bucket \S+ --prefix east /);
 });

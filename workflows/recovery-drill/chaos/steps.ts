@@ -1,6 +1,8 @@
 import { sleep } from '@temporalio/workflow';
 import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import { detailOf } from '../../../contracts/recovery/result.ts';
+import { locationSteps } from '../../cross-cluster-restore/part.ts';
+import { needsVelero } from '../../namespace-restore/part.ts';
 import { runChildRecovery } from '../../recovery/child-recovery.ts';
 import type { Foreseen } from '../../recovery/foresee.ts';
 import type { ScenarioContext, Step } from '../../recovery/scenario.ts';
@@ -20,7 +22,10 @@ export function chaosSteps(work: DrillWork, memory: DrillMemory, context: Scenar
   const { host, instanceIds } = chaos;
   const { recoveryId } = context;
   const common = { target: `${chaos.victim} of ${cluster}`, skippable: false, undo: null } as const;
+  // namespace-restore takes only backups that the cluster knows, and a direct restore has read the bucket past it.
+  const isUnknown = chaos.kind === 'namespace' && !needsVelero(work.restore.restore);
   return [
+    ...(isUnknown ? locationSteps(work.restore, context).map((step) => ({ ...step, undo: null })) : []),
     ...(host === null
       ? []
       : [
