@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument } from 'yaml';
@@ -13,6 +14,11 @@ const longest = 4 * 1024 * 1024;
 export function loadInventory(file: string): Inventory {
   const inventory = parseInventory(readText(file), file);
   return resolvePaths(inventory, dirname(resolve(file)));
+}
+
+/** Hex SHA-256 of the file, as `sha256sum` prints it. */
+export function inventoryDigest(file: string): string {
+  return createHash('sha256').update(readFileSync(file)).digest('hex');
 }
 
 /** Checks the text of an inventory; `file` is only named in errors. Defaults are filled in. */

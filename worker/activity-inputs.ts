@@ -16,6 +16,7 @@ import { nodeInputs } from '../activities/nodes/input-schema.ts';
 import { notificationInputs } from '../activities/notifications/input-schema.ts';
 import { quotaInputs } from '../activities/quotas/input-schema.ts';
 import { restoreInputs } from '../activities/restores/input-schema.ts';
+import { runbookInputs } from '../activities/runbooks/input-schema.ts';
 import { s3Inputs } from '../activities/s3/input-schema.ts';
 import { snapshotInputs } from '../activities/snapshots/input-schema.ts';
 import { veleroInputs } from '../activities/velero/input-schema.ts';
@@ -42,5 +43,6 @@ export const activityInputs = {
   backupStores: backupStoreInputs,
   velero: veleroInputs,
   restores: restoreInputs,
+  runbooks: runbookInputs,
   s3: s3Inputs,
 } as const;

@@ -27,6 +27,7 @@ import { awsQuotaRegions } from '../activities/quotas/client.ts';
 import { createRestoreActivities } from '../activities/restores/activities.ts';
 import { tarArchives } from '../activities/restores/client.ts';
 import { KeptContents } from '../activities/restores/saved/kept-contents.ts';
+import { createRunbookActivities } from '../activities/runbooks/activities.ts';
 import { createS3Activities } from '../activities/s3/activities.ts';
 import { awsS3Regions } from '../activities/s3/client.ts';
 import { createSnapshotActivities } from '../activities/snapshots/activities.ts';
@@ -36,6 +37,7 @@ import { bucketOwners } from '../config/bucket-owners.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import type { KeyRing } from '../config/keys/key-ring.ts';
 import { readSigningKey } from '../config/keys/report-signature.ts';
+import { inventoryDigest } from '../config/load.ts';
 import type { Settings } from '../config/settings.ts';
 import { ownValue } from '../contracts/own-value.ts';
 import type { TemporalClient } from '../temporal/client.ts';
@@ -47,7 +49,10 @@ import { clusterAddresses } from './cluster-addresses.ts';
 import { mergeActivities } from './merge-activities.ts';
 
 /** Every activity of the orchestrator by its Temporal name, on the real systems. The one place where systems meet activities. */
-export function createAllActivities({ inventory, codecKeyFile }: Settings, { client }: Pick<TemporalClient, 'client'>) {
+export function createAllActivities(
+  { inventory, codecKeyFile, environment }: Settings,
+  { client }: Pick<TemporalClient, 'client'>,
+) {
   let ring: KeyRing | null = null;
   const keys = () => {
     if (codecKeyFile !== null) ring ??= readKeyFile(codecKeyFile);
@@ -124,6 +129,12 @@ export function createAllActivities({ inventory, codecKeyFile }: Settings, { cli
     backupStores: createBackupStoreActivities(restoring),
     velero: createVeleroActivities({ clusters, files }),
     restores: createRestoreActivities(restoring),
+    runbooks: createRunbookActivities({
+      inventory,
+      regions: artefacts,
+      keys,
+      inventorySha256: () => inventoryDigest(environment.inventoryPath),
+    }),
     s3: createS3Activities({
       ...{ regions: artefacts, keys },
       signingKey: inventory.reports === undefined ? null : readSigningKey(inventory.reports.signingKeyFile),

@@ -7,6 +7,7 @@ const others = [
   ['readiness', 'clusterReadiness'],
   ['backups', 'clusterBackups'],
   ['notifications', 'recoveryNotifications'],
+  ['runbook', 'clusterRunbook'],
   ['watch', 'clusterWatch'],
 ] as const;
 

@@ -28,7 +28,7 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   report: [`rekindle report ${claim}`, `rekindle report ${claim} -o report.html`],
   evidence: ['rekindle evidence -c prod --from 2026-10-01 --to 2026-12-31 --output audit'],
   schedules: ['rekindle schedules apply', 'rekindle schedules trigger etcd-backup/prod'],
-  runbook: ['rekindle runbook -c prod --output runbooks'],
+  runbook: ['rekindle runbook -c prod --output runbooks', 'rekindle runbook -c prod --live --store'],
   backups: ['rekindle backups -c prod', 'rekindle backups -c prod --namespace shop --claim data-db-0 -o json'],
   readiness: ['rekindle readiness -c prod', 'rekindle readiness --page readiness.html'],
   init: ['rekindle init --context prod staging --bucket rekindle-artefacts'],

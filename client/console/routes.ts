@@ -4,8 +4,8 @@ import type { Progress } from '../../contracts/recovery/progress.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { ClusterReadiness } from '../../workflows/readiness/contract.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios.ts';
+import { fromMarkdown } from '../pages/from-markdown.ts';
 import type { Html, Shown } from '../pages/html.ts';
-import { html } from '../pages/html.ts';
 import type { AuditEntry } from '../server/audit-log.ts';
 import { type Caller, isBound } from '../server/caller.ts';
 import { demand } from '../server/demand.ts';
@@ -148,8 +148,7 @@ export const routes: readonly ConsoleRoute[] = [
   }),
   get('/runbook', async (asked) => {
     const { body } = await call(asked, 'showRunbook', { accept: 'text/markdown' });
-    const lines = String(body).split('\n');
-    return { title: 'Runbook', content: html`<pre>${lines.map((line) => html`${line}\n`)}</pre>` };
+    return { title: 'Runbook', content: fromMarkdown(String(body)) };
   }),
 ];
 

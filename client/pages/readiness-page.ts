@@ -43,6 +43,9 @@ function clusterSection(found: ClusterReadiness, index: number): Html {
         ]),
       ),
       excluded.length === 0 ? '' : list(excluded.map((why) => `Not judged: ${why}`)),
+      found.runbook === undefined
+        ? ''
+        : html`<p>Runbook ${found.runbook.state}: ${withCode(found.runbook.detail)}</p>\n`,
       reasons.length === 0
         ? html`<p>Nothing is missing.</p>\n`
         : table(

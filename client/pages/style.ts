@@ -18,6 +18,8 @@ p, ul { margin: .5rem 0; max-width: 46rem; }
 ul { padding-left: 1.25rem; }
 a { color: var(--link); }
 code { font: .9em ui-monospace, monospace; background: var(--card); padding: .1em .3em; border-radius: .2em; }
+pre { font: .85rem/1.45 ui-monospace, monospace; background: var(--card); padding: .6rem; white-space: pre-wrap; }
+ol { padding-left: 1.75rem; }
 .lead { font-size: 1.1rem; }
 .quiet, caption { color: var(--quiet); }
 .fill { border-bottom: 1px dashed var(--quiet); color: var(--quiet); }

@@ -1,6 +1,7 @@
 import type { Inventory } from '../../config/schema.ts';
 import { markdown, shownText } from '../../contracts/shown-text.ts';
 import { scenarios } from '../../workflows/scenarios.ts';
+import { type LivePlans, livePlans } from './live-plans.ts';
 import { type NamedCluster, namedCluster } from './named-cluster.ts';
 import { ownRecovery } from './own-recovery.ts';
 import { contacts, priorities } from './people.ts';
@@ -17,13 +18,15 @@ export interface RunbookSource {
   readonly inventorySha256: string;
   /** Milliseconds since the epoch. */
   readonly now: number;
+  /** Default: nobody was asked. */
+  readonly plans?: LivePlans | null;
 }
 
 /**
  * The runbook of a cluster as Markdown: how each scenario is recognised, started and done by hand. Made of the inventory alone, so that it can
  * be made, and used, when nothing else answers. Null when the inventory has no such cluster. Pure.
  */
-export function makeRunbook({ inventory, cluster: name, inventorySha256, now }: RunbookSource): string | null {
+export function makeRunbook({ inventory, cluster: name, inventorySha256, now, plans }: RunbookSource): string | null {
   const cluster = namedCluster(inventory, name);
   if (cluster === null) return null;
   const known = scenarios.flatMap((scenario) => {
@@ -38,6 +41,7 @@ export function makeRunbook({ inventory, cluster: name, inventorySha256, now }: 
     contacts(cluster),
     symptoms(cluster, known),
     priorities(cluster),
+    ...(plans ? [livePlans(plans)] : []),
     preparation(cluster),
     ...[...known]
       .sort((left, right) => Number(right.procedure.mends) - Number(left.procedure.mends))

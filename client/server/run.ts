@@ -1,7 +1,8 @@
-import { createHash, X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { readKeyFile } from '../../config/keys/key-file.ts';
+import { inventoryDigest } from '../../config/load.ts';
 import type { ServerEnvironment } from '../../config/server-environment.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
@@ -99,7 +100,7 @@ export async function startServer(
   const server = createServer({
     api: {
       inventory,
-      inventorySha256: createHash('sha256').update(readFileSync(inventoryPath)).digest('hex'),
+      inventorySha256: inventoryDigest(inventoryPath),
       recoveries,
       schedules,
       steering: new Steering(recoveries, signer),

@@ -1,6 +1,7 @@
 import { slugs } from '../../contracts/catalogue.ts';
 import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
+import { matrix as runbook } from './runbook.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 
 /** The `matrix` of every scenario, from the file with its name; and what needs a sandbox of its own: it breaks whole clusters. */
@@ -8,6 +9,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   ...(await Promise.all(slugs.map(load))),
   chaosDrills,
   etcdWhole,
+  runbook,
 ];
 
 async function load(slug: string): Promise<ScenarioMatrix> {

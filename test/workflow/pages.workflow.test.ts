@@ -5,8 +5,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { fromMarkdown } from '../../client/pages/from-markdown.ts';
 import { indexPage } from '../../client/pages/index-page.ts';
+import { page as wholePage } from '../../client/pages/page.ts';
 import { reportPage } from '../../client/pages/report-page.ts';
+import { makeRunbook } from '../../client/runbook/runbook.ts';
+import { loadInventory } from '../../config/load.ts';
 import type { DrillReport } from '../../contracts/recovery/drill.ts';
 import { served } from '../unit/client/server/served.ts';
 import { reportOf } from '../unit/pages/report-of.ts';
@@ -47,7 +51,10 @@ const listed = {
   ...{ status: 'completed', scenario: 'recovery-drill', target: longest },
   ...{ workflowId: 'recovery-drill/prod/dr', runId: report.runId },
 };
+const inventory = loadInventory('config/rekindle.example.yaml');
+const runbook = makeRunbook({ inventory, cluster: 'prod', inventorySha256: 'a'.repeat(64), now: 0 });
 const pages = {
+  runbook: wholePage('Runbook', fromMarkdown(runbook ?? '')),
   report: reportPage(report),
   index: indexPage({ cluster: 'prod', madeAt: '2026-10-05T09:00:00Z', cutAt: null }, [
     { listed: listed as never, report, page: 'report.html' },
@@ -106,6 +113,7 @@ it.each([
   ['report', 3],
   ['index', 2],
   ['console', 2],
+  ['runbook', 0],
 ] as const)('the %s has its pictures, runs nothing, and no text of it is cut off', async (name, count) => {
   for (const colorScheme of ['light', 'dark'] as const) {
     for (const [device, width] of [
@@ -120,7 +128,10 @@ it.each([
       const ground = colorScheme === 'light' ? 'rgb(255, 255, 255)' : 'rgb(20, 23, 27)';
       if (pictures !== undefined) {
         mkdirSync(pictures, { recursive: true });
-        await page.screenshot({ path: join(pictures, `${name}-${device}-${colorScheme}.png`), fullPage: true });
+        await page.screenshot({
+          path: join(pictures, `${name}-${device}-${colorScheme}.png`),
+          fullPage: name !== 'runbook',
+        });
       }
       expect(await page.evaluate(look), `${device}, ${colorScheme}`).toEqual({
         cut: [],

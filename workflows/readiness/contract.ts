@@ -1,4 +1,5 @@
 /** Whether a cluster could be recovered now: what is asked, and what is answered. Nothing here is a recovery. */
+import type { RunbookStanding } from '../../contracts/runbook.ts';
 
 /** How long a proof counts: a quarter, and as long as a drill may be put off. */
 export const provedForDays = 100;
@@ -103,6 +104,8 @@ export interface ClusterReadiness {
   /** The worst first. */
   readonly targets: readonly JudgedTarget[];
   readonly targetsOmitted: number;
+  /** It takes no points away. Absent in answers of earlier versions. */
+  readonly runbook?: RunbookStanding;
 }
 
 export const workflowType = 'clusterReadiness';

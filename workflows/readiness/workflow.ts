@@ -1,6 +1,9 @@
+import { patched } from '@temporalio/workflow';
+import type { RunbookStanding } from '../../contracts/runbook.ts';
 import { asked } from '../recovery/asked.ts';
 import { look, ownIdentity } from '../recovery/look.ts';
 import { onlyLooking, type ScenarioContext } from '../recovery/scenario.ts';
+import { readRunbookStanding } from '../runbook/proxies.ts';
 import { acceptedProofs } from './accepted-proofs.ts';
 import type { ClusterReadiness, ReadinessInput } from './contract.ts';
 import type { ReadinessFacts } from './facts.ts';
@@ -16,7 +19,15 @@ import { seeStorage } from './see-storage.ts';
  * no approval.
  */
 export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadiness> {
-  return look(async (report) => judge(input.cluster, await see(input, report), Date.now()));
+  return look(async (report) => {
+    const judged = judge(input.cluster, await see(input, report), Date.now());
+    return patched('readiness-of-runbook') ? { ...judged, runbook: await seeRunbook(input.cluster) } : judged;
+  });
+}
+
+async function seeRunbook(cluster: string): Promise<RunbookStanding> {
+  const seen = await asked(() => readRunbookStanding({ cluster }));
+  return seen.kind === 'answer' ? seen.answer : { state: 'unknown', detail: `${seen.because}. ${seen.next}` };
 }
 
 async function see({ cluster, proofs }: ReadinessInput, report: (what: string) => void): Promise<ReadinessFacts> {

@@ -1,17 +1,21 @@
-import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { readEnvironment } from '../../../config/environment.ts';
-import { loadInventory } from '../../../config/load.ts';
+import { inventoryDigest, loadInventory } from '../../../config/load.ts';
+import { fromMarkdown } from '../../pages/from-markdown.ts';
+import { page } from '../../pages/page.ts';
 import { makeRunbook } from '../../runbook/runbook.ts';
-import { printJson, printText } from '../output.ts';
+import { printAside, printJson, printText } from '../output.ts';
+import { printable } from '../render/printable.ts';
 import { UsageError } from '../usage-error.ts';
 
 interface RunbookOptions {
   readonly cluster: string;
   /** A folder: here `--output` is no format. */
   readonly output?: string;
+  readonly live?: boolean;
+  readonly store?: boolean;
   /** `-o` */
   readonly o: 'text' | 'json';
 }
@@ -19,16 +23,20 @@ interface RunbookOptions {
 export function runbookCommand(): Command {
   return new Command('runbook')
     .description(
-      'Write the runbook of a cluster as Markdown, from the inventory alone: it asks neither Temporal nor a cluster. Without --output it goes to ' +
+      'Write the runbook of a cluster from the inventory: without --live and --store it asks neither Temporal nor a cluster. Without --output and --store its Markdown goes to ' +
         'standard output.',
     )
     .requiredOption('-c, --cluster <name>', 'cluster of the inventory')
-    .option('--output <folder>', 'write runbook-<cluster>.md there, in place of an older one')
+    .option('--output <folder>', 'write runbook-<cluster>.md and .html there, in place of older ones')
+    .option('--live', 'add what dry runs of the recoveries find now, if a worker answers')
+    .option('--store', 'have a worker store it beside the reports; exits 3 if the workers have another inventory')
     .addOption(new Option('-o <format>', 'what to print').choices(['text', 'json']).default('text'))
     .action(write);
 }
 
-function write({ cluster, output, o: format }: RunbookOptions): void {
+const workers = () => import('../../runbook/through-workers.ts');
+
+async function write({ cluster, output, live, store, o: format }: RunbookOptions): Promise<void> {
   if (output === 'json' || output === 'text') {
     throw new UsageError(
       `--output names a folder here. Write \`-o ${output}\` for the format, or \`--output ./${output}\` for the folder.`,
@@ -36,23 +44,37 @@ function write({ cluster, output, o: format }: RunbookOptions): void {
   }
   const { inventoryPath } = readEnvironment();
   const inventory = loadInventory(inventoryPath);
-  const inventorySha256 = createHash('sha256').update(readFileSync(inventoryPath)).digest('hex');
+  const inventorySha256 = inventoryDigest(inventoryPath);
+  const plans =
+    live && Object.hasOwn(inventory.clusters, cluster) ? await (await workers()).askLivePlans(cluster) : null;
+  if (plans !== null && 'silence' in plans) printAside(printable(`no dry runs: ${plans.silence}`));
   const now = Date.now();
-  const markdown = makeRunbook({ inventory, cluster, inventorySha256, now });
+  const markdown = makeRunbook({ inventory, cluster, inventorySha256, now, plans });
   if (markdown === null) {
     const known = Object.keys(inventory.clusters).join(', ');
     throw new UsageError(`--cluster: got ${JSON.stringify(cluster)}, the inventory has ${known}.`);
   }
-  const file = output === undefined ? null : saved(resolve(output), `runbook-${cluster}.md`, markdown);
+  const html = page(`Runbook: ${cluster}`, fromMarkdown(markdown));
+  const save = (ending: string, text: string) =>
+    output === undefined ? null : saved(resolve(output), `runbook-${cluster}.${ending}`, text);
+  const [file, htmlFile] = [save('md', markdown), save('html', html)];
+  const stored = store ? await (await workers()).storeRunbook({ cluster, inventorySha256, markdown, html }) : null;
+  if (store && stored?.state !== 'current') process.exitCode = 3;
+  const done = [
+    ...(file === null ? [] : [`wrote ${file}`, `wrote ${htmlFile}`]),
+    ...(stored === null ? [] : [printable(`stored, ${stored.state}: ${stored.detail}`)]),
+  ];
   if (format === 'json') {
     printJson({
       cluster,
       madeAt: new Date(now).toISOString(),
       inventory: { file: inventoryPath, sha256: inventorySha256 },
       file,
+      htmlFile,
+      stored,
       markdown,
     });
-  } else printText(file === null ? markdown : `wrote ${file}`);
+  } else printText(done.length === 0 ? markdown : done.join('\n'));
 }
 
 /** Renamed into place, so that a full disk never leaves half a runbook where there was a whole one. */

@@ -27,6 +27,7 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
       ]),
     ),
     ...excluded.map((line) => `  not judged: ${line}`),
+    ...(found.runbook === undefined ? [] : [`  runbook ${found.runbook.state}: ${found.runbook.detail}`]),
     ...reasons.flatMap(({ readiness: state, detail, next, targets: named, count }) => [
       '',
       paint[state](`${named.join(', ')}${count > named.length ? ` and ${count - named.length} more` : ''}`),

@@ -52,7 +52,13 @@ const about = ({ reasons }: ClusterReadiness, name: string): readonly Reason[] =
   reasons.filter(({ targets }) => targets.includes(name));
 
 it('a cluster with backups can be recovered, and what is not proved yet is said', async () => {
+  const made = await runRekindle(ground.temporal.env, 'runbook', '-c', 'prod', '--live', '--store', '-o', 'json');
+  expect(made).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('- namespace production can be recovered; its copy: '),
+  });
   const { code, found } = await look();
+  expect(found.runbook).toEqual({ state: 'current', detail: JSON.parse(made.stdout).stored.detail });
   expect(found.reasons.filter(({ readiness }) => readiness === 'not-ready')).toEqual([]);
   expect(code).toBe(3);
   expect(found.targets).toContainEqual(expect.objectContaining({ kind: 'etcd', proved: 'yes' }));

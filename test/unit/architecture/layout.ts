@@ -4,7 +4,7 @@ import { slugs } from '../../../contracts/catalogue.ts';
 const otherWorkflowFolders: readonly string[] = [
   ...['recovery', 'lease'],
   ...['volumes', 'etcd', 'velero', 'consistency'],
-  ...['readiness', 'backups', 'watch', 'notifications'],
+  ...['readiness', 'backups', 'watch', 'runbook', 'notifications'],
 ];
 
 /** What is in every scenario's folder. */

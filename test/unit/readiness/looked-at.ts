@@ -97,6 +97,7 @@ export class LookedAt implements AnsweringActivities {
       ...createSnapshotActivities({ clusters: cluster.clusters, pace }),
       ...createBackupToolActivities({ clusters: cluster.clusters, pace }),
       ...createKastenActivities({ clusters: cluster.clusters, pace }),
+      readRunbookStanding: async () => ({ state: 'missing', detail: 'none is stored' }),
       readClaimFacts: async () => ({
         ...claimFacts,
         volume: { ...volume, source: { ...volume.source, handle: volumeIdOf(0) } },

@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import { fromMarkdown } from '../../../client/pages/from-markdown.ts';
+import { html } from '../../../client/pages/html.ts';
 import { namedCluster } from '../../../client/runbook/named-cluster.ts';
 import { startCommand } from '../../../client/runbook/procedure.ts';
 import { procedures } from '../../../client/runbook/procedures.ts';
@@ -129,4 +131,26 @@ it('each storage location that it makes has the folder of the backups', () => {
   const alone = { ...inventory, clusters: { prod: inventory.clusters.prod ?? never() } };
   for (const book of [runbook('prod'), makeRunbook({ ...source, inventory: alone, cluster: 'prod' }) ?? ''])
     expect(book).toMatch(/--provider aws .*--bucket \S+ --prefix east /);
+});
+
+it('says why it has no dry runs where nobody answered', () => {
+  const plans = { silence: 'Temporal does not answer' };
+  expect(makeRunbook({ ...source, cluster: 'prod', plans })).toContain('None could be made: Temporal does not answer');
+});
+
+describe('as a page', () => {
+  it('has each line of its commands as the Markdown has it, and a target for each link', () => {
+    const book = runbook('bare');
+    const { text } = fromMarkdown(book);
+    const commands = [...book.matchAll(/```\w+\n([\s\S]*?)\n *```/g)].flatMap(([, block = '']) => block.split('\n'));
+    const links = [...text.matchAll(/href="#([^"]+)"/g)].map(([, anchor]) => anchor);
+    expect(Math.min(commands.length, links.length)).toBeGreaterThan(10);
+    expect(commands.filter((line) => !text.includes(html`${line.trim()}`.text))).toEqual([]);
+    expect(links.filter((anchor) => !text.includes(`id="${anchor}"`))).toEqual([]);
+  });
+
+  it('acts on no markup and leads nowhere else', () => {
+    const hostile = '<script>a</script>\n\n# <img src=x> " b\n\n[c](javascript:d) ![e](//f) <https://g> `<h>`';
+    expect(fromMarkdown(hostile).text.match(/<\w+/g)).toEqual(['<h1', '<p', '<code']);
+  });
 });

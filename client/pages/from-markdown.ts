@@ -1,0 +1,70 @@
+import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
+import { type Html, html, type Shown } from './html.ts';
+import { table } from './page.ts';
+
+/**
+ * Markdown in the look of the other pages. The library only parses: every text goes through `html`, so markup in it is shown and never acted on, and
+ * only links within the page are links. Pure.
+ */
+export function fromMarkdown(text: string): Html {
+  return html`${shownAll(Lexer.lex(text))}`;
+}
+
+function shownAll(tokens: readonly Token[]): Shown {
+  return tokens.map((token) => shown(token as MarkedToken));
+}
+
+function shown(token: MarkedToken): Shown {
+  switch (token.type) {
+    case 'heading':
+      return html`<h${token.depth} id="${anchorOf(token.text)}">${shownAll(token.tokens)}</h${token.depth}>\n`;
+    case 'paragraph':
+      return html`<p>${shownAll(token.tokens)}</p>\n`;
+    case 'blockquote':
+      return html`<blockquote>${shownAll(token.tokens)}</blockquote>\n`;
+    case 'code':
+      return html`<pre>${lines(token.text)}</pre>\n`;
+    case 'list':
+      return listOf(token);
+    case 'table':
+      return table(
+        '',
+        token.header.map(({ text }) => text),
+        token.rows.map((row) => row.map(({ tokens }) => shownAll(tokens))),
+      );
+    case 'checkbox':
+      return token.checked ? '☑ ' : '☐ ';
+    case 'strong':
+      return html`<strong>${shownAll(token.tokens)}</strong>`;
+    case 'em':
+      return html`<em>${shownAll(token.tokens)}</em>`;
+    case 'codespan':
+      return html`<code>${token.text}</code>`;
+    case 'link':
+      return token.href.startsWith('#') ? html`<a href="${token.href}">${shownAll(token.tokens)}</a>` : token.raw;
+    case 'escape':
+      return token.text;
+    case 'text':
+      return token.tokens === undefined ? lines(token.raw) : shownAll(token.tokens);
+    default:
+      return lines(token.raw);
+  }
+}
+
+function listOf({ ordered, start, items }: Tokens.List): Html {
+  const all = items.map(({ tokens }) => html`<li>${shownAll(tokens)}</li>\n`);
+  return ordered ? html`<ol start="${start}">${all}</ol>\n` : html`<ul>${all}</ul>\n`;
+}
+
+/** `html` makes one line of any value. */
+function lines(text: string): Shown {
+  return text.split('\n').map((line, index) => (index === 0 ? line : html`\n${line}`));
+}
+
+/** As GitHub makes it, so that the same links work in both forms. */
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}

@@ -1,0 +1,31 @@
+import { markdown } from '../../contracts/shown-text.ts';
+import type { ClusterReadiness, Outcome } from '../../workflows/readiness/contract.ts';
+
+/** What dry runs found while the runbook was made, or why nobody could make them. */
+export type LivePlans = ClusterReadiness | { readonly silence: string };
+
+const heading = '## What dry runs found\n';
+const verdicts: Readonly<Record<Outcome, string>> = {
+  yes: 'can be recovered',
+  partly: 'can be recovered with problems',
+  no: 'CANNOT be recovered',
+  unknown: 'could not be planned',
+};
+
+/** Pure. */
+export function livePlans(plans: LivePlans): string {
+  if ('silence' in plans) return `${heading}\n${markdown`None could be made: ${plans.silence}`}`;
+  const { madeAt, targets, targetsOmitted, reasons } = plans;
+  return [
+    heading,
+    markdown`Planned at ${madeAt}. Newer copies will exist by the time you read this; the names show what to look for.\n`,
+    ...targets.map(
+      ({ kind, name, recoverable, source }) =>
+        markdown`- ${`${kind} ${name}`} ${verdicts[recoverable]}; its copy: ${source ?? 'none'}`,
+    ),
+    ...(targetsOmitted === 0 ? [] : [`- and ${targetsOmitted} more`]),
+    ...reasons
+      .filter(({ question }) => question === 'recoverable')
+      .map(({ targets: named, detail, next }) => markdown`\n**${named.join(', ')}**: ${detail}. ${next}`),
+  ].join('\n');
+}
