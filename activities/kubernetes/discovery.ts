@@ -1,3 +1,4 @@
+import { grouped } from '../../contracts/grouped.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Kind } from './kinds.ts';
 
@@ -59,7 +60,11 @@ export function brokenAlone(apiVersion: string, error: unknown): string | null {
 }
 
 interface ApiGroups {
-  readonly groups: readonly { readonly preferredVersion: { readonly groupVersion: string } }[];
+  readonly groups: readonly { readonly preferredVersion: ApiVersion; readonly versions?: readonly ApiVersion[] }[];
+}
+
+interface ApiVersion {
+  readonly groupVersion: string;
 }
 
 interface ApiResources {
@@ -71,10 +76,14 @@ interface ApiResources {
   }[];
 }
 
-/** Asks each group for its kinds. `get` reads a path of the API. */
+/**
+ * Asks each version of each group for its kinds: the preferred one need not have them all (Istio's EnvoyFilter, Prometheus's AlertmanagerConfig).
+ * `get` reads a path of the API.
+ */
 export async function discoverKinds(get: (path: string) => Promise<unknown>): Promise<Discovery> {
   const { groups } = (await get('/apis')) as ApiGroups;
-  const versions = ['v1', ...groups.map(({ preferredVersion }) => preferredVersion.groupVersion)];
+  const served = groups.flatMap(({ preferredVersion, versions = [] }) => [preferredVersion, ...versions]);
+  const versions = ['v1', ...new Set(served.map(({ groupVersion }) => groupVersion))];
   const silent: SilentGroup[] = [];
   const lists = await Promise.all(
     versions.map(async (version): Promise<readonly Kind[]> => {
@@ -91,5 +100,10 @@ export async function discoverKinds(get: (path: string) => Promise<unknown>): Pr
       }
     }),
   );
-  return { kinds: lists.flat(), silent: silent.sort((one, other) => (one.group < other.group ? -1 : 1)) };
+  const byName = grouped(lists.flat(), ({ apiVersion, plural }) => `${plural}.${groupOf(apiVersion)}`);
+  const kinds = [...byName.values()].flatMap((inVersions) => inVersions.slice(0, 1));
+  return {
+    kinds,
+    silent: silent.sort((one, other) => (`${one.group} ${one.why}` < `${other.group} ${other.why}` ? -1 : 1)),
+  };
 }

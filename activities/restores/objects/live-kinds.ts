@@ -53,8 +53,10 @@ export class LiveKinds {
    * absent, and hides none of the others.
    */
   silence(resource: string): string | null {
+    // Another version of its group may be silent while its own answers.
+    if (this.#kinds.has(resource)) return this.#unread.get(resource) ?? null;
     const group = resource.slice(resource.indexOf('.') + 1);
-    return this.#unread.get(resource) ?? this.#silent.find((one) => one.group === group)?.why ?? null;
+    return this.#silent.find((one) => one.group === group)?.why ?? null;
   }
 
   /** Everything that did not answer until now, by name with the reason. */

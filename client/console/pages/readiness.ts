@@ -11,11 +11,12 @@ const badges: Readonly<Record<ClusterReadiness['readiness'], Badge>> = {
 
 /** Whether clusters could be recovered now, with the reasons that cost the most first. */
 export function readinessPage(clusters: readonly ClusterReadiness[], pending: readonly string[]): Html {
-  const shown = clusters.map(({ cluster, readiness, score, madeAt, reasons }) =>
+  const shown = clusters.map(({ cluster, readiness, score, madeAt, reasons, runbook }) =>
     section(
       `cluster-${cluster}`,
       cluster,
       html`<p>${badge(badges[readiness])} ${score} of 100, ${utc(madeAt)}</p>
+${runbook === undefined ? '' : html`<p>Runbook ${runbook.state}: ${withCode(runbook.detail)}</p>`}
 ${
   reasons.length === 0
     ? html`<p>Nothing is missing.</p>`

@@ -36,3 +36,18 @@ it.each<[string, string, unknown]>([
 ])('%s is no broken member: the whole question is asked again', async (_title, path, error) => {
   await expect(discover(path, error)).rejects.toBe(error);
 });
+
+it('finds a kind that only an older version of its group has, and the others in the preferred one', async () => {
+  const [old, preferred] = [{ groupVersion: 'mesh.io/v1alpha3' }, { groupVersion: 'mesh.io/v1' }];
+  const serving = (...names: string[]) => ({ resources: names.map((name) => ({ name, verbs: ['list'] })) });
+  const answers: Record<string, object> = {
+    '/apis': { groups: [{ preferredVersion: preferred, versions: [old, preferred] }] },
+    '/api/v1': serving(),
+    '/apis/mesh.io/v1': serving('gateways'),
+    '/apis/mesh.io/v1alpha3': serving('gateways', 'filters'),
+  };
+  expect((await discoverKinds(async (path) => answers[path])).kinds).toMatchObject([
+    { plural: 'gateways', apiVersion: preferred.groupVersion },
+    { plural: 'filters', apiVersion: old.groupVersion },
+  ]);
+});
