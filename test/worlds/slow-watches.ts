@@ -34,14 +34,14 @@ export async function slowWatches(host: HostDirectory): Promise<SlowWatches> {
     let trailers = {};
     asked.pipe(answer);
     asked.on('close', () => answer.destroy()).on('wantTrailers', () => asked.sendTrailers(trailers));
-    // An error of gRPC has its status in the headers, and nothing after them.
-    answer.on('response', (first) =>
-      inTurn(() => asked.respond(first, 'grpc-status' in first ? { endStream: true } : { waitForTrailers: true })),
-    );
     answer.on('trailers', (last) => {
       trailers = last;
     });
-    answer.on('data', (part) => inTurn(() => asked.write(part))).on('end', () => inTurn(() => asked.end()));
+    answer.on('response', (first) => {
+      // An error of gRPC has its status in the headers, and nothing after them.
+      inTurn(() => asked.respond(first, 'grpc-status' in first ? { endStream: true } : { waitForTrailers: true }));
+      answer.on('data', (part) => inTurn(() => asked.write(part))).on('end', () => inTurn(() => asked.end()));
+    });
   };
   const server = createSecureServer({ cert, key }).on('stream', passOn).listen(0, '127.0.0.1');
   await once(server, 'listening');
