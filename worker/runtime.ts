@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { makeTelemetryFilterString, Runtime } from '@temporalio/worker';
 import { type Logger, temporalLogger } from './logger.ts';
 
@@ -6,6 +7,8 @@ import { type Logger, temporalLogger } from './logger.ts';
  * down gracefully. `metricsAddress` (`host:port`) answers Prometheus at `/metrics`.
  */
 export function installRuntime(logger: Logger, metricsAddress: string | null): void {
+  // On a large machine V8 lets the heap grow to four times what is alive before it collects; after a large plan that is most of a worker's memory.
+  setFlagsFromString('--heap-growing-percent=30');
   Runtime.install({
     logger: temporalLogger(logger),
     shutdownSignals: ['SIGTERM', 'SIGINT'],

@@ -2,6 +2,7 @@ import { Agent, type RequestOptions } from 'node:https';
 import { dirname, resolve } from 'node:path';
 import { Duplex, PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createSecureContext } from 'node:tls';
 import { Exec, KubeConfig, PortForward, type V1Status } from '@kubernetes/client-node';
 import { Pool } from 'undici';
 import { defaultKubeconfigs } from '../../config/kubeconfig-files.ts';
@@ -210,7 +211,8 @@ function connectCluster(cluster: string, config: KubeConfig, userAgent: string, 
     for (const old of pools.values()) void old.close();
     pools.clear();
     const { ca, cert, key, rejectUnauthorized, servername } = agent.options;
-    const tls = { ca, cert, key, rejectUnauthorized, servername };
+    // Made once: reading the certificates again for each connection costs more than its handshake.
+    const tls = { secureContext: createSecureContext({ ca, cert, key }), rejectUnauthorized, servername };
     const pool = new Pool(new URL(server).origin, {
       connections: bulkConnections,
       keepAliveTimeout: bulkKeepAliveMs,
