@@ -133,6 +133,7 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
         rounds: Number(values.rounds ?? 1),
         sizes: values.objects.split(',').map(Number),
         mostByVelero: Number(values['by-velero']),
+        leaveObjects: values.sandbox === undefined,
       },
       (section) => publish('namespace-restore', section),
     ),

@@ -6,7 +6,6 @@ const rehearsed = [{ situation: 'rehearsed' }] as const;
 const end = 'cancelled';
 
 const cancelled = {
-  'cancelled-isolating': rehearsing({ end, cancelledIn: 'isolateNamespaces' }),
   'cancelled-proving': rehearsing({ end, cancelledIn: 'probeProduction' }),
   'cancelled-syncing': rehearsing({ end, cancelledIn: 'waitBackupSynced', withVolume: true }),
   'cancelled-restoring': rehearsing({ end, cancelledIn: 'watchRestore', withVolume: true }),
@@ -28,6 +27,7 @@ export const matrix: ScenarioMatrix = {
   situations: {
     rehearsed: rehearsing({ end: 'recovered' }),
     'with-volume': rehearsing({ end: 'recovered', withVolume: true }),
+    'cancelled-isolating': rehearsing({ end, cancelledIn: 'isolateNamespaces' }),
     ...cancelled,
   },
   entries: {
@@ -41,7 +41,8 @@ export const matrix: ScenarioMatrix = {
     judgeRestored: atEffect,
     waitRestoredReady: atEffect,
     checkDrillData: rehearsed,
-    findDrillRemains: rehearsed,
+    // Cancelled so early, it has nothing to remove.
+    findDrillRemains: [...rehearsed, { situation: 'cancelled-isolating', points: ['effect'] }],
     removeDrillRemains: [
       ...rehearsed,
       ...Object.keys(cancelled).map((situation) => ({ situation, points: ['effect'] as const })),

@@ -11,6 +11,8 @@ export interface RestoreBenchOptions {
   readonly sizes: readonly number[];
   /** Velero restores no more than that: its rate hardly depends on the size, and 100,000 objects take it most of an hour. */
   readonly mostByVelero: number;
+  /** Where the sandbox is thrown away afterwards: deleting a namespace takes longer than restoring it. */
+  readonly leaveObjects: boolean;
 }
 
 /**
@@ -20,7 +22,7 @@ export interface RestoreBenchOptions {
  */
 export async function benchNamespaceRestore(
   ground: BenchGround,
-  { rounds, sizes, mostByVelero }: RestoreBenchOptions,
+  { rounds, sizes, mostByVelero, leaveObjects }: RestoreBenchOptions,
   publish: (section: string) => void,
 ): Promise<string> {
   const began = performance.now();
@@ -28,7 +30,7 @@ export async function benchNamespaceRestore(
   const measured: Measured[] = [];
   let section = '';
   for (const objects of sizes) {
-    const bench = await openRestoreBench(ground, objects);
+    const bench = await openRestoreBench(ground, objects, mostByVelero);
     told(`${objects} objects: the API server creates ${bench.createRate.toFixed(0)} a second; the backup is taken`);
     const velero: Record<'default' | 'raised', number[]> = { default: [], raised: [] };
     const runs: Awaited<ReturnType<typeof bench.byRekindle>>[] = [];
@@ -44,7 +46,7 @@ export async function benchNamespaceRestore(
         `round ${round} of ${rounds}: Rekindle took ${run.whole.toFixed(1)} s, ${run.applying.toFixed(1)} s of them to create`,
       );
     }
-    await bench.remove();
+    if (!leaveObjects) await bench.remove();
     const rate = (seconds: readonly number[]) => (seconds.length === 0 ? null : objects / median(seconds));
     measured.push({
       objects,
@@ -54,6 +56,10 @@ export async function benchNamespaceRestore(
       rate: objects / median(runs.map(({ whole }) => whole)),
       applyRate: objects / median(runs.map(({ applying }) => applying)),
       callsAnObject: median(runs.map(({ calls }) => calls)) / objects,
+      planSeconds: median(runs.map(({ planning }) => planning)),
+      proofSeconds: median(runs.map(({ whole, planning, applying }) => whole - planning - applying)),
+      workerMs: median(runs.map(({ used }) => used.worker)) / objects,
+      controlPlaneMs: median(runs.map(({ used }) => used.controlPlane)) / objects,
       workerMib: peakResidentBytes(ground.worker().pid) / 1024 ** 2,
       openedBytes: await openedBytesAnObject(objects),
     });

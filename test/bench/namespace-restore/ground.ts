@@ -20,7 +20,9 @@ import {
   veleroNamespace,
   webNamespace,
 } from '../../worlds/restore-world.ts';
+import { seedBackup } from '../../worlds/seeded-backup.ts';
 import type { BenchGround } from '../bench-ground.ts';
+import { type ProcessorTime, processorTime } from './processor-time.ts';
 
 /** So many requests are under way while the API server's own rate is measured: more do not make it faster here. */
 const requestsAtOnce = 64;
@@ -31,6 +33,9 @@ export interface EngineTime {
   /** Seconds from the request to the result, and of them those in which objects were created. */
   readonly whole: number;
   readonly applying: number;
+  /** Seconds before the first creation. */
+  readonly planning: number;
+  readonly used: ProcessorTime;
   /** Calls to the API server, whatever they were for. */
   readonly calls: number;
 }
@@ -44,15 +49,29 @@ export interface RestoreBench {
   remove(): Promise<void>;
 }
 
-export async function openRestoreBench(ground: BenchGround, objects: number): Promise<RestoreBench> {
+/** Velero takes the backup of at most `mostByVelero` objects; a larger one is written in its format. */
+export async function openRestoreBench(
+  ground: BenchGround,
+  objects: number,
+  mostByVelero: number,
+): Promise<RestoreBench> {
   const { sandbox } = ground;
   const { context } = sandbox;
   const port = openPort(sandbox);
   const namespace = `bench-${randomUUID().slice(0, 6)}`;
   const patience = { timeoutMs: 300_000 + objects * 60, intervalMs: 250 };
   await webNamespace(port, namespace);
-  const createRate = await fill(sandbox.kubeconfigPath, namespace, objects);
-  await takeBackup(port, namespace, [namespace], {}, patience.timeoutMs / 1000);
+  const createRate = await fill(sandbox.kubeconfigPath, namespace, Math.min(objects, mostByVelero));
+  if (objects > mostByVelero) {
+    const maps = Array.from({ length: objects }, (_, index) => ({
+      kind: configMapKind,
+      object: mapOf(namespace, index),
+    }));
+    await seedBackup(sandbox, port, namespace, [
+      { kind: kinds.namespace, object: { metadata: { name: namespace } } },
+      ...maps,
+    ]);
+  } else await takeBackup(port, namespace, [namespace], {}, patience.timeoutMs / 1000);
   let limits: 'default' | 'raised' = 'default';
   let restores = 0;
 
@@ -89,16 +108,24 @@ export async function openRestoreBench(ground: BenchGround, objects: number): Pr
     async byRekindle() {
       await remove();
       const input = { cluster: 'prod', backup: namespace, namespaces: [namespace], approval: 'automatic' } as const;
-      const since = Date.now();
+      const [since, before] = [Date.now(), processorTime(ground)];
       const handle = await ground.start(workflowType, workflowId(input), { ...input, engine: 'direct' });
       const result = await resultOf(handle, patience.timeoutMs);
       const whole = (Date.now() - since) / 1000;
+      const after = processorTime(ground);
+      const used = { worker: after.worker - before.worker, controlPlane: after.controlPlane - before.controlPlane };
       if (result.status !== 'recovered') throw new Error(`the run ended ${JSON.stringify(result)}`);
       await demand();
       const { steps }: Report = await handle.query(reportQuery);
       const { startedAt = 0, endedAt = 0 } = steps.find(({ id }) => id === 'apply-objects') ?? {};
       const calls = auditSince(context, 'prod', since).filter(isOurs).length;
-      return { whole, applying: ((endedAt ?? 0) - (startedAt ?? 0)) / 1000, calls };
+      return {
+        whole,
+        applying: ((endedAt ?? 0) - (startedAt ?? 0)) / 1000,
+        planning: ((startedAt ?? 0) - since) / 1000,
+        calls,
+        used,
+      };
     },
   };
 }
@@ -109,14 +136,18 @@ async function fill(kubeconfig: string, namespace: string, objects: number): Pro
   let next = 0;
   const lane = async () => {
     while (next < objects) {
-      const name = `further-${String(next).padStart(6, '0')}`;
       next += 1;
-      await bulk.create(configMapKind, { metadata: { namespace, name }, data: { name, text: 'x'.repeat(200) } });
+      await bulk.create(configMapKind, mapOf(namespace, next));
     }
   };
   const began = performance.now();
   await Promise.all(Array.from({ length: requestsAtOnce }, lane));
   return objects / ((performance.now() - began) / 1000);
+}
+
+function mapOf(namespace: string, index: number): KubernetesObject {
+  const name = `further-${String(index).padStart(6, '0')}`;
+  return { metadata: { namespace, name }, data: { name, text: 'x'.repeat(200) } };
 }
 
 function bareRestore(name: string, backupName: string): KubernetesObject {

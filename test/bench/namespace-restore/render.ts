@@ -1,4 +1,4 @@
-/** Objects a second, but for the last three. */
+/** Rates are objects a second. */
 export interface Measured {
   readonly objects: number;
   /** What the API server creates for a client that does nothing else. */
@@ -10,6 +10,11 @@ export interface Measured {
   readonly rate: number;
   readonly applyRate: number;
   readonly callsAnObject: number;
+  readonly planSeconds: number;
+  readonly proofSeconds: number;
+  /** Of a processor, for each object. */
+  readonly workerMs: number;
+  readonly controlPlaneMs: number;
   readonly workerMib: number;
   /** Of memory, for each object of an opened backup. */
   readonly openedBytes: number;
@@ -37,6 +42,14 @@ export function renderRestores(measured: readonly Measured[], rounds: number, wh
     ['objects a second, Velero with its defaults', '', (one) => number(one.veleroRate)],
     ['the same without its client limits', '', (one) => number(one.raisedRate)],
     ['objects a second, the API server alone', '', (one) => number(one.createRate)],
+    [
+      'seconds until the first creation: health, reading, plan, lease',
+      '<= 60 at 31,000',
+      (one) => one.planSeconds.toFixed(1),
+    ],
+    ['seconds after the last: judgement, readiness, report', '', (one) => one.proofSeconds.toFixed(1)],
+    ['processor ms for each object, worker', '', (one) => one.workerMs.toFixed(2)],
+    ['the same of API server, etcd and controller manager', '', (one) => one.controlPlaneMs.toFixed(2)],
     ['calls to the API server for each object', '<= 1.2', (one) => one.callsAnObject.toFixed(2)],
     ['largest resident set of the worker until then', '< 300 MiB', (one) => `${number(one.workerMib)} MiB`],
     ['memory for each object of an opened backup', '< 1,024 bytes', (one) => `${number(one.openedBytes)} bytes`],
@@ -53,6 +66,7 @@ export function renderRestores(measured: readonly Measured[], rounds: number, wh
     '',
     'A run also plans against the live cluster, judges every object and waits for claims and workloads; Velero says `Completed`. The API server’s own',
     'rate is that of the same client with 64 requests under way and nothing else to do. API server, etcd, worker and Temporal share the cores.',
+    'A backup that is too large for Velero to restore here is written in its format by the bench, without the front end; the API server’s rate is then that of a sample.',
     '',
   ].join('\n');
 }
