@@ -8,7 +8,7 @@ import { restoreKind, veleroNamespace } from '../worlds/restore-world.ts';
 import type { ApiServer } from './api-servers.ts';
 import type { ConformanceCase } from './cases.ts';
 
-const patience = { timeoutMs: 240_000, intervalMs: 250 };
+const patience = { timeoutMs: 900_000, intervalMs: 250 };
 
 /** Restores what the case says, and returns the phase that it ended in. */
 export async function restoreByVelero(

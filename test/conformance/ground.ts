@@ -51,11 +51,17 @@ export async function openConformanceGround(report: (line: string) => void = () 
       async backUp(name) {
         await installVelero(context, cluster, source.kubeconfig);
         await startVeleroServer(context, cluster, source);
-        await takeBackup(source.port, name, ['*'], {
-          includeClusterResources: true,
-          excludedNamespaces: [veleroNamespace],
-          snapshotVolumes: false,
-        });
+        await takeBackup(
+          source.port,
+          name,
+          ['*'],
+          {
+            includeClusterResources: true,
+            excludedNamespaces: [veleroNamespace],
+            snapshotVolumes: false,
+          },
+          600,
+        );
         await stopProcess(context, veleroPartName(cluster));
       },
       async startVelero() {

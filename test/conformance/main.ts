@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubernetesObject } from '../../activities/kubernetes/port.ts';
+import { fieldsOf, objectsOf } from '../../contracts/plain-objects.ts';
 import { readOptions } from '../read-options.ts';
 import { conformanceCases } from './cases.ts';
 import { readManifests } from './objects.ts';
@@ -44,7 +45,10 @@ process.exit(differences === 0 ? 0 : 1);
 function published(folder: string | undefined): KubernetesObject[] {
   if (folder === undefined) return [];
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => /\.ya?ml$/.test(file));
-  const objects = files.sort().flatMap((file) => readManifests(readFileSync(join(folder, file), 'utf8')));
+  const objects = files
+    .sort()
+    .flatMap((file) => readManifests(readFileSync(join(folder, file), 'utf8')))
+    .flatMap(withoutOperator);
   const definitions = objects.filter(({ kind }) => kind === 'CustomResourceDefinition');
   const named = objects.flatMap(({ kind, metadata }) =>
     kind === 'Namespace' ? metadata.name : (metadata.namespace ?? []),
@@ -55,4 +59,14 @@ function published(folder: string | undefined): KubernetesObject[] {
   });
   const rest = objects.filter(({ kind }) => kind !== 'CustomResourceDefinition' && kind !== 'Namespace');
   return [...definitions, ...namespaces, ...rest];
+}
+
+/** The objects of a document, for clusters in which no operator runs: nothing waits for its webhooks, and no status is its own. */
+function withoutOperator({ status: _status, ...object }: KubernetesObject): KubernetesObject[] {
+  if (Array.isArray(object.items)) return object.items.flatMap(withoutOperator);
+  if (object.kind === 'CustomResourceDefinition')
+    return [{ ...object, spec: { ...fieldsOf(object.spec), conversion: { strategy: 'None' } } }];
+  if (object.webhooks === undefined) return [object];
+  const objectSelector = { matchLabels: { asked: 'never' } };
+  return [{ ...object, webhooks: objectsOf(object.webhooks).map((webhook) => ({ ...webhook, objectSelector })) }];
 }
