@@ -18,6 +18,8 @@ export interface JudgeData {
   readonly testFiles: readonly string[];
   /** Of an earlier judge. */
   readonly coverage: ReadonlyMap<string, Coverage> | null;
+  /** Shared with the main thread: how many tests have begun, and the index of the current test file. */
+  readonly progress: Int32Array;
 }
 
 /** By which test file a mutant was noticed. */
@@ -30,13 +32,15 @@ const switches: {
   mutantCoverage: { static: Record<string, number>; perTest: Record<string, Record<string, number>> };
   hitCount: number;
   hitLimit: number;
-} = { mutantCoverage: { static: {}, perTest: {} }, hitCount: 0, hitLimit: 100_000 };
+} = { mutantCoverage: { static: {}, perTest: {} }, hitCount: 0, hitLimit: 5_000_000 };
 Object.assign(globalThis, { __stryker__: switches });
 
-const { code, testFiles, coverage: known } = workerData as JudgeData;
+const { code, testFiles, coverage: known, progress } = workerData as JudgeData;
 const load = await loaderOf(code);
 
 async function passes(test: LoadedTests['tests'][number]): Promise<boolean> {
+  Atomics.add(progress, 0, 1);
+  switches.hitCount = 0;
   try {
     await test.run();
     return true;
@@ -77,6 +81,7 @@ async function coverageOf(testFile: string): Promise<Coverage> {
 
 /** Every mutant gets modules of its own, so none sees what another one left behind. */
 async function notices(testFile: string, { loading, tests }: Coverage, mutant: string): Promise<boolean> {
+  Atomics.store(progress, 1, testFiles.indexOf(testFile));
   switches.activeMutant = mutant;
   switches.hitCount = 0;
   let loaded: LoadedTests | null = null;

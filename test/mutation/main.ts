@@ -6,12 +6,14 @@ import { bundle } from './bundle.ts';
 import { compiling } from './compiling.ts';
 import { decisions } from './decisions.ts';
 import { type Mutant, mutantsOf } from './mutants.ts';
+import { noticedBefore } from './remembered.ts';
 import { readScores, renderScore, renderScores, type Score } from './score.ts';
 import { verdicts } from './verdicts.ts';
 
-const usage = `npm run mutate [-- FILES] [--every N] [--tests PATH ...] [--no-write]
+const usage = `npm run mutate [-- FILES] [--survivors] [--every N] [--tests PATH ...] [--no-write]
 
 FILES     modules, or folders of them; by default all decisions (test/mutation/decisions.ts)
+--survivors  skips what an earlier run noticed, while the module and that test file are unchanged
 --every N   judges every Nth mutant, for an estimate within minutes; leaves docs/track-record.md as it is
 --tests PATH  asks only the unit tests below it, for a lower bound within minutes; leaves it as it is, too
 --no-write  leaves it as it is`;
@@ -21,6 +23,7 @@ const { values, positionals } = readOptions(
     allowPositionals: true,
     allowNegative: true,
     options: {
+      survivors: { type: 'boolean', default: false },
       every: { type: 'string', default: '1' },
       tests: { type: 'string', multiple: true, default: ['test'] },
       write: { type: 'boolean', default: true },
@@ -56,13 +59,18 @@ if (!Number.isInteger(every) || every < 1) {
 
 const isWhole = every === 1 && values.tests.includes('test');
 
+const before = noticedBefore();
+before.pin(wanted);
 const made = await mutantsOf(wanted);
 const chosen = made.mutants.filter((_mutant, index) => index % every === 0);
-const mutants = compiling(chosen);
+const skipped = new Set(values.survivors ? chosen.filter(before.has) : []);
+const open = compiling(chosen.filter((mutant) => !skipped.has(mutant)));
+const mutants = [...skipped, ...open];
 console.log(`${chosen.length} mutants of ${wanted.length} modules, ${mutants.length} of them compile`);
 const unitTests = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((name) => `test/${name}`)
   .filter((name) => name.endsWith('.unit.test.ts') && !notAsked.test(name) && isBelow(values.tests)(name));
+before.pin(unitTests);
 const { code, imports } = await bundle(unitTests, made.modules);
 const loadedBy = (name: string) => imports.get(name)?.size ?? 0;
 const asked = unitTests
@@ -70,9 +78,9 @@ const asked = unitTests
   .sort((left, right) => loadedBy(left) - loadedBy(right));
 
 const on = new Date().toISOString().slice(0, 10);
-const byId = new Map(mutants.map((mutant) => [mutant.id, mutant]));
-const noticed = new Set<string>();
-const judged = new Set<string>();
+const byId = new Map(open.map((mutant) => [mutant.id, mutant]));
+const noticed = new Set([...skipped].map(({ id }) => id));
+const judged = new Set(noticed);
 const measured: Score[] = [];
 
 /** Each module once it is judged: a measurement that is ended keeps what it has. */
@@ -85,7 +93,17 @@ function record(file: string): void {
   if (!isWhole || !values.write) return;
   const document = readFileSync(trackRecord, 'utf8');
   const others = readScores(document).filter((other) => existsSync(other.file) && other.file !== file);
-  writeFileSync(trackRecord, replaceSection(document, title, renderScores(title, [...others, score])));
+  writeFileSync(
+    trackRecord,
+    replaceSection(
+      document,
+      title,
+      renderScores(
+        title,
+        [...others, score].filter(({ mutants }) => mutants > 0),
+      ),
+    ),
+  );
 }
 
 for (const file of wanted) record(file);
@@ -93,8 +111,10 @@ for await (const { mutant, verdict } of verdicts([...byId.keys()], code, asked))
   const known = byId.get(mutant);
   if (known === undefined) continue;
   judged.add(mutant);
-  if (typeof verdict === 'object') noticed.add(mutant);
-  else console.log(`${verdict}: ${shown(known)}`);
+  if (typeof verdict === 'object') {
+    noticed.add(mutant);
+    before.add(known, verdict.killedBy);
+  } else console.log(`${verdict}: ${shown(known)}`);
   record(known.file);
 }
 console.log(`\n${renderScores(title, measured)}`);

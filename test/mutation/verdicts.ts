@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { Coverage, JudgeData, Verdict } from './judge.ts';
 
 /**
- * Tests of a mutant take milliseconds. Those that never end take so much of the processor, or stand still for so long. Neither is read from the
+ * A test takes milliseconds. One that never ends takes so much of the processor, or stands still for so long. Neither is read from the
  * clock alone: on a busy machine a test that is about to pass waits for its turn.
  */
 const never = { processorMs: 8_000, idleMs: 10_000 };
@@ -27,55 +27,63 @@ export async function* verdicts(
   testFiles: readonly string[],
 ): AsyncGenerator<{ readonly mutant: string; readonly verdict: Verdict }> {
   let coverage: JudgeData['coverage'] = null;
+  const progress = new Int32Array(new SharedArrayBuffer(8));
   let judge: Worker | null = null;
   for (const mutant of mutants) {
     if (judge === null) {
-      const workerData: JudgeData = { code, testFiles, coverage };
+      const workerData: JudgeData = { code, testFiles, coverage, progress };
       judge = new Worker(judgeProgram, { eval: true, workerData });
       // What a mutant throws beside its test ends the judge, which is noticed by its exit.
-      judge.on('error', () => {});
-      const ready = await answerOf(judge, false);
-      if (ready !== null && 'coverage' in ready) coverage = ready.coverage;
+      let cause: unknown;
+      judge.on('error', (error) => {
+        cause = error;
+      });
+      const ready = await answerOf(judge, null);
+      if (ready === null || !('coverage' in ready)) throw new Error('the tests crash without any mutant', { cause });
+      coverage = ready.coverage;
     }
     judge.postMessage(mutant);
-    const answer = await answerOf(judge, true);
+    const answer = await answerOf(judge, progress);
     if (answer !== null && 'verdict' in answer) {
       yield answer;
       continue;
     }
     await judge.terminate();
     judge = null;
-    yield { mutant, verdict: { killedBy: 'its time' } };
+    yield { mutant, verdict: { killedBy: testFiles[Atomics.load(progress, 1)] ?? '' } };
   }
   await judge?.terminate();
 }
 
-/** Null when none comes, or `isLimited` and it takes too long. */
-async function answerOf(judge: Worker, isLimited: boolean): Promise<Answer | null> {
+/** Null when none comes, or `progress` is watched and one test takes too long. */
+async function answerOf(judge: Worker, progress: Int32Array | null): Promise<Answer | null> {
   const settled = new AbortController();
   const { signal } = settled;
   const ends: Promise<Answer | null>[] = [
     once(judge, 'message', { signal }).then(([answer]) => answer as Answer),
     once(judge, 'exit', { signal }).then(() => null),
   ];
-  if (isLimited) ends.push(overtime(signal));
+  if (progress !== null) ends.push(overtime(progress, signal));
   for (const end of ends) end.catch(() => {});
   try {
-    return await Promise.race(ends);
+    return await Promise.race(ends).catch(() => null);
   } finally {
     settled.abort();
   }
 }
 
-async function overtime(signal: AbortSignal): Promise<null> {
+async function overtime(progress: Int32Array, signal: AbortSignal): Promise<null> {
   const processorMs = () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1000;
   };
-  const before = processorMs();
+  let before = processorMs();
+  let begun = Atomics.load(progress, 0);
   for (let idleSince = { at: performance.now(), used: before }; ; ) {
     await setTimeout(500, null, { signal });
     const now = { at: performance.now(), used: processorMs() };
+    // The limit is for one test: a mutant that passes many of them is not noticed by their sum.
+    if (begun !== Atomics.load(progress, 0)) [begun, before, idleSince] = [Atomics.load(progress, 0), now.used, now];
     if (now.used - before > never.processorMs) return null;
     const isIdle = now.used - idleSince.used < idleShare * (now.at - idleSince.at);
     if (!isIdle) idleSince = now;
