@@ -1,71 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { SurveyedSnapshot } from '../../../activities/ec2/contract.ts';
-import type { HeldSnapshot } from '../../../activities/snapshots/contract.ts';
-import type { StorageLocationSummary } from '../../../activities/velero/contract.ts';
 import { acceptedProofs } from '../../../workflows/backups/accepted-proofs.ts';
-import type { BackupsInput, ClusterBackups } from '../../../workflows/backups/contract.ts';
 import type { PointFacts } from '../../../workflows/backups/facts.ts';
-import { judgeBackups } from '../../../workflows/backups/judge-backups.ts';
-import { backup, claim, csi, health, standing } from '../cluster-backup/facts.ts';
-import { answer, saved as savedClaim, silence } from '../readiness/facts.ts';
-
-const now = Date.parse('2026-01-01T05:17:00Z');
-const vantage = { accountId: '111122223333', region: 'us-east-1' };
-const onCeph = { name: 'pv', backedBy: { kind: 'csi', driver: 'rbd.csi.ceph.com', handle: 'rbd-1' } } as const;
-const onEbs = { ...csi('ebs.csi.aws.com'), backedBy: { ...csi('ebs.csi.aws.com').backedBy, handle: 'vol-0a' } };
-const region = { ...(health.locations[0] as StorageLocationSummary), region: 'us-east-1' };
-
-function snapshot(snapshotId: string, change: Partial<SurveyedSnapshot> = {}): SurveyedSnapshot {
-  return {
-    ...{ snapshotId, state: 'completed', progressPercent: 100, ownerAccountId: vantage.accountId, sizeGiB: 10 },
-    ...{ startedAt: '2026-01-01T04:00:00Z', volumeId: 'vol-0a', storageTier: 'standard', maker: 'csi-driver' },
-    isCopy: false,
-    ...{ claim: null, clusters: [], ...change },
-  };
-}
-
-function held(name: string, change: Partial<HeldSnapshot> = {}): HeldSnapshot {
-  return {
-    ...{ name, claim: null, driver: 'rbd.csi.ceph.com', handle: `h-${name}`, volumeHandle: 'rbd-1', readyToUse: true },
-    ...{ createdAt: '2026-01-01T03:00:00Z', restoreSizeBytes: 1, error: null, ...change },
-  };
-}
-
-const survey = (snapshots: readonly SurveyedSnapshot[], missing: readonly string[] = []) =>
-  answer({ vantage, snapshots, omitted: 0, missing, restored: [{ snapshotId: 'snap-1', recoveryId: 'r-1' }] });
-const savedVolume = (change: Parameters<typeof savedClaim>[1]) => savedClaim('data', change);
-const objects = (...snapshots: HeldSnapshot[]) => answer({ snapshots, omitted: 0, skipped: [] });
-
-const files = answer({
-  copies: [
-    {
-      ...{ namespace: 'production', claim: 'data', backup: 'nightly', phase: 'Completed', message: null, handle: 'k' },
-      ...{ storageLocation: 'default', startedAt: '2026-01-01T02:17:00Z', sizeBytes: 1 },
-    },
-  ],
-  omitted: 0,
-});
-
-const facts: PointFacts = {
-  ...{ cluster: 'prod', otherClusters: ['staging'], region: 'us-east-1', locations: answer([region]), saved: {} },
-  standing: { ...standing, claims: [claim('data', { volume: onEbs })], backups: [backup('nightly')] },
-  ...{ files: answer({ copies: [], omitted: 0 }), held: objects(), ebs: survey([snapshot('snap-1')]) },
-  kasten: answer({ points: [], omitted: 0, skipped: [] }),
-  ...{ copies: [], tools: answer({ tools: [], unread: [] }) },
-};
-
-function judged(change: Partial<PointFacts> = {}, scope: Partial<BackupsInput> = {}): ClusterBackups {
-  const asked = { cluster: 'prod', namespace: null, claim: null, ...scope };
-  const proofs = [
-    { recoveryId: 'r-1', backup: null, namespaces: [], at: '2026-01-01T04:30:00Z' },
-    { recoveryId: 'r-2', backup: 'nightly', namespaces: ['production'], at: '2026-01-01T05:00:00Z' },
-    // Of an earlier backup of the same name.
-    { recoveryId: 'r-3', backup: 'nightly', namespaces: ['staging'], at: '2025-12-02T00:00:00Z' },
-  ];
-  return judgeBackups(asked, { facts: { ...facts, ...change }, health: answer(health), proofs }, now);
-}
-
-const named = ({ points }: ClusterBackups) => points.map(({ name }) => name);
+import { backup, claim } from '../cluster-backup/facts.ts';
+import { answer, silence } from '../readiness/facts.ts';
+import {
+  facts,
+  files,
+  held,
+  judged,
+  named,
+  now,
+  objects,
+  onCeph,
+  onEbs,
+  region,
+  savedVolume,
+  snapshot,
+  survey,
+} from './point-facts.ts';
 
 describe('restore points', () => {
   it('are those of all tools, newest first, with where they lie and when they were last restored from', () => {
@@ -200,9 +153,16 @@ it('what anybody may send as a proof is one only when it can be', () => {
     {},
     { ...good, namespaces: [1] },
     { ...good, at: 'x' },
+    undefined,
+    { ...good, at: 2001 },
+    { ...good, recoveryId: 1 },
+    { ...good, backup: 1 },
+    { ...good, namespaces: ['shop', 1] },
     { ...good, at: '2099-01-01T00:00:00Z' },
   ];
   expect(acceptedProofs([...others, good], now)).toEqual([good]);
+  const ofVolume = { ...good, backup: null, at: new Date(now).toISOString() };
+  expect(acceptedProofs([ofVolume], now)).toEqual([ofVolume]);
   expect(acceptedProofs(null, now)).toEqual([]);
 });
 

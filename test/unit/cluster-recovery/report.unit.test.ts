@@ -76,3 +76,25 @@ it('the report says in words when each layer was back, and what each claim lost'
   expect(text).toMatch(/\| claim \| bank\/c \| unknown \| not recovered: no-snapshot \|/);
   expect(layerSections({} as Report)).toEqual([]);
 });
+
+it('a layer whose parts had nothing to do was well, and lost nothing', () => {
+  const ended = { etcd: back('control-plane', 60, { status: 'nothing-to-do' }) };
+  const report = reportOf(work, { ...memory, ended }, 0);
+  expect(report.layers?.[1]).toMatchObject({ outcome: 'well', recoveryTimeSeconds: null });
+  expect(report.recoveryPoints).toEqual([]);
+  expect(report).not.toHaveProperty('recoveryPoint');
+});
+
+it('each namespace counts only its own claims and restores; the whole has no figure while a layer is open', () => {
+  const ended = {
+    a: back('data', 900, { claim: 'shop/a', status: 'partial' }),
+    shop: back('applications', 300, { namespaces: ['shop'] }),
+    web: back('applications', 1_200, { namespaces: ['web'] }),
+  };
+  const report = reportOf(work, { ...memory, ended, through: ['data'] }, 0);
+  expect(report.recoveryPoints?.slice(1)).toMatchObject([
+    { name: 'shop', seconds: 900, basis: 'shop/a: 900 s ago' },
+    { name: 'web', basis: '1200 s ago' },
+  ]);
+  expect(report).not.toHaveProperty('recoveryPoint');
+});

@@ -3,6 +3,7 @@ import type { LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { ConsistencyCheckInput } from '../../../workflows/consistency-check/contract.ts';
 import { decide, placeOf } from '../../../workflows/consistency-check/decide.ts';
+import { verify } from '../../../workflows/consistency-check/verify.ts';
 
 const check: LocatedCheck = {
   ...{ name: 'orders', declared: true, kind: 'postgresql', namespace: 'shop', pod: 'db-0', container: 'db' },
@@ -71,7 +72,20 @@ it('the plan names what is not checked, what was passed over, and the baseline',
 it.each([
   [check, 'pod shop/db-0 (container db)'],
   [{ ...check, container: null, port: 8080 }, 'pod shop/db-0 port 8080'],
-  [{ ...check, pod: null, because: 'no pod' }, 'namespace shop: no pod'],
+  [{ ...check, container: null }, 'pod shop/db-0'],
+  [{ ...check, pod: null, because: 'none is ready' }, 'namespace shop: none is ready'],
 ])('the plan names the place: %#', (given, place) => {
   expect(placeOf(given)).toBe(place);
+});
+
+it('neither a check without an answer nor a claim without a check is proved', async () => {
+  const unchecked = [{ claim: 'shop/uploads', why: 'no pod mounts it' }];
+  const verdict = decide(admitted({ namespace: 'shop' }), { located: { checks: [check], unchecked }, found: null });
+  if (verdict.kind !== 'proceed') throw new Error(verdict.message);
+  expect(verdict.draft.summary).toContain('in namespace shop of prod');
+  const evidence = await Promise.all(verify(verdict.work, { answers: {}, baseline: null }).map(({ run }) => run()));
+  expect(evidence).toMatchObject([
+    { target: 'orders in namespace shop', outcome: 'unknown' },
+    { target: 'claim shop/uploads', outcome: 'unknown' },
+  ]);
 });

@@ -81,6 +81,23 @@ describe('a drill', () => {
     expect(decide(admitted, { ...facts, ...change } as DrillFacts)).toMatchObject({ kind: 'refuse', code });
   });
 
+  it('warns of other names, of leftovers and of having nothing to compare with, each only where it applies', () => {
+    const { approvalBecause: _asked, ...unasked } = draft;
+    const planned = (change: object) =>
+      decide(admitted, { ...facts, restore: { ...facts.restore, draft: unasked }, ...change } as DrillFacts);
+    expect(planned({ earlier: { drills: [{ phases: [] }], skipped: [] } })).toMatchObject({
+      draft: { warnings: ['a warning'] },
+    });
+    const crowded = {
+      names: { shop: 'shop', web: 'drill-web' },
+      ground: { ...apart, leftovers: [{ recoveryId: 'r-0' }] },
+    };
+    const warnings = [/taken: web as drill-web$/, /r-0$/, /no earlier drill/, /a warning/].map((text) =>
+      expect.stringMatching(text),
+    );
+    expect(planned(crowded)).toMatchObject({ draft: { warnings } });
+  });
+
   it('is not executed while the bucket of the source could be written to', () => {
     const verdict = decide(admitted, { ...facts, store: { ...facts.store, readCredential: null } });
     expect(verdict).toMatchObject({ draft: { preconditions: [{ met: false, blocking: true }] } });
@@ -101,6 +118,15 @@ describe('isolation', () => {
     expect(judgeProbe('out of reach', answer).outcome).toBe(outcome);
   });
 
+  it.each([
+    ['open', 'reaches api:443'],
+    ['unknown', 'could not try api:443'],
+    ['closed', 'none of api:443'],
+  ] as const)('names the endpoint that is %s', (outcome, detail) => {
+    const endpoints = [{ endpoint: 'api:443', outcome }];
+    expect(judgeProbe('out of reach', { from: 'pod a/b', control: 'open', endpoints }).detail).toContain(detail);
+  });
+
   it('of the ground needs an answer to each question', () => {
     const outcomes = judgeGround({ cluster: 'prod', drillCluster: 'dr' }, apart).map(({ outcome }) => outcome);
     expect(outcomes).toEqual(['proved', 'proved']);
@@ -114,6 +140,7 @@ describe('names in the drill cluster', () => {
 
   it('are names of namespaces also where the own one is as long as it may be', () => {
     for (const name of drillNames('n'.repeat(63))) expect(name.length).toBeLessThanOrEqual(63);
+    expect(drillNames(`a-${'n'.repeat(51)}--rest`)[1]).toBe(`drill-a-${'n'.repeat(51)}`);
   });
 });
 
@@ -129,7 +156,7 @@ describe('a target', () => {
   });
   const targets = { recoveryTimeSeconds: 60, recoveryPointSeconds: null };
   it.each([
-    [59, 'proved'],
+    [60, 'proved'],
     [61, 'disproved'],
     [null, 'unknown'],
   ])('of 60 s is, after %s s, %s', (seconds, outcome) => {

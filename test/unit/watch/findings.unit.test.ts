@@ -5,7 +5,13 @@ import { wantedSchedules } from '../../../client/schedules/wanted.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { JudgedTarget } from '../../../workflows/readiness/contract.ts';
-import { drillFinding, incidentOf, readinessFinding, wellAgain } from '../../../workflows/watch/findings.ts';
+import {
+  drillFinding,
+  incidentOf,
+  readinessFinding,
+  unseenFinding,
+  wellAgain,
+} from '../../../workflows/watch/findings.ts';
 
 const now = Date.parse('2026-12-24T00:00:00Z');
 const drills = (...held: (readonly [status: string, startedAt: string])[]) => ({
@@ -16,7 +22,7 @@ const drills = (...held: (readonly [status: string, startedAt: string])[]) => ({
 it.each([
   ['one of last month', drills(['recovered', '2026-11-24T00:00:00Z']), null],
   ['one that found problems', drills(['failed', '2026-12-23T00:00:00Z'], ['partial', '2026-11-24T00:00:00Z']), null],
-  ['none but of last summer', drills(['recovered', '2026-08-01T00:00:00Z']), /2026-08-01/],
+  ['none but of last summer', drills(['recovered', '2026-08-01T00:00:00Z']), /2026-08-01\.$/],
   [
     'none that took place',
     drills(['refused', '2026-12-23T00:00:00Z'], ['failed', '2026-12-23T00:00:00Z']),
@@ -67,4 +73,42 @@ it('the schedule knows where drills take place', () => {
   const drill = 'recovery-drill: {every: 90d, input: {drillCluster: dr, backup: latest}}';
   expect(wanted(`{readiness: {every: 1d}, ${drill}}`)).toEqual([{ cluster: 'prod', drillCluster: 'dr' }]);
   expect(() => wanted('{readiness: {every: 1d, input: {dryRun: true}}}')).toThrow('readiness.input');
+});
+
+it('a notice is urgent, bounded, and gives only the reasons that stop a recovery', () => {
+  const names = [...'abcdefg'];
+  const reason = {
+    question: 'recoverable',
+    readiness: 'not-ready',
+    targets: names,
+    detail: 'no backup',
+    next: 'Take one.',
+  };
+  const others = [{ question: 'in-time' }, { readiness: 'at-risk' }].map((change) => ({
+    ...reason,
+    detail: 'late',
+    ...change,
+  }));
+  const find = (count: number) =>
+    readinessFinding({
+      cluster: 'prod',
+      targets: names.slice(0, count).map((name) => target(name, 'no')),
+      reasons: [...others, ...Array(11).fill(reason)],
+    } as never);
+  expect(find(7)).toMatchObject({
+    urgent: true,
+    title: expect.stringMatching(/namespace e and 2 more$/),
+    lines: Array(10).fill('a, b, c, d, e: no backup. Take one.'),
+  });
+  expect(find(5)?.title).toMatch(/namespace e$/);
+});
+
+it('a cluster that nobody could look at is urgent too', () => {
+  const failure = { code: 'unavailable', message: 'no answer', next: 'Check the API.' } as Parameters<
+    typeof unseenFinding
+  >[1];
+  expect(unseenFinding('prod', failure)).toMatchObject({
+    urgent: true,
+    lines: ['unavailable: no answer', 'Check the API.'],
+  });
 });
