@@ -112,8 +112,9 @@ async function judge(mutant: string): Promise<Verdict> {
   const loading = [...coverage].filter((one) => one[1].loading.has(mutant) && !runInto.includes(one));
   const covering = [...runInto, ...loading.slice(0, mostLoading)];
   if (covering.length === 0) return 'not covered';
-  // What noticed the neighbours of a mutant mostly notices it as well; else the quickest first.
-  covering.sort(([a, { ms }], [b, other]) => (kills.get(b) ?? 0) - (kills.get(a) ?? 0) || ms - other.ms);
+  // What noticed the neighbours of a mutant mostly notices it as well, and is asked first unless it takes much longer than others.
+  const promise = ([testFile, { ms }]: readonly [string, Coverage]) => ((kills.get(testFile) ?? 0) + 0.2) / ms;
+  covering.sort((one, other) => promise(other) - promise(one));
   for (const [testFile, covered] of covering) {
     if (!(await notices(testFile, covered, mutant))) continue;
     for (const [name, count] of kills) kills.set(name, count * 0.9);

@@ -15,8 +15,8 @@ const usage = `npm run mutate [-- FILES] [--survivors] [--every N] [--tests PATH
 FILES     modules, or folders of them; by default all decisions (test/mutation/decisions.ts)
 --survivors  skips what an earlier run noticed, while the module and that test file are unchanged
 --every N   judges every Nth mutant, for an estimate within minutes; leaves docs/track-record.md as it is
---tests PATH  asks only the unit tests below it, for a lower bound within minutes; leaves it as it is, too
---no-write  leaves it as it is`;
+--tests PATH  asks only the unit tests below it, which is much faster and gives a lower bound
+--no-write  leaves docs/track-record.md as it is`;
 
 const { values, positionals } = readOptions(
   {
@@ -57,8 +57,6 @@ if (!Number.isInteger(every) || every < 1) {
   process.exit(1);
 }
 
-const isWhole = every === 1 && values.tests.includes('test');
-
 const before = noticedBefore();
 before.pin(wanted);
 const made = await mutantsOf(wanted);
@@ -90,7 +88,7 @@ function record(file: string): void {
   const score = { file, mutants: own.length, noticed: own.filter(({ id }) => noticed.has(id)).length, on };
   measured.push(score);
   console.log(renderScore(score));
-  if (!isWhole || !values.write) return;
+  if (every > 1 || !values.write) return;
   const document = readFileSync(trackRecord, 'utf8');
   const others = readScores(document).filter((other) => existsSync(other.file) && other.file !== file);
   writeFileSync(
