@@ -77,7 +77,10 @@ export async function putBackReplaced(
       left.push(`${told}: ${live.silence(resource) ?? 'its kind is not served'}`);
       continue;
     }
-    if ((await findObject(cluster, kind, object.metadata, deps.pace.signal())) !== null) continue;
+    const there = await findObject(cluster, kind, object.metadata, deps.pace.signal());
+    if (there?.metadata.deletionTimestamp !== undefined)
+      left.push(`${told}: it is being deleted, and a finalizer holds it`);
+    if (there !== null) continue;
     try {
       await cluster.create(kind, cleanDefinition(object));
       back.push(told);

@@ -7,6 +7,7 @@ import { comparable, differences } from './comparable.ts';
 import { lostFields } from './created-object.ts';
 import type { LiveKinds } from './live-kinds.ts';
 import { mergePatchOf } from './merge-patch-of.ts';
+import { recreationObstacle } from './recreation.ts';
 import type { SavedObject } from './saved-objects.ts';
 
 /** An object of the backup by the names that it gets in the cluster. */
@@ -15,7 +16,7 @@ export interface Wanted extends Omit<PlannedObject, 'action'> {
 }
 
 export interface Comparing {
-  readonly cluster: Pick<KubernetesPort, 'rehearsePatch'>;
+  readonly cluster: Pick<KubernetesPort, 'rehearsePatch' | 'dryRun'>;
   readonly live: LiveKinds;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping'>;
   readonly modifiers: Modifiers;
@@ -64,7 +65,9 @@ export async function againstLive(
     ? 'the API refuses the change: a field is immutable'
     : 'the API refuses the change';
   if (options.existing === 'update') return { action: 'conflict', why, differs };
-  const kept = neverRecreatedBecause(resource, found);
+  const kept =
+    neverRecreatedBecause(resource, found) ??
+    (await rehearse('patch', () => recreationObstacle(cluster, { kind, saved, found, mapping })));
   return kept === null
     ? { action: 'recreate', why, differs }
     : { action: 'conflict', why: `${why}, and ${kept}`, differs };

@@ -105,7 +105,7 @@ export function failureOf(
       return {
         object,
         reason: `${planned.why ?? 'it cannot be changed'}: ${differing(planned)}`,
-        next: 'Start again with existing "recreate", or change it by hand.',
+        next: 'Change it by hand, or start again with existing "recreate" once nothing that the reason names prevents its deletion.',
       };
     case 'unserved':
       return {
