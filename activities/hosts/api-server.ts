@@ -28,6 +28,8 @@ function readyz(host: Host): Promise<{ status: number; text: string }> {
         answer.on('data', (part: string) => {
           text += part;
         });
+        // A server that dies or stalls within its answer never ends it.
+        answer.on('error', () => resolve({ status: 0, text: '' }));
         answer.on('end', () => resolve({ status: answer.statusCode ?? 0, text }));
       },
     );

@@ -55,7 +55,11 @@ function takeOut(list: YAMLSeq, flag: string): number | null {
 /** The parked manifest as it was before this recovery changed it, beside it. */
 export function keepManifest({ settings: { parked } }: Host, file: string, recoveryId: string): string {
   const kept = inside(parked, `${file}.before-${recoveryId}`);
-  if (!existsSync(kept)) copyFileSync(join(parked, file), kept);
+  if (existsSync(kept)) return kept;
+  // A repeat rebuilds the manifest from this copy, so it gets its name only when it is complete.
+  const unfinished = inside(parked, `${file}.new`);
+  copyFileSync(join(parked, file), unfinished);
+  renameSync(unfinished, kept);
   return kept;
 }
 

@@ -22,6 +22,8 @@ const keptCharacters = 4_000_000;
 /** Runs a program to its end. Throws RekindleError `host-not-ready` when there is no such program, `unavailable` at the limit. */
 export function runTool({ program, args, env, limitSeconds, signal }: ToolCall): Promise<ToolResult> {
   return new Promise((resolve, reject) => {
+    // A signal that is aborted already fires no event.
+    signal?.throwIfAborted();
     const child = spawn(program, args, {
       env,
       stdio: ['ignore', 'pipe', 'pipe'],

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { KeyRing } from '../../config/keys/key-ring.ts';
 import { seal, unsealed } from '../../config/keys/sealed-document.ts';
@@ -29,10 +29,11 @@ export async function saveHostFiles(
   input: RecoveryIdentity & { readonly region: string; readonly bucket: string },
 ): Promise<SavedHostFiles> {
   const { cluster, host: name, manifests, parked, pki } = host.settings;
-  const files = [manifests, parked, pki]
-    .flatMap(filesBelow)
-    .filter((path) => sealing !== null || !secret(path))
-    .map((path): SavedFile => ({ path, mode: 0o600, content: readFileSync(path).toString('base64') }));
+  const files = [
+    ...filesBelow(manifests),
+    ...filesBelow(parked),
+    ...filesBelow(pki).filter((path) => sealing !== null || isPublic(path)),
+  ].map((path): SavedFile => ({ path, mode: 0o600, content: readFileSync(path).toString('base64') }));
   const packed = gzipSync(JSON.stringify({ version: 1, host: name, files }));
   const key = `hosts/${cluster}/${name}/${input.recoveryId}.json`;
   const document = sealing === null ? { version: 1, packed: packed.toString('base64') } : seal(sealing, key, packed);
@@ -54,8 +55,8 @@ export async function saveHostFiles(
   };
 }
 
-function secret(path: string): boolean {
-  return !/\.(crt|pub)$/.test(path) && !/manifests|parked/.test(dirname(path));
+function isPublic(path: string): boolean {
+  return /\.(crt|pub)$/.test(path);
 }
 
 function filesBelow(folder: string): string[] {

@@ -29,13 +29,13 @@ function pageOf(id: number, kind: number, count: number): Buffer {
   return page;
 }
 
-function metaPage(id: number, transaction: bigint): Buffer {
+export function metaPage(id: number, transaction: bigint, root = 2n): Buffer {
   const page = pageOf(id, flags.meta, 0);
   const body = page.subarray(16);
   body.writeUInt32LE(0xed0cdaed, 0);
   body.writeUInt32LE(2, 4);
   body.writeUInt32LE(pageBytes, 8);
-  body.writeBigUInt64LE(2n, 16);
+  body.writeBigUInt64LE(root, 16);
   body.writeBigUInt64LE(transaction, 48);
   let sum = 0xcbf29ce484222325n;
   for (const byte of body.subarray(0, 56)) sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
@@ -43,7 +43,7 @@ function metaPage(id: number, transaction: bigint): Buffer {
   return page;
 }
 
-function branchPage(id: number, children: readonly number[]): Buffer {
+export function branchPage(id: number, children: readonly number[]): Buffer {
   const page = pageOf(id, flags.branch, children.length);
   for (const [index, child] of children.entries()) page.writeBigUInt64LE(BigInt(child), 16 + index * 16 + 8);
   return page;
@@ -55,7 +55,7 @@ interface LeafEntry {
   readonly bucket?: boolean;
 }
 
-function leafPage(id: number, entries: readonly LeafEntry[]): Buffer {
+export function leafPage(id: number, entries: readonly LeafEntry[]): Buffer {
   const page = pageOf(id, flags.leaf, entries.length);
   let free = 16 + entries.length * 16;
   for (const [index, { key, value, bucket = false }] of entries.entries()) {
@@ -72,7 +72,7 @@ function leafPage(id: number, entries: readonly LeafEntry[]): Buffer {
 }
 
 /** Main revision, an underscore, the number within its transaction. */
-function revisionBytes(revision: number): Buffer {
+export function revisionBytes(revision: number): Buffer {
   const bytes = Buffer.alloc(17);
   bytes.writeBigUInt64BE(BigInt(revision), 0);
   bytes.write('_', 8);
@@ -80,6 +80,6 @@ function revisionBytes(revision: number): Buffer {
 }
 
 /** The first field of mvccpb.KeyValue. */
-function keyValue(key: string): Buffer {
+export function keyValue(key: string): Buffer {
   return Buffer.concat([Buffer.from([0x0a, key.length]), Buffer.from(key)]);
 }

@@ -8,12 +8,16 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { varint } from './varint.ts';
 
 const header = 16;
+/** Far beyond the few values of a page. Node aborts the whole process at a read of 2 GiB, which a damaged length may ask for. */
+const longestPage = 2 ** 28;
 const magic = 0xed0cdaed;
 const flags = { branch: 0x01, leaf: 0x02, meta: 0x04 } as const;
 
 interface Database {
   readonly file: FileHandle;
   readonly pageSize: number;
+  /** In a tree no page is reached twice; in a damaged file one may lead back to itself. */
+  readonly visited: Set<number>;
 }
 
 /** Whether the file begins as a whole database does: its meta page and its root can be read. */
@@ -22,7 +26,7 @@ export async function opensAsDatabase(path: string): Promise<boolean> {
     const file = await open(path, 'r');
     try {
       const { pageSize, root } = await newestMeta(file);
-      await readPage({ file, pageSize }, root);
+      await readPage({ file, pageSize, visited: new Set() }, root);
       return true;
     } finally {
       await file.close();
@@ -62,7 +66,7 @@ async function inBucketOfKeys<T>(path: string, use: (database: Database, root: n
   const file = await open(path, 'r');
   try {
     const { pageSize, root } = await newestMeta(file);
-    const database = { file, pageSize };
+    const database = { file, pageSize, visited: new Set<number>() };
     for await (const { key, value, bucket } of entries(database, root)) {
       if (bucket && key.toString() === 'key') return await use(database, Number(value.readBigUInt64LE(0)));
     }
@@ -118,10 +122,13 @@ function* entriesOf(page: Buffer, pageId: number): Generator<Entry | { readonly 
 }
 
 /** The page with the pages that it flows over into. */
-async function readPage({ file, pageSize }: Database, pageId: number): Promise<Buffer> {
+async function readPage({ file, pageSize, visited }: Database, pageId: number): Promise<Buffer> {
+  if (visited.has(pageId)) throw new Error(`page ${pageId} is reached twice`);
+  visited.add(pageId);
   const first = await readAt(file, pageId * pageSize, pageSize);
   if (Number(first.readBigUInt64LE(0)) !== pageId) throw new Error(`page ${pageId} is damaged`);
   const overflow = first.readUInt32LE(12);
+  if (overflow * pageSize > longestPage) throw new Error(`page ${pageId} is damaged`);
   return overflow === 0 ? first : readAt(file, pageId * pageSize, (overflow + 1) * pageSize);
 }
 

@@ -10,6 +10,7 @@ import {
   rmSync,
   statfsSync,
   statSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
@@ -78,8 +79,11 @@ export async function downloadSnapshot(
   if (found === null) throw new RekindleError('no-etcd-snapshot', `${uri} is not there`);
   const hash = createHash('sha256');
   try {
-    await pipeline(found.body, hashing(hash), createWriteStream(file, { mode: 0o600 }), { signal });
+    // Made first: a stream that fails at once would create the file after it was removed.
+    writeFileSync(file, '', { mode: 0o600 });
+    await pipeline(found.body, hashing(hash), createWriteStream(file, { flags: 'r+' }), { signal });
   } catch (cause) {
+    found.body.destroy();
     rmSync(file, { force: true });
     if (signal.aborted) throw cause;
     const full = (cause as NodeJS.ErrnoException).code === 'ENOSPC';

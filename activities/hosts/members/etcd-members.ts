@@ -106,7 +106,12 @@ export async function etcdClusterFacts(
   const telling = withLeader.length > 0 ? withLeader : alive;
   if (alive.length === 0) return { members: [], statuses, silent, alarms: [], hashes: [], hashRevision: null };
   const [members, alarms] = await Promise.all([
-    ask<MembersAnswer>(host, telling, ['member', 'list', '--consistency=s'], signal, limit),
+    ask<MembersAnswer>(host, telling, ['member', 'list', '--consistency=s'], signal, limit).then(
+      // Before 3.6 etcdctl rejects that flag, and lists the members only through a leader.
+      (listed) =>
+        listed ??
+        (withLeader.length === 0 ? null : ask<MembersAnswer>(host, withLeader, ['member', 'list'], signal, limit)),
+    ),
     // Only a leader reports alarms; without one the question would run out of its time.
     withLeader.length === 0
       ? null

@@ -10,14 +10,15 @@ import { type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
 let here: HostFolder;
 let authority: KeyedCertificate;
 let server: Server;
-let answer: { status: number; text: string; path?: string | undefined };
+let answer: { status: number; text: string; cut?: boolean; path?: string | undefined };
 
 beforeAll(async () => {
   authority = await makeAuthority('kubernetes');
   const leaf = await makeLeaf(authority, { commonName: 'api', usages: ['server'], dnsNames: ['kubernetes'] });
   server = createServer({ cert: leaf.certificate, key: leaf.key }, ({ url }, response) => {
     answer.path = url;
-    response.writeHead(answer.status).end(answer.text);
+    if (answer.cut) response.write(answer.text, () => response.destroy());
+    else response.writeHead(answer.status).end(answer.text);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
 });
@@ -58,5 +59,10 @@ it('one that does not answer, or is another one, is told as such', async () => {
   await expect(wait()).rejects.toThrow('prod-1: /readyz answers nothing (waited');
   listenOn((server.address() as AddressInfo).port);
   here.write('pki/ca.crt', (await makeAuthority('kubernetes')).certificate);
+  await expect(wait()).rejects.toThrow('prod-1: /readyz answers nothing (waited');
+});
+
+it('one that dies within its answer is not waited for beyond the limit', async () => {
+  answer.cut = true;
   await expect(wait()).rejects.toThrow('prod-1: /readyz answers nothing (waited');
 });

@@ -77,3 +77,14 @@ it('a question that is not answered is told as such; without a leader nobody is 
 it('a port that is closed is known at once not to answer', async () => {
   expect(await memberStatus(here.host, 'http://127.0.0.1:1')).toBeNull();
 });
+
+it('an etcdctl before 3.6, which has no --consistency, lists the members through their leader', async () => {
+  here.write(
+    'etcdctl',
+    here.read('etcdctl').replace('case "$*" in', 'case "$*" in *--consistency=s*) exit 1 ;;'),
+    0o755,
+  );
+  expect(await facts()).toMatchObject({ members: [{}, {}, {}], unanswered: [] });
+  for (const index of ids.keys()) etcd.says(index, { leader: '0' });
+  expect(await facts()).toMatchObject({ members: [], unanswered: ['members'] });
+});
