@@ -5,7 +5,7 @@ import { readOptions } from '../read-options.ts';
 import { bundle } from './bundle.ts';
 import { compiling } from './compiling.ts';
 import { decisions } from './decisions.ts';
-import { type Mutant, mutantsOf } from './mutants.ts';
+import { type Mutant, mutantsOf, narrowedTo } from './mutants.ts';
 import { noticedBefore } from './remembered.ts';
 import { readScores, renderScore, renderScores, type Score } from './score.ts';
 import { verdicts } from './verdicts.ts';
@@ -14,7 +14,7 @@ const usage = `npm run mutate [-- FILES] [--survivors] [--every N] [--tests PATH
 
 FILES     modules, or folders of them; by default all decisions (test/mutation/decisions.ts)
 --survivors  skips what an earlier run noticed, while the module and that test file are unchanged
---every N   judges every Nth mutant, for an estimate within minutes; leaves docs/track-record.md as it is
+--every N   judges one in N, drawn at random, for an estimate within minutes; leaves docs/track-record.md as it is
 --tests PATH  asks only the unit tests below it, which is much faster and gives a lower bound
 --no-write  leaves docs/track-record.md as it is`;
 
@@ -60,7 +60,8 @@ if (!Number.isInteger(every) || every < 1) {
 const before = noticedBefore();
 before.pin(wanted);
 const made = await mutantsOf(wanted);
-const chosen = made.mutants.filter((_mutant, index) => index % every === 0);
+// Drawn afresh each time: tests that were written for the survivors of one sample must not flatter the next.
+const chosen = made.mutants.filter(() => Math.random() * every < 1);
 const skipped = new Set(values.survivors ? chosen.filter(before.has) : []);
 const open = compiling(chosen.filter((mutant) => !skipped.has(mutant)));
 const mutants = [...skipped, ...open];
@@ -69,7 +70,7 @@ const unitTests = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((name) => `test/${name}`)
   .filter((name) => name.endsWith('.unit.test.ts') && !notAsked.test(name) && isBelow(values.tests)(name));
 before.pin(unitTests);
-const { code, imports } = await bundle(unitTests, made.modules);
+const { code, imports } = await bundle(unitTests, narrowedTo(open, made.modules));
 const loadedBy = (name: string) => imports.get(name)?.size ?? 0;
 const asked = unitTests
   .filter((name) => wanted.some((file) => imports.get(name)?.has(file)))

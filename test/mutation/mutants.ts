@@ -39,3 +39,16 @@ export async function mutantsOf(files: readonly string[]): Promise<MutatedModule
   });
   return { mutants, modules: new Map(made.files.map((file) => [file.name, file.content])) };
 }
+
+/** The modules with the switches of these mutants alone. Coverage is not counted while a mutant is active: in a loop it costs more than the code. */
+export function narrowedTo(mutants: readonly Mutant[], modules: MutatedModules['modules']): MutatedModules['modules'] {
+  const ids = new Set(mutants.map(({ id }) => `"${id}"`));
+  const narrowed = (text: string) =>
+    text
+      .replace(/stryMutAct_\w+\(("\d+")\)/g, (call, id: string) => (ids.has(id) ? call : 'false'))
+      .replace(/stryCov_(\w+)\(("[\d", ]+)\)/g, (_call, suffix: string, list: string) => {
+        const kept = list.split(', ').filter((id) => ids.has(id));
+        return kept.length === 0 ? 'void 0' : `stryNS_${suffix}().activeMutant || stryCov_${suffix}(${kept.join()})`;
+      });
+  return new Map([...modules].map(([file, text]) => [file, narrowed(text)]));
+}

@@ -33,11 +33,12 @@ export interface EtcdAnswers {
 
 const program = `#!/bin/sh
 cd "\${0%/*}/etcd-answers" || exit 1
+show() { read -r line < "$1"; printf '%s' "$line"; }
 case "$*" in
-  *'endpoint status'*) exec cat "status-\${ETCDCTL_ENDPOINTS##*:}" ;;
+  *'endpoint status'*) show "status-\${ETCDCTL_ENDPOINTS##*:}" ;;
   *'endpoint hashkv'*) echo '[{"HashKV": {"hash": 7, "compact_revision": 1}}]' ;;
-  *'member list'*) exec cat members ;;
-  *'alarm list'*) exec cat alarms ;;
+  *'member list'*) show members ;;
+  *'alarm list'*) show alarms ;;
   *)
     echo "$*" >> changes
     for name in members alarms; do [ -f "$name-after" ] && mv "$name-after" "$name"; done

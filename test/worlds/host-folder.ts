@@ -89,9 +89,5 @@ export function containerOf(pod: string, state: string, labels: Readonly<Record<
 /** Makes the runtime answer with these containers, and note in `asked` what it was asked. */
 export function setRuntime(here: HostFolder, containers: readonly object[], exitCode = 0): void {
   const answer = JSON.stringify({ containers });
-  here.write(
-    'crictl',
-    `#!/bin/sh\necho "$*" >> ${here.at('asked')}\ncat <<'X'\n${answer}\nX\nexit ${exitCode}\n`,
-    0o755,
-  );
+  here.write('crictl', `#!/bin/sh\necho "$*" >> ${here.at('asked')}\necho '${answer}'\nexit ${exitCode}\n`, 0o755);
 }

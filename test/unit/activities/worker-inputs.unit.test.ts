@@ -15,16 +15,14 @@ const refusal = (schema: z.ZodType, input: unknown) => {
   return issue === undefined ? null : issue.path.join('.');
 };
 
+/** Drawn once for all schemas: making the values costs more than judging them. */
+const anyJson = fc.sample(fc.jsonValue(), 200);
+
 it.each(schemas)('%s takes nothing that it does not know', (_name, schema) => {
   expect(schema.safeParse({ command: 'rm' }).error?.issues).toContainEqual(
     expect.objectContaining({ code: 'unrecognized_keys', keys: ['command'] }),
   );
-  fc.assert(
-    fc.property(fc.jsonValue(), (input) => {
-      expect(schema.safeParse(input).success).toBe(false);
-    }),
-    { numRuns: 200 },
-  );
+  expect(anyJson.filter((input) => schema.safeParse(input).success)).toEqual([]);
 });
 
 describe('a worker refuses', () => {

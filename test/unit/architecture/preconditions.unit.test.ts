@@ -4,6 +4,7 @@ import { readRepositoryFile, repositoryPaths } from './source-file.ts';
 
 /** Preconditions that say the same whether they are met or not: `detail` is a fixed text, `met` is not. */
 function fixedDetails(path: string, text: string): string[] {
+  if (!/\bmet\b/.test(text)) return [];
   const found: string[] = [];
   new Visitor({
     ObjectExpression({ properties }) {

@@ -134,14 +134,18 @@ it('what a recovery asks for is let through', async () => {
 it('no input at all makes an agent fail in another way than by a short refusal', async () => {
   const names = Object.keys(agent).filter((name) => !['readHostFacts', 'readSurvivingData'].includes(name));
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...names), fc.anything(), async (name, input) => {
-      const refusal = await ask(name, input)?.then(
-        () => null,
-        (error: unknown) => error,
-      );
-      expect(refusal).toMatchObject({ code: 'invalid-input' });
-      expect((refusal as Error).message.length).toBeLessThan(400);
-    }),
+    fc.asyncProperty(
+      fc.constantFrom(...names),
+      fc.constantFrom(...fc.sample(fc.anything(), 200)),
+      async (name, input) => {
+        const refusal = await ask(name, input)?.then(
+          () => null,
+          (error: unknown) => error,
+        );
+        expect(refusal).toMatchObject({ code: 'invalid-input' });
+        expect((refusal as Error).message.length).toBeLessThan(400);
+      },
+    ),
     { numRuns: 2_000 },
   );
 });

@@ -9,7 +9,7 @@ import { answersPeers, greets } from '../../../activities/hosts/members/answers.
 import { loadAgentSettings } from '../../../config/agent.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 
-const soonMs = 300;
+const soonMs = 100;
 const patientMs = 5_000;
 let folder: string;
 let host: Host;

@@ -39,7 +39,7 @@ function listenOn(port: number): void {
     JSON.stringify({ metadata: { name: 'kube-apiserver' }, spec: { containers: [{ command }] } }),
   );
 }
-const wait = () => waitApiServerReady(here.host, 0.5, new TestPace());
+const wait = () => waitApiServerReady(here.host, 0.1, new TestPace());
 
 it('it is ready when all of its checks pass', async () => {
   expect(await wait()).toBe('prod-1: /readyz is ok, 2 checks');

@@ -80,7 +80,7 @@ describe('containers of a static pod', () => {
 
   it('count against a proof and are never stopped where nothing tells whose they are', async () => {
     setRuntime(here, [{ ...containerOf('etcd', 'RUNNING'), labels: {} }]);
-    const stopping = stopPods(here.host, { pods: ['etcd'], limitSeconds: 5, graceSeconds: 1 }, new TestPace());
+    const stopping = stopPods(here.host, { pods: ['etcd'], limitSeconds: 0.2, graceSeconds: 0.1 }, new TestPace());
     await expect(stopping).rejects.toMatchObject({ code: 'static-pod-running' });
     expect(here.read('asked')).not.toContain('stop');
   });

@@ -93,7 +93,7 @@ describe('a member is added', () => {
 
 describe('a learner becomes a voter', () => {
   const promote = () =>
-    promoteLearner(here.host, { endpoints: etcd.endpoints, memberId: three, limitSeconds: 0.5 }, new TestPace());
+    promoteLearner(here.host, { endpoints: etcd.endpoints, memberId: three, limitSeconds: 0.1 }, new TestPace());
 
   it('once it has what the leader has, and once only', async () => {
     etcd.list(third(true));
@@ -146,7 +146,7 @@ describe('alarms are cleared', () => {
 describe('etcd is healthy', () => {
   const wait = (clearLeftAlarms: boolean, minimumRevision = 100) => {
     const members = ['prod-1', 'prod-2', 'prod-3'];
-    const input = { endpoints: etcd.endpoints, members, minimumRevision, limitSeconds: 0.5, clearLeftAlarms };
+    const input = { endpoints: etcd.endpoints, members, minimumRevision, limitSeconds: 0.1, clearLeftAlarms };
     return waitEtcdHealthy(here.host, input, new TestPace());
   };
 

@@ -71,7 +71,7 @@ it('a pod that hangs beyond its grace is ended by the runtime, and proved stoppe
 
 it('a pod without such a grace has the time that the kubelet gives it', async () => {
   place(1);
-  await expect(stopPods(host, { pods, limitSeconds: 5 }, new TestPace())).rejects.toMatchObject({
+  await expect(stopPods(host, { pods, limitSeconds: 1.5 }, new TestPace())).rejects.toMatchObject({
     code: 'static-pod-running',
   });
   expect(asked()).not.toContain('stop');

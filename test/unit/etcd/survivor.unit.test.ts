@@ -24,7 +24,8 @@ afterEach(() => here.remove());
 it('takes the log along where --wal-dir has it elsewhere, and leaves no trace', async () => {
   const before = here.read('parked/etcd.yaml');
   // Nobody listens here, so it is waited for in vain.
-  await expect(startSurvivor(here.host, 'r1', new TestPace())).rejects.toMatchObject({
+  const impatient = Object.assign(new TestPace(), { ends: () => 0 });
+  await expect(startSurvivor(here.host, 'r1', impatient)).rejects.toMatchObject({
     code: 'static-pod-not-started',
   });
   const copy = '/var/lib/etcd/rekindle-r1/survivor';

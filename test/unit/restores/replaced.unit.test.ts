@@ -86,6 +86,14 @@ describe('the undo', () => {
     });
   });
 
+  it('names an object whose deletion hangs: it will go once its finalizer does', async () => {
+    const input = await saved(planned('a'));
+    world.cluster.edit(secret, ref('a'), { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } });
+    expect((await putBackReplaced(world.deps, input)).left).toEqual([
+      expect.stringMatching(/^Secret shop\/a: .*finalizer/),
+    ]);
+  });
+
   it('has nothing to do where nothing was saved', async () => {
     const input = { cluster: 'prod', lists, ...holder, list: await world.list([]), saved: null };
     expect(await putBackReplaced(world.deps, input)).toEqual({ detail: 'nothing was deleted', left: [] });

@@ -108,7 +108,7 @@ describe('a tarball', () => {
   });
 
   it('that unpacks without end is refused before it has filled anything', async () => {
-    const bomb = gzipSync(Buffer.alloc(64 * 1024 * 1024));
+    const bomb = gzipSync(Buffer.alloc(4 * 1024 * 1024));
     const refused = read(bomb, { unpackedBytes: 1024 * 1024, objects: 10 });
     await expect(refused).rejects.toThrow('it unpacks to more than 1 MiB');
     const many = tarballOf(Array.from({ length: 11 }, (_, index) => secret(`a${index}`)));
