@@ -19,6 +19,8 @@ export interface Environment {
   readonly deployment: WorkerDeployment | null;
   /** REKINDLE_CODEC_KEYS: wins over `codec.keyFile`. Absolute. */
   readonly codecKeyFile: string | null;
+  /** REKINDLE_INSTALLATION, else `default`: installations that share a bucket see only the checkpoints saved under their own name. */
+  readonly installation: string;
   /** REKINDLE_UI_URL: address of the Temporal UI, for links. */
   readonly uiUrl: string | null;
   /** REKINDLE_METRICS_ADDRESS: `host:port` where the worker answers Prometheus; unset means no metrics endpoint. */
@@ -69,6 +71,7 @@ export function readEnvironment(variables: NodeJS.ProcessEnv = process.env): Env
     temporalNamespace: value('TEMPORAL_NAMESPACE'),
     deployment: deployment(value('TEMPORAL_DEPLOYMENT_NAME'), value('TEMPORAL_WORKER_BUILD_ID')),
     codecKeyFile: codecKeyFile === null ? null : resolve(codecKeyFile),
+    installation: installation(value('REKINDLE_INSTALLATION') ?? 'default'),
     uiUrl: url('REKINDLE_UI_URL', value('REKINDLE_UI_URL')),
     metricsAddress: address('REKINDLE_METRICS_ADDRESS'),
     healthAddress: address('REKINDLE_HEALTH_ADDRESS'),
@@ -88,6 +91,13 @@ function deployment(deploymentName: string | null, buildId: string | null): Work
       : ['TEMPORAL_WORKER_BUILD_ID', 'TEMPORAL_DEPLOYMENT_NAME'];
   throw new EnvironmentError(
     `${missing}: not set, although ${set} is. Set both, or neither for a worker without a version.`,
+  );
+}
+
+function installation(text: string): string {
+  if (/^\w[\w.-]{0,99}$/.test(text)) return text;
+  throw new EnvironmentError(
+    `REKINDLE_INSTALLATION: got ${JSON.stringify(text)}, expected up to 100 letters, digits, dots and hyphens, such as staging.`,
   );
 }
 

@@ -2,6 +2,7 @@ import { autoscalingInputs } from '../activities/autoscaling/input-schema.ts';
 import { backupStoreInputs } from '../activities/backup-stores/input-schema.ts';
 import { backupToolInputs } from '../activities/backup-tools/input-schema.ts';
 import { backupInputs } from '../activities/backups/input-schema.ts';
+import { checkpointInputs } from '../activities/checkpoints/input-schema.ts';
 import { claimInputs } from '../activities/claims/input-schema.ts';
 import { configurationInputs } from '../activities/configuration/input-schema.ts';
 import { coordinationInputs } from '../activities/coordination/input-schema.ts';
@@ -23,6 +24,7 @@ import { veleroInputs } from '../activities/velero/input-schema.ts';
 /** What each activity of a worker takes, by system. */
 export const activityInputs = {
   inventory: inventoryInputs,
+  checkpoints: checkpointInputs,
   coordination: coordinationInputs,
   claims: claimInputs,
   nodes: nodeInputs,

@@ -5,11 +5,12 @@ import { awsAutoScalingRegions } from '../activities/autoscaling/client.ts';
 import { createBackupStoreActivities } from '../activities/backup-stores/activities.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
 import { createBackupActivities } from '../activities/backups/activities.ts';
+import { createCheckpointActivities } from '../activities/checkpoints/activities.ts';
 import { createClaimActivities } from '../activities/claims/activities.ts';
 import { createConfigurationActivities } from '../activities/configuration/activities.ts';
 import { ageFiles } from '../activities/configuration/client.ts';
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
-import { createLeaseClient } from '../activities/coordination/client.ts';
+import { createLeaseClient, knowsRun } from '../activities/coordination/client.ts';
 import { createDatabaseActivities } from '../activities/databases/activities.ts';
 import { createDrillActivities, defaultProbeImage } from '../activities/drills/activities.ts';
 import { createEc2Activities } from '../activities/ec2/activities.ts';
@@ -47,7 +48,10 @@ import { clusterAddresses } from './cluster-addresses.ts';
 import { mergeActivities } from './merge-activities.ts';
 
 /** Every activity of the orchestrator by its Temporal name, on the real systems. The one place where systems meet activities. */
-export function createAllActivities({ inventory, codecKeyFile }: Settings, { client }: Pick<TemporalClient, 'client'>) {
+export function createAllActivities(
+  { inventory, codecKeyFile, environment }: Settings,
+  { client }: Pick<TemporalClient, 'client'>,
+) {
   let ring: KeyRing | null = null;
   const keys = () => {
     if (codecKeyFile !== null) ring ??= readKeyFile(codecKeyFile);
@@ -63,6 +67,7 @@ export function createAllActivities({ inventory, codecKeyFile }: Settings, { cli
     client,
     taskQueue: inventory.temporal.taskQueue,
     signal: () => Context.current().cancellationSignal,
+    asker: () => Context.current().info.workflowExecution?.workflowId,
   });
   const databases = {
     clusters,
@@ -76,7 +81,13 @@ export function createAllActivities({ inventory, codecKeyFile }: Settings, { cli
     stores: backupStoresOf(inventory),
   };
   const systems = {
-    inventory: createInventoryActivities({ inventory, inputSchemas }),
+    inventory: createInventoryActivities({ inventory, inputSchemas, checkpoints: codecKeyFile !== null }),
+    checkpoints: createCheckpointActivities({
+      regions: artefacts,
+      keys,
+      installation: environment.installation,
+      knownToTemporal: (run) => knowsRun(client, run),
+    }),
     coordination: createCoordinationActivities({ leases }),
     claims: createClaimActivities({ clusters }),
     nodes: createNodeActivities({ clusters, regions: machines }),

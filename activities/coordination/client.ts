@@ -23,9 +23,11 @@ export interface LeaseClientOptions {
   readonly taskQueue: string;
   /** Ends the wait for an answer when the activity is cancelled. */
   readonly signal: () => AbortSignal;
+  /** Workflow id of the run that asks. */
+  readonly asker?: () => string | undefined;
 }
 
-export function createLeaseClient({ client, taskQueue, signal }: LeaseClientOptions): LeaseClient {
+export function createLeaseClient({ client, taskQueue, signal, asker }: LeaseClientOptions): LeaseClient {
   const inTurn = limitConcurrency(updatesInFlight);
 
   const update = <Answer>(cluster: string, name: string, argument: unknown, updateId: string): Promise<Answer> =>
@@ -62,8 +64,30 @@ export function createLeaseClient({ client, taskQueue, signal }: LeaseClientOpti
   return {
     acquire: (cluster, request, updateId) => update<AcquireAnswer>(cluster, acquireUpdateName, request, updateId),
     release: (cluster, holder, updateId) => update<void>(cluster, releaseUpdateName, holder, updateId),
-    stateOf: (holder) => call(() => describe(client, holder)),
+    stateOf: (holder) =>
+      call(async () => {
+        const state = await describe(client, holder);
+        if (state.kind !== 'ended' || holder.workflowId === asker?.()) return state;
+        // The later run under its workflow id may have taken it over from a lost Temporal, and hold in its name.
+        const mayLiveOn = (await isRunning(client, holder.workflowId)) && !(await knowsRun(client, holder));
+        return mayLiveOn ? { kind: 'unknown-to-temporal' } : state;
+      }),
   };
+}
+
+/** Whether this Temporal has the history of that very run. */
+export async function knowsRun(client: Client, { workflowId, recoveryId }: RecoveryIdentity): Promise<boolean> {
+  try {
+    await client.workflow.getHandle(workflowId, recoveryId).describe();
+    return true;
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw translateTemporalError(error, false);
+  }
+}
+
+async function isRunning(client: Client, workflowId: string): Promise<boolean> {
+  return (await client.workflow.getHandle(workflowId).describe()).status.name === 'RUNNING';
 }
 
 /** The latest run under the holder's workflow id. */

@@ -40,6 +40,7 @@ const byStatus: Readonly<Record<number, Code>> = {
 /** Pure: an error of the Temporal client as ours; a cancelled call as Temporal's own cancellation. */
 export function translateTemporalError(error: unknown, cancelled: boolean): Error {
   if (cancelled) return new CancelledFailure('the call to the lease was cancelled');
+  if (error instanceof RekindleError) return error;
   const failure = (code: Code, message: string) => new RekindleError(code, message, { cause: error });
   if (error instanceof WorkflowUpdateFailedError) {
     return failure('internal', `the lease refused: ${error.cause?.message ?? error.message}`);

@@ -9,14 +9,21 @@ import type { InventoryActivities } from './contract.ts';
 export interface InventoryDependencies {
   readonly inventory: Inventory;
   readonly inputSchemas: Readonly<Partial<Record<Slug, z.ZodType>>>;
+  /** Whether this worker can save checkpoints. */
+  readonly checkpoints?: boolean;
 }
 
-export function createInventoryActivities({ inventory, inputSchemas }: InventoryDependencies): InventoryActivities {
+export function createInventoryActivities({
+  inventory,
+  inputSchemas,
+  checkpoints,
+}: InventoryDependencies): InventoryActivities {
   return {
     async admitRecovery({ slug, input }) {
       const schema = inputSchemas[slug];
       if (schema === undefined) throw new RekindleError('internal', `the scenario ${slug} has no input schema`);
-      return admit(inventory, schema, slug, input);
+      const admitted = admit(inventory, schema, slug, input);
+      return checkpoints ? { ...admitted, settings: { ...admitted.settings, checkpoints } } : admitted;
     },
     async readVeleroSettings({ cluster }) {
       const { velero, criticalNamespaces } = findCluster(inventory, cluster);

@@ -47,7 +47,8 @@ temporal server start-dev --db-filename rekindle-temporal.db --namespace ${quote
       : ['In another shell:']),
     codeBlock('export TEMPORAL_ADDRESS=127.0.0.1:7233\nnpx rekindle worker'),
     'Set the same in every shell in which you type `npx rekindle`. Agents need an address that they can reach (`--ip`, behind a firewall: it asks for no password). Later run `npx rekindle schedules apply` on the new ' +
-      'server. Then look for what a lost run left behind:',
+      'server. `npx rekindle doctor` names the recoveries that were under way: start each again and approve its plan to take it over. Without codec keys there are no ' +
+      'checkpoints to take over; then look for what a lost run left behind:',
     codeBlock(`
 ${aws} ec2 describe-volumes --filters Name=tag-key,Values=rekindle.io/recovery --query 'Volumes[].[CreateTime,VolumeId,State]' --output text
 ${aws} autoscaling describe-auto-scaling-groups --query 'AutoScalingGroups[?SuspendedProcesses[0]].[AutoScalingGroupName,SuspendedProcesses[].ProcessName]' --output json

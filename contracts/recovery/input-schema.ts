@@ -24,3 +24,18 @@ export const recoveryInputFields = {
   requestedBy: line(200).optional().describe('Who asked; filled in by the command line.'),
   requestProof: line(300).optional().describe('That `rekindle server` knows who asked; filled in by it.'),
 };
+
+/** Those of a scenario that saves checkpoints. */
+export const checkpointedInputFields = {
+  ...recoveryInputFields,
+  discardCheckpoint: z
+    .string()
+    .regex(
+      /^[0-9a-f]{12}$/,
+      'must be the id of a checkpoint: 12 hexadecimal digits, as the plan or the refusal names it',
+    )
+    .optional()
+    .describe(
+      'Do not take over the run that was lost with Temporal: discard this checkpoint of it, and plan from the present state.',
+    ),
+};

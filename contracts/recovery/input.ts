@@ -14,6 +14,8 @@ export interface RecoveryInput {
    * another, whose plan was approved with this one in it, asks nobody where they give the same.
    */
   readonly planHash?: string;
+  /** Id of the checkpoint of a lost run that is not to be taken over. */
+  readonly discardCheckpoint?: string;
   /** Who started it; filled by the CLI and the API from the authenticated caller. */
   readonly requestedBy?: string;
   /** By which `rekindle server` shows that it has authenticated the requester; filled in by it. */
@@ -33,6 +35,8 @@ export interface RunSettings {
   readonly requireProof?: boolean;
   /** Whom to tell. Absent where the inventory names no channel, and in runs that were admitted before there were any. */
   readonly notifications?: NotificationSettings;
+  /** Whether the worker can seal checkpoints. Absent without codec keys, and in runs that were admitted before there were any. */
+  readonly checkpoints?: true;
   readonly approvalTimeoutSeconds: number;
   /** Whether the requester may not approve. Absent in runs that were admitted before there was such a rule. */
   readonly fourEyes?: boolean;

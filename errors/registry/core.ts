@@ -7,6 +7,9 @@ export const coreCodes = {
   'unknown-cluster': refusal('Name a cluster of the inventory; `rekindle config check` lists them.'),
   'cluster-healthy': nothingToDo('Every layer was looked at and nothing is lost; nothing was changed.'),
   'scope-held': refusal('Wait for the named recovery to end, or cancel it, then start again.'),
+  'checkpoint-unusable': refusal(
+    'Start again on a worker with the codec keys and the release of the lost run. Otherwise put back by hand what it left (`rekindle runbook`), and discard the checkpoint.',
+  ),
   'precondition-unmet': refusal('Make the named condition true, then start again.'),
   'nothing-to-check': refusal(
     'Name checks under `consistencyChecks` of the cluster in the inventory, or say by the annotation `rekindle.io/database` what a pod runs.',
@@ -53,6 +56,9 @@ export const coreCodes = {
   ),
   'not-yet': transient('The awaited state was not reached in time; the wait is repeated.'),
   drifted: permanent('What the plan was made from changed before the step; decide `abort` and start again.'),
+  'run-superseded': permanent(
+    'Follow the recovery on the other Temporal, and stop the workers of this one. Nothing was undone here.',
+  ),
   'step-skipped': permanent('Do the step by hand, or start the recovery again.'),
   'claim-unproved': permanent('Check the named claim by hand; the evidence says what was seen.'),
   internal: permanent('A defect of Rekindle: keep the workflow id and report it.'),

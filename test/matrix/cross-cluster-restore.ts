@@ -158,6 +158,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   extras: ['dr'],
   situations,
+  storeLostIn: ['lost'],
   entries: {
     readBackupStore: lost,
     findStoredBackup: lost,

@@ -3,6 +3,8 @@
  * they come one after another, and each leaves three healthy members to the next.
  */
 
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import * as backup from '../../workflows/etcd-backup/contract.ts';
@@ -56,11 +58,21 @@ function whole({ input, quorumLost = false, cancelledIn, end }: WholeShape): Sit
         endTurn();
         throw error;
       }
+      // Each restore leaves a folder with the old data.
+      const restores = () =>
+        readdirSync(join(hosts[0]?.dir ?? '', 'etcd')).filter((one) => one.startsWith('rekindle-'));
+      const earlier = restores();
       // The plan asks where instances are stopped.
       const approval = approveWhenAsked(run, limits.timeoutMs, () => over).catch(() => {});
       return {
         input: { cluster, approval: 'automatic', ...input },
-        problems: async (result) => (result.status === end ? [] : [`the run ended ${JSON.stringify(result)}`]),
+        async problems(result, recoveryId) {
+          if (result.status !== end) return [`the run ended ${JSON.stringify(result)}`];
+          const added = restores().filter((one) => !earlier.includes(one));
+          return end !== 'recovered' || added.join() === `rekindle-${recoveryId}`
+            ? []
+            : [`etcd was not rewound exactly once: ${added.join(', ')}`];
+        },
         async remove() {
           over = true;
           await approval;
@@ -139,6 +151,7 @@ export const matrix: ScenarioMatrix<'forced' | 'fenced' | 'fence-cancelled'> = {
       end: 'cancelled',
     }),
   },
+  storeLostIn: ['forced'],
   entries: {
     makeRestoreToken: rewound,
     checkClusterApi: rewound,

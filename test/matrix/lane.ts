@@ -176,7 +176,7 @@ async function runCase(
 }
 
 /** What ends well on the workers that did it must go on in the same way on one that has never seen the run. */
-async function replayed({ temporal }: Lane, handle: WorkflowHandle): Promise<string[]> {
+export async function replayed({ temporal }: Ground, handle: WorkflowHandle): Promise<string[]> {
   const run = { workflowId: handle.workflowId, history: await plainHistory(temporal.env, handle) };
   recordIfAsked([run]);
   const [unlike] = await replay([run]);
@@ -201,7 +201,7 @@ async function putAway(planned: MatrixCase, preparation: Promise<BrokenWorld>): 
 }
 
 /** The last lines of the timeline, and what is waited for. */
-function describeProgress({ timeline, standstill }: Progress): string {
+export function describeProgress({ timeline, standstill }: Progress): string {
   return [...timeline.slice(-5), standstill].map((one) => JSON.stringify(one)).join('\n');
 }
 
@@ -213,7 +213,7 @@ function soon(): Promise<null> {
   return new Promise((resolve) => setTimeout(resolve, 5_000, null));
 }
 
-async function within<T>(patienceMs: number, what: string, promise: Promise<T>): Promise<T> {
+export async function within<T>(patienceMs: number, what: string, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_resolve, reject) => {
     timer = setTimeout(() => reject(new Error(`${what}: not within ${patienceMs / 1000} s`)), patienceMs);

@@ -6,6 +6,7 @@ import type { CaseOutcome } from './lane.ts';
 import { describeCase, extrasOf, type MatrixCase, matrixCases } from './matrix-case.ts';
 import { defaultPatienceMs, runMatrix } from './run-matrix.ts';
 import { scenarioMatrices } from './scenarios.ts';
+import { describeStoreLoss, runStoreLoss, type StoreLoss, storeLosses, storeLost } from './store-loss.ts';
 import { runStorms } from './storms/run-storms.ts';
 import { describeStorm, type Storm, stormHosts } from './storms/storm.ts';
 import { chosenStorms } from './storms/storms.ts';
@@ -14,7 +15,7 @@ const usage = `npm run matrix [-- options]
 
   --scenario S     only that scenario: ${[...new Set(scenarioMatrices.map(({ slug }) => slug))].join(', ')}
   --activity A,B   only the activities of those names
-  --point P        only ${crashPoints.join(', ')}, writing
+  --point P        only ${crashPoints.join(', ')}, writing; or ${storeLost}: Temporal's store is thrown away after each step
   --situation S    only that situation of the scenario
   --storm TEXT     only the storms whose title has that text, and no case; none: only cases
   --lanes N        so many recoveries side by side (default 4)
@@ -41,15 +42,19 @@ const { values } = readOptions(
 
 async function main(): Promise<number> {
   const storms = chosenStorms(values);
-  const cases = values.storm === undefined || values.storm === 'none' ? matrixCases(scenarioMatrices, values) : [];
-  if (cases.length + storms.length === 0) {
+  const matrices = values.storm === undefined || values.storm === 'none' ? scenarioMatrices : [];
+  const cases = matrixCases(matrices, values);
+  const losses = storeLosses(matrices, values);
+  const count = cases.length + losses.length;
+  if (count + storms.length === 0) {
     console.error(`no case fits these options\n\n${usage}`);
     return 1;
   }
   if (values.list) {
     for (const planned of cases) console.log(describeCase(planned));
+    for (const loss of losses) console.log(describeStoreLoss(loss));
     for (const storm of storms) console.log(`storm: ${describeStorm(storm)}`);
-    console.log(`${cases.length} cases, ${storms.length} storms`);
+    console.log(`${count} cases, ${storms.length} storms`);
     return 0;
   }
   const began = Date.now();
@@ -58,37 +63,46 @@ async function main(): Promise<number> {
     ended += 1;
     const after = secondsAfterDeath === null ? '' : `, ${secondsAfterDeath.toFixed(1)} s after the death`;
     const verdict = problems.length === 0 ? 'passed' : 'FAILED';
-    console.log(`[${ended}/${cases.length}] ${verdict} ${title} (${seconds.toFixed(1)} s${after})`);
+    console.log(`[${ended}/${count}] ${verdict} ${title} (${seconds.toFixed(1)} s${after})`);
     for (const problem of problems) console.log(`    ${problem.replaceAll('\n', '\n    ')}`);
   };
   const outcomes: CaseOutcome[] = [];
-  const grounds = new Set([...cases.map(({ matrix }) => matrix.hosts), ...(storms.length > 0 ? [stormHosts] : [])]);
+  const grounds = new Set([
+    ...[...cases, ...losses].map(({ matrix }) => matrix.hosts),
+    ...(storms.length > 0 ? [stormHosts] : []),
+  ]);
   for (const hosts of grounds) {
-    const own = cases.filter(({ matrix }) => matrix.hosts === hosts);
-    outcomes.push(...(await onGround(own, hosts, storms, done)));
+    const here = ({ matrix }: StoreLoss) => matrix.hosts === hosts;
+    outcomes.push(...(await onGround(cases.filter(here), losses.filter(here), hosts, storms, done)));
   }
   const failed = outcomes.filter(({ problems }) => problems.length > 0).length;
   const minutes = ((Date.now() - began) / 60_000).toFixed(1);
   console.log(`${outcomes.length - failed} passed, ${failed} failed, in ${minutes} minutes`);
-  return failed === 0 && outcomes.length === cases.length + storms.length ? 0 : 1;
+  return failed === 0 && outcomes.length === count + storms.length ? 0 : 1;
 }
 
 /** Cases that share a sandbox: all that need none for themselves, or those that need so many hosts. */
 async function onGround(
   cases: readonly MatrixCase[],
+  losses: readonly StoreLoss[],
   hosts: number | undefined,
   storms: readonly Storm[],
   done: (outcome: CaseOutcome) => void,
 ): Promise<readonly CaseOutcome[]> {
   const report = (line: string) => console.log(`sandbox: ${line}`);
   const { sandbox, remove } = temporarySandbox('matrix', report, values.sandbox);
-  const extras = [...new Set(cases.flatMap(extrasOf))];
+  const extras = [...new Set([...cases, ...losses].flatMap(extrasOf))];
   const lanes = hosts === undefined ? Number(values.lanes) : 1;
   try {
     await sandbox.up({ extras, ...(hosts !== undefined && { hosts }) });
-    console.log(`${cases.length} cases, ${lanes} at a time`);
+    if (cases.length > 0) console.log(`${cases.length} cases, ${lanes} at a time`);
     const outcomes =
       cases.length === 0 ? [] : await runMatrix(sandbox, cases, lanes, done, Number(values.patience) * 1000);
+    for (const loss of losses) {
+      const outcome = await runStoreLoss(sandbox, loss, Number(values.patience) * 1000);
+      outcomes.push(outcome);
+      done(outcome);
+    }
     // The last, because they rewind the whole cluster.
     if (hosts === stormHosts) outcomes.push(...(await runStorms(sandbox, storms)));
     return outcomes;

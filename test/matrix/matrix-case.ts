@@ -27,13 +27,16 @@ export function describeCase({ matrix, situation, activity, call, point, write }
 }
 
 /** What the sandbox must have beyond the usual for it. */
-export function extrasOf({ matrix, situation }: MatrixCase): readonly string[] {
+export function extrasOf({ matrix, situation }: Pick<MatrixCase, 'matrix' | 'situation'>): readonly string[] {
   return matrix.situations[situation]?.extras ?? matrix.extras ?? [];
+}
+
+export function kept(wanted: string | undefined, value: string): boolean {
+  return wanted === undefined || wanted.split(',').includes(value);
 }
 
 /** Every case of the matrices that the filter leaves, in the order of the entries. */
 export function matrixCases(matrices: readonly ScenarioMatrix[], filter: CaseFilter = {}): MatrixCase[] {
-  const kept = (wanted: string | undefined, value: string) => wanted === undefined || wanted.split(',').includes(value);
   return matrices
     .filter(({ slug }) => kept(filter.scenario, slug))
     .flatMap((matrix) =>

@@ -192,6 +192,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   extras: ['velero'],
   situations,
+  storeLostIn: ['namespace-gone', 'by-velero', 'immutable'],
   entries: {
     readVeleroSettings: gone,
     readVeleroHealth: gone,

@@ -63,6 +63,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'node-replacement',
   workflowType,
   situations,
+  storeLostIn: ['node-dead', 'node-drained'],
   entries: {
     readNodes: everyTime,
     readGroups: everyTime,

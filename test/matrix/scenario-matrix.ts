@@ -57,6 +57,8 @@ export interface ScenarioMatrix<SituationName extends string = string> {
   /** What the sandbox must have beyond the usual, such as `dr`. Default nothing. */
   readonly extras?: readonly string[];
   readonly situations: Readonly<Record<SituationName, Situation>>;
+  /** Situations that are also recovered with Temporal's store lost after each step. */
+  readonly storeLostIn?: readonly SituationName[];
   /** By activity. Every activity that a worker registers is an entry of some scenario: a unit test sees to it. */
   readonly entries: Readonly<Record<string, readonly MatrixEntry<SituationName>[]>>;
 }

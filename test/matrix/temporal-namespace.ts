@@ -31,13 +31,24 @@ export async function openNamespace(sandbox: Sandbox, namespace: string): Promis
   } finally {
     await home.close();
   }
+  return joinNamespace(sandbox, namespace);
+}
+
+/** A namespace that exists; `variables` may name another server than the sandbox's. */
+export async function joinNamespace(
+  sandbox: Sandbox,
+  namespace: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<OwnNamespace> {
   // With the mark, what a run that is broken off has started goes away with its sandbox. The name is in the user agent of its AWS calls,
   // so that faults may strike them, and the journal tell them, apart from those of others on the same sandbox.
   const env = {
     ...sandbox.env,
     TEMPORAL_NAMESPACE: namespace,
+    REKINDLE_INSTALLATION: namespace,
     AWS_SDK_UA_APP_ID: namespace,
     [ownerVariable]: sandbox.dir,
+    ...variables,
   };
   const settings = loadSettings(readEnvironment(env));
   const temporal = await waitFor(`the namespace ${namespace}`, () => connected(settings), {

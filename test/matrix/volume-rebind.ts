@@ -137,8 +137,11 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'volume-rebind',
   workflowType: 'volumeRebind',
   situations,
+  storeLostIn: ['volume-deleted', 'claim-deleted', 'ceph', 'cancelled-late'],
   entries: {
     admitRecovery: everyTime,
+    findLostRun: everyTime,
+    saveCheckpoint: everyTime,
     sendNotification: [{ situation: 'asked' }],
     readClaimFacts: everyTime,
     readDefinitions: withoutClaim,

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openContext } from '../../sandbox/context.ts';
+import { stopProcess } from '../../sandbox/processes/detached-process.ts';
 import { temporalPart } from '../../sandbox/temporal/temporal-part.ts';
 
 export interface TemporaryTemporal {
@@ -9,6 +10,8 @@ export interface TemporaryTemporal {
   readonly address: string;
   /** Of its UI. */
   readonly uiUrl: string;
+  /** Kills the server, deletes its database, and starts an empty one at the same address. */
+  loseStore(): Promise<void>;
   /** Leaves no trace. */
   stop(): Promise<void>;
 }
@@ -27,6 +30,11 @@ export async function startTemporal(): Promise<TemporaryTemporal> {
     await stop();
     throw error;
   }
+  const loseStore = async (): Promise<void> => {
+    await stopProcess(context, temporalPart.name, 0);
+    await temporalPart.wipe?.(context);
+    await temporalPart.start(context);
+  };
   const origin = (port: string) => `127.0.0.1:${context.state.knownPort(port)}`;
-  return { address: origin('temporal'), uiUrl: `http://${origin('temporal-ui-server')}`, stop };
+  return { address: origin('temporal'), uiUrl: `http://${origin('temporal-ui-server')}`, loseStore, stop };
 }

@@ -13,6 +13,7 @@ import { clusterAddresses } from '../cluster-addresses.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
 import { lookAtCluster } from './look-at-cluster.ts';
 import { lookAtEtcds } from './look-at-etcd.ts';
+import { lookAtLostRuns } from './look-at-lost-runs.ts';
 import { lookAtTemporal } from './look-at-temporal.ts';
 
 /** Looks at everything that a recovery needs, from this machine and with this environment. Changes nothing. */
@@ -40,6 +41,7 @@ export async function examine(): Promise<readonly Finding[]> {
     lookAtTemporal(settings),
     lookAtEtcds(settings),
     ...Object.entries(inventory.clusters).map(([name, cluster]) => lookAtCluster(name, cluster, systems)),
+    ...lookAtLostRuns(settings, systems.s3),
   ];
   const inventoryFound = ok('inventory', `${environment.inventoryPath}: ${Object.keys(inventory.clusters).join(', ')}`);
   return [node, inventoryFound, lookAtKeys(settings.codecKeyFile), ...(await Promise.all(looks)).flat()];
@@ -55,7 +57,7 @@ function lookAtKeys(file: string | null): Finding {
   if (file === null) {
     return warn(
       'codec keys',
-      'none: Temporal stores inputs and results readable',
+      'none: Temporal stores inputs and results readable, and recoveries save no checkpoints',
       'Set codec.keyFile or REKINDLE_CODEC_KEYS.',
     );
   }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { label, subdomain, zone } from '../../contracts/name-schemas.ts';
-import { recoveryInputFields } from '../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields } from '../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../velero/input-schema.ts';
 
 const clusterName = label('the name of a cluster of the inventory');
@@ -8,7 +8,7 @@ const className = subdomain('the name of a storage class');
 
 export const inputSchema = z
   .strictObject({
-    ...recoveryInputFields,
+    ...checkpointedInputFields,
     fromCluster: clusterName.describe('The cluster that was backed up; it need not live.'),
     toCluster: clusterName.describe('The cluster that is restored into; the same as `cluster`.'),
     backup: backupField,

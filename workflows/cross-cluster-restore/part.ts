@@ -15,6 +15,7 @@ export type { CrossMemory, CrossWork } from './work.ts';
 /** A backup of one cluster is restored into another, which only reads the bucket; what would act twice is held back. */
 export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossWork, CrossMemory> = {
   slug: 'cross-cluster-restore',
+  checkpointed: true,
   target: (input) =>
     input.promote === true
       ? `what was restored from ${input.fromCluster}`

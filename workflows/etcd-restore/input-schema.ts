@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { s3Address, subdomain } from '../../contracts/name-schemas.ts';
-import { recoveryInputFields } from '../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields } from '../../contracts/recovery/input-schema.ts';
 
 export const inputSchema = z.strictObject({
-  ...recoveryInputFields,
+  ...checkpointedInputFields,
   snapshot: z
     .union([z.literal('latest'), s3Address])
     .optional()

@@ -13,6 +13,7 @@ export type { RestoreFacts } from './facts.ts';
 /** etcd of a cluster is whole again by the smallest remedy that is right, in order, with proof at each barrier. */
 export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestoreWork, RestoreMemory> = {
   slug: 'etcd-restore',
+  checkpointed: true,
   target: ({ cluster }) => `etcd of ${cluster}`,
   assess,
   decide,

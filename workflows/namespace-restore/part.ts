@@ -19,6 +19,7 @@ export type { RestoreMemory, RestoreWork } from './work.ts';
 /** Objects of a Velero backup come back, and each of them is looked for in the cluster itself. */
 export const scenario: Scenario<NamespaceRestoreInput, RestoreFacts, RestoreWork, RestoreMemory> = {
   slug: 'namespace-restore',
+  checkpointed: true,
   target: (input) => restoreTarget(input, input.backup),
   assess,
   decide,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { autoScalingGroup, subdomain } from '../../contracts/name-schemas.ts';
-import { recoveryInputFields } from '../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields } from '../../contracts/recovery/input-schema.ts';
 
 const seconds = (least: number) =>
   z.number().int('a whole number').min(least, `${least} to 7200 s`).max(7_200, `${least} to 7200 s`);
@@ -8,7 +8,7 @@ const seconds = (least: number) =>
 /** Unknown fields are an error: a misspelt option must not be taken for its default. */
 export const inputSchema = z
   .strictObject({
-    ...recoveryInputFields,
+    ...checkpointedInputFields,
     autoScalingGroups: z
       .array(autoScalingGroup)
       .min(1, 'at least one group')

@@ -11,6 +11,7 @@ import type { ReplacementMemory, ReplacementWork } from './work.ts';
 /** Dead nodes are proved dead, replaced in waves, and their pods back on their feet. */
 export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementWork, ReplacementMemory> = {
   slug: 'node-replacement',
+  checkpointed: true,
   target: ({ autoScalingGroups, cluster }) => autoScalingGroups?.join(', ') ?? `nodes of ${cluster}`,
   assess,
   decide,

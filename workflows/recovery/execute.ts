@@ -13,19 +13,21 @@ export interface Execution {
   readonly undo: UndoStack;
   /** Called between steps with everything settled; may continue as new. */
   readonly betweenSteps: () => Promise<void>;
+  /** Called before each step, and with null after the last; null where the run saves no checkpoints. */
+  readonly checkpoints: { before(step: Step | null): Promise<void> } | null;
 }
 
 /** Runs the steps that are not yet done, in order, then puts back what was suspended. */
 export async function executeSteps(steps: readonly Step[], execution: Execution): Promise<void> {
-  const { journal, gate, undo } = execution;
+  const { journal, gate, undo, checkpoints } = execution;
   for (const step of steps) {
     const { state } = journal.step(step.id);
     if (state === 'done' || state === 'skipped') continue;
     await gate.pass();
     await execution.betweenSteps();
+    if (checkpoints !== null) await checkpoints.before(step);
     stopWhenCancelled();
-    if (step.pointOfNoReturn !== undefined) undo.commit(step.pointOfNoReturn);
-    undo.register(step);
+    undo.begin(step);
     journal.begin(step.id);
     doing(step.title);
     const detail = await untilSettled(step.id, step.title, allowedFor(step), execution, step.run);
@@ -36,6 +38,7 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
       journal.end(step.id, 'done', detail);
     }
   }
+  if (checkpoints !== null) await checkpoints.before(null);
   for (const { step, undo: putBack } of undo.putBacks()) {
     doing(putBack.title);
     const detail = await untilSettled(step.id, putBack.title, ['retry', 'skip', 'abort'], execution, putBack.run);

@@ -41,6 +41,10 @@ export interface JournalState {
   notices?: number;
   /** Proofs that were used: each counts for one act. Absent: none. */
   proofs?: string[];
+  /** Absent: the run has never saved any. */
+  checkpoints?: 'kept' | 'given-up';
+  /** The recovery id that the effects carry, where they were taken over from a lost run. */
+  effectsOf?: string;
 }
 
 /** Longest timeline kept; a mass recovery names waves, not nodes, so this is never met by design. */

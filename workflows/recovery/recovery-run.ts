@@ -15,6 +15,7 @@ import { proofOf } from './actor-proofs.ts';
 import { type Announced, Announcements } from './announcements.ts';
 import { Answers } from './answers.ts';
 import { buildReport } from './build-report.ts';
+import type { Checkpoints } from './checkpoints.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
 import type { EndedByStep } from './failure.ts';
 import { Gate } from './gate.ts';
@@ -38,6 +39,7 @@ export class RecoveryRun {
   /** Cancelled by the `cancel` update; also cancelled when the workflow is. */
   readonly scope = new CancellationScope();
   undo: UndoStack | null = null;
+  checkpoints: Checkpoints | null = null;
   scopes: readonly string[] = [];
   settings: RunSettings | null = null;
   /** What the scenario adds to the report; set once it has something to add. */
@@ -90,6 +92,7 @@ export class RecoveryRun {
   context(settings: RunSettings): ScenarioContext {
     return {
       ...this.identity,
+      recoveryId: this.journal.state.effectsOf ?? this.identity.recoveryId,
       settings,
       requestedBy: this.#input.requestedBy ?? null,
       isPart: workflowInfo().parent !== undefined,

@@ -1,25 +1,24 @@
 import {
-  ApplicationFailure,
   allHandlersFinished,
   CancellationScope,
   ContinueAsNew,
   condition,
   continueAsNew,
-  isCancellation,
   workflowInfo,
 } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { agree, attempt } from './agree.ts';
 import type { Carry } from './carry.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { close, closeAfter } from './close.ts';
 import { doing } from './current-step.ts';
 import { executeSteps } from './execute.ts';
-import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import { listen } from './listen.ts';
-import { acquireScopes, admitRecovery, releaseScopes, saveReport } from './proxies.ts';
+import { acquireScopes, admitRecovery } from './proxies.ts';
 import { RecoveryRun } from './recovery-run.ts';
-import { renderReport } from './render/report.ts';
 import type { Scenario } from './scenario.ts';
+import { openingOf, resume, type TakenOver, takeOver } from './take-over.ts';
 import { UndoStack } from './undo-stack.ts';
 import { problemsOf, verifyAll } from './verify.ts';
 
@@ -56,6 +55,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   let admitted: Admitted<Input>;
   let work: Work;
   let memory: Memory;
+  let taken: TakenOver | null = null;
   if (carry === undefined) {
     const answer = await attempt(run, 'admit', 'Admission', () =>
       admitRecovery({ slug: scenario.slug, input: input as unknown as Record<string, unknown> }),
@@ -63,12 +63,22 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     if ('ended' in answer) return answer.ended;
     admitted = answer.value as Admitted<Input>;
     run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
-    // Only a workflow starts children, so nobody who merely starts recoveries gets around the approval by this.
-    const isPart = workflowInfo().parent !== undefined;
-    const agreed = await agree(scenario, admitted, run, { isPart, agreed: isPart && input.approval === 'automatic' });
-    if ('result' in agreed) return agreed.result;
-    work = agreed.work;
-    memory = scenario.memory(work);
+    const lost =
+      scenario.checkpointed && admitted.settings.checkpoints ? await takeOver(scenario, admitted, run) : null;
+    if (lost !== null && 'result' in lost) return lost.result;
+    taken = lost;
+    if (taken === null) {
+      // Only a workflow starts children, so nobody who merely starts recoveries gets around the approval by this.
+      const isPart = workflowInfo().parent !== undefined;
+      const agreed = await agree(scenario, admitted, run, { isPart, agreed: isPart && input.approval === 'automatic' });
+      if ('result' in agreed) return agreed.result;
+      work = agreed.work;
+      memory = scenario.memory(work);
+    } else {
+      work = taken.basis.work as Work;
+      memory = taken.position.memory as Memory;
+      run.journal.state.effectsOf = taken.basis.effectsOf;
+    }
   } else {
     admitted = carry.admitted as Admitted<Input>;
     run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
@@ -79,12 +89,22 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
 
   run.addition = () => scenario.report?.(work, memory, run.journal.state.startedAt) ?? {};
   const steps = scenario.steps(work, memory, run.context(admitted.settings));
-  const undo = new UndoStack(carry?.undo ?? { registered: [], committed: null }, steps, run.journal);
-  run.undo = undo;
+  const undo = new UndoStack(
+    carry?.undo ?? taken?.position.undo ?? { registered: [], committed: null },
+    steps,
+    run.journal,
+  );
   if (carry === undefined) {
     const refused = await claimScopes(scenario.scopes(work), run);
     if (refused !== null) return refused;
   }
+  // Only with the scopes in hand are the effects of a lost run this one's to undo.
+  run.undo = undo;
+  if (run.journal.state.checkpoints !== undefined) {
+    const opening = carry === undefined ? openingOf(run, admitted.input, work, taken) : {};
+    run.checkpoints = new Checkpoints(run, admitted.settings, { memory, undo: undo.record }, opening);
+  }
+  if (taken !== null) resume(taken, steps, undo, run);
 
   run.journal.enter('executing');
   run.journal.state.executionStartedAt ??= Date.now();
@@ -92,8 +112,9 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     journal: run.journal,
     gate: run.gate,
     undo,
+    checkpoints: run.checkpoints,
     betweenSteps: async () => {
-      if (!workflowInfo().continueAsNewSuggested) return;
+      if (!workflowInfo().continueAsNewSuggested || run.checkpoints?.opened === false) return;
       await condition(allHandlersFinished);
       await run.announcements.handedOver();
       const next: Carry = {
@@ -143,62 +164,4 @@ function withinOthers(): { readonly within?: readonly string[] } {
   const { parent, root } = workflowInfo();
   const ids = new Set([parent, root].flatMap((one) => one?.workflowId ?? []));
   return ids.size === 0 ? {} : { within: [...ids] };
-}
-
-async function closeAfter(run: RecoveryRun, error: unknown): Promise<RecoveryResult> {
-  run.journal.enter('undoing');
-  await run.undo?.unwind();
-  const { undone, left } = run.journal.state;
-  if (isCancellation(error) || error instanceof AbortRequested) {
-    const reason = error instanceof AbortRequested ? `aborted by ${error.actor}: ${error.message}` : run.cancelReason();
-    run.journal.note(reason);
-    return close(run, { status: 'cancelled', reason, undone: [...undone], left: [...left] });
-  }
-  if (error instanceof EndedByStep) return close(run, run.endedBy(error));
-  const { code, message } = failureFacts(error);
-  run.journal.note(`Failed: ${code}: ${message}`);
-  await close(run, null);
-  throw ApplicationFailure.create({
-    type: code,
-    message,
-    nonRetryable: true,
-    ...(error instanceof Error && { cause: error }),
-  });
-}
-
-/** Releases the scopes, saves the report, and lets every handler finish. A report that cannot be saved stays readable by query. */
-async function close<R extends RecoveryResult | null>(run: RecoveryRun, result: R): Promise<R> {
-  run.journal.state.result = result;
-  run.journal.enter('reporting');
-  run.announcements.ended(result);
-  const { leased: cluster } = run;
-  if (run.scopes.length > 0) {
-    await soft(run, 'Release of the scope', () =>
-      releaseScopes({ cluster, scopes: [...run.scopes], holder: run.identity }),
-    );
-  }
-  await run.announcements.settled();
-  if (run.settings !== null) {
-    const { region, artefactBucket: bucket } = run.settings;
-    const report = run.report();
-    const prefix = `reports/${run.identity.workflowId}/${run.identity.recoveryId}`;
-    await soft(run, 'Saving of the report', async () => {
-      const json = JSON.stringify(report, null, 2);
-      const saved = await saveReport({ region, bucket, prefix, json, markdown: renderReport(report) });
-      run.journal.note(`Report saved: ${saved.markdownUri}`);
-    });
-  }
-  run.journal.enter('done');
-  await condition(allHandlersFinished);
-  return result;
-}
-
-async function soft(run: RecoveryRun, title: string, call: () => Promise<unknown>): Promise<void> {
-  doing(title);
-  try {
-    await call();
-  } catch (error) {
-    const { code, message, next } = failureFacts(error);
-    run.journal.note(`${title} failed with ${code}: ${message}. ${next}`);
-  }
 }

@@ -92,6 +92,8 @@ export interface Check {
  */
 export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   readonly slug: Slug;
+  /** Saves checkpoints, by which another run finishes it when Temporal's store is lost. For scenarios that must not stay half done. */
+  readonly checkpointed?: true;
   /** What the recovery acts on, for people: `claim production/data-db-0`. */
   target(input: Input): string;
   /** The cluster that is acted on, whose lease is taken. Default: the one that the input names as `cluster`. */

@@ -34,6 +34,12 @@ export class UndoStack {
     this.#journal = journal;
   }
 
+  /** From here on the step may have had its effect. */
+  begin(step: Step): void {
+    if (step.pointOfNoReturn !== undefined) this.commit(step.pointOfNoReturn);
+    this.register(step);
+  }
+
   register(step: Step): void {
     if (step.undo !== null && !this.record.registered.includes(step.id)) this.record.registered.push(step.id);
   }

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { label, subdomain, volumeId, zone } from '../../contracts/name-schemas.ts';
-import { recoveryInputFields } from '../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields } from '../../contracts/recovery/input-schema.ts';
 
 /** Unknown fields are an error: a misspelt option must not be taken for its default. */
 export const inputSchema = z.strictObject({
-  ...recoveryInputFields,
+  ...checkpointedInputFields,
   namespace: label('the name of a namespace'),
   pvc: subdomain('the name of a PersistentVolumeClaim'),
   snapshotId: subdomain('a snapshot id such as snap-0123456789abcdef0, or the name of a VolumeSnapshot')

@@ -12,6 +12,7 @@ import type { RebindMemory, RebindWork } from './work.ts';
 /** A lost volume comes back from a snapshot, under the same claim where that is still there. */
 export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindWork, RebindMemory> = {
   slug: 'volume-rebind',
+  checkpointed: true,
   target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
   assess,
   decide: (admitted, facts, now) => approvedIfDoubtful(decide(admitted, facts, now), facts),

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection, type WorkflowHandle } from '@temporalio/client';
 import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
 import type { NotificationSettings } from '../../../contracts/notifications/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
@@ -38,9 +39,11 @@ export class LadderWorld {
   /** Public keys of the servers that may vouch for people. */
   actorKeys: readonly string[] = [];
   requireProof = false;
+  checkpoints: CheckpointActivities | null = null;
 
   activities() {
     return {
+      ...this.checkpoints,
       admitRecovery: async ({ input }: { input: LadderInput }) => {
         if (input.rungs.length === 0) throw fail('invalid-input', 'rungs: got none');
         const { approval = this.approval, dryRun = false } = input;
@@ -50,6 +53,7 @@ export class LadderWorld {
           artefactBucket: 'artefacts',
           targets: { recoveryTimeSeconds: null, recoveryPointSeconds: this.recoveryPointTargetSeconds },
           contacts: [],
+          ...(this.checkpoints !== null && { checkpoints: true }),
           actorKeys: this.actorKeys,
           requireProof: this.requireProof,
           ...(this.notifications !== undefined && { notifications: this.notifications }),

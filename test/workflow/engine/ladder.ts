@@ -46,6 +46,7 @@ const { climb, descend } = proxyActivities<LadderActivities>(bounded);
 
 const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[] }> = {
   slug: 'volume-rebind',
+  checkpointed: true,
   target: (input) => `ladder of ${input.rungs.length}`,
   assess: (admitted) => inspect({ cluster: admitted.input.cluster }),
   decide: (admitted, facts) =>

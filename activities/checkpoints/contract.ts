@@ -1,0 +1,45 @@
+import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+
+/** One checkpoint is kept for each workflow id, in the artefact bucket of its cluster. */
+export interface CheckpointPlace {
+  readonly region: string;
+  readonly bucket: string;
+  readonly cluster: string;
+  readonly workflowId: string;
+}
+
+/** `basis` and `position` are JSON that only the lifecycle reads (`workflows/recovery/checkpoints.ts`). */
+export interface SaveCheckpointInput extends CheckpointPlace, RecoveryIdentity {
+  /** What stays the same throughout a run, and may be large: sent with its first checkpoint only. */
+  readonly basis?: string;
+  /** How far the run has come; null once there is nothing left to take over. */
+  readonly position: string | null;
+  /** The lost run whose checkpoint this one replaces. Should it come back, it is stopped at its next checkpoint. */
+  readonly supersedes?: string;
+}
+
+/** A run that had not ended at its last checkpoint, and that this Temporal does not know. */
+export interface LostRun extends RecoveryIdentity {
+  readonly kind: 'lost';
+  /** Changes with every write. */
+  readonly checkpointId: string;
+  /** ISO 8601. */
+  readonly savedAt: string;
+  readonly basis: string;
+  readonly position: string;
+}
+
+export interface UnreadableCheckpoint {
+  readonly kind: 'unreadable';
+  readonly checkpointId: string;
+  readonly reason: string;
+}
+
+export type FoundCheckpoint = LostRun | UnreadableCheckpoint;
+
+export interface CheckpointActivities {
+  /** Null when there is nothing to take over. Safe to retry: reads only. */
+  findLostRun(place: CheckpointPlace): Promise<FoundCheckpoint | null>;
+  /** Writes nothing for a run that was superseded. Safe to retry: the same position goes to the same key. */
+  saveCheckpoint(input: SaveCheckpointInput): Promise<'saved' | 'superseded'>;
+}

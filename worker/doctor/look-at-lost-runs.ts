@@ -1,0 +1,49 @@
+import type { FoundCheckpoint } from '../../activities/checkpoints/contract.ts';
+import { CheckpointFolder } from '../../activities/checkpoints/folder.ts';
+import { knowsRun } from '../../activities/coordination/client.ts';
+import type { S3Regions } from '../../activities/s3/port.ts';
+import { readKeyFile } from '../../config/keys/key-file.ts';
+import type { Settings } from '../../config/settings.ts';
+import { connectClient } from '../../temporal/client.ts';
+import type { Basis } from '../../workflows/recovery/checkpoints.ts';
+import { type Finding, fail, look, ok } from './finding.ts';
+
+/** Recoveries that are under way by their checkpoints, and that this Temporal does not know. One look for each cluster. */
+export function lookAtLostRuns(settings: Settings, regions: S3Regions): Promise<readonly Finding[]>[] {
+  const { codecKeyFile, inventory, environment } = settings;
+  if (codecKeyFile === null) return [];
+  return Object.entries(inventory.clusters).map(([cluster, { region, buckets }]) => {
+    const check = `cluster ${cluster}: lost runs`;
+    const mend = `This needs Temporal, and the right to list and read checkpoints/${cluster}/ in ${buckets.artefacts} (deploy/iam).`;
+    return look(check, mend, async (signal) => {
+      const { client, close } = await connectClient(settings, 5_000);
+      try {
+        const folder = new CheckpointFolder(
+          {
+            regions,
+            keys: () => readKeyFile(codecKeyFile),
+            installation: environment.installation,
+            knownToTemporal: (run) => knowsRun(client, run),
+            pace: { now: Date.now, signal: () => signal },
+          },
+          { region, bucket: buckets.artefacts, cluster },
+        );
+        const found = await folder.lostRuns();
+        return found.length === 0 ? [ok(check, 'none')] : found.map((one) => findingOf(check, one));
+      } finally {
+        await close();
+      }
+    });
+  });
+}
+
+function findingOf(check: string, found: FoundCheckpoint): Finding {
+  if (found.kind === 'unreadable') return fail(check, found.reason, 'See docs/survival.md.');
+  const { input }: Basis = JSON.parse(found.basis);
+  const { requestedBy: _by, requestProof: _proof, planHash: _hash, dryRun: _dry, ...again } = input;
+  return fail(
+    check,
+    `${found.workflowId} was under way at ${found.savedAt}, and this Temporal does not know it`,
+    `Start it again to take it over (docs/survival.md), with the input ${JSON.stringify(again)}`,
+  );
+}
