@@ -1,5 +1,5 @@
 # Temporal with PostgreSQL, its UI, a worker and the HTTP API: for a trial beside a real cluster. Not for production: one node,
-# no TLS, a password in this file. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. No test runs this file.
+# no TLS, a password in this file. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. A test validates this file; none runs it.
 # Log in once at http://127.0.0.1:8081 with the token in codec-token, and http://127.0.0.1:8080 shows recoveries decrypted.
 #
 #   export REKINDLE_HOME=/etc/rekindle      # holds rekindle.yaml, kubeconfig, codec-keys.json, codec-token and api-tokens.json (mode 0600)
@@ -48,6 +48,8 @@ configs:
         - value: 2000
       history.timerProcessorMaxPollRPS:
         - value: 2000
+      matching.enableFairness:
+        - value: true
 
   prometheus:
     content: |

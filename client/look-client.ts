@@ -1,6 +1,7 @@
 import { type Client, WorkflowIdConflictPolicy, WorkflowIdReusePolicy } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
 import { lookingAtName } from '../contracts/looking-at.ts';
+import { queueOf } from '../contracts/task-queues.ts';
 import { entryOf, isCode } from '../errors/codes.ts';
 import { ClientError } from './client-error.ts';
 import type { Recoveries } from './recoveries.ts';
@@ -28,7 +29,7 @@ export interface Look<Question> {
   /** The same for whoever asks the same. */
   workflowId(question: Question): string;
   /** What the workflow is given; called for a look that starts, not for one that is joined. */
-  inputOf(question: Question, recoveries: Recoveries): Promise<object>;
+  inputOf(question: Question, recoveries: Recoveries): Promise<{ readonly cluster: string }>;
   /** `look at prod`, for errors. */
   doing(question: Question): string;
   /** One line for the Temporal UI. */
@@ -87,7 +88,7 @@ export class LookClient<Question, Found> {
     return this.#recoveries.asking(`start to ${this.#look.doing(question)}`, id, async () => {
       const handle = await this.#client.workflow.start(this.#look.workflowType, {
         workflowId: id,
-        taskQueue: this.#place.taskQueue,
+        taskQueue: queueOf(this.#place, input.cluster),
         args: [input],
         workflowExecutionTimeout: longestLook,
         // Somebody else may have asked at the same moment.

@@ -12,6 +12,7 @@ import { progressQuery, reportMarkdownQuery, reportQuery } from '../contracts/re
 import type { Progress } from '../contracts/recovery/progress.ts';
 import type { Report } from '../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../contracts/recovery/result.ts';
+import { queueOf } from '../contracts/task-queues.ts';
 import { distrusted } from '../contracts/unauthenticated.ts';
 import type { StartableScenario } from '../workflows/scenarios.ts';
 import { ClientError } from './client-error.ts';
@@ -57,7 +58,7 @@ export class Recoveries {
       const handle = await this.#client.workflow.start(scenario.workflowType, {
         ...startOptions(scenario, input),
         workflowId,
-        taskQueue: this.#place.taskQueue,
+        taskQueue: queueOf(this.#place, input.cluster),
         args: [input],
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.FAIL,
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
@@ -157,8 +158,8 @@ export class Recoveries {
   }
 
   /** How many workers have asked for work in the last minutes. */
-  async workers(): Promise<number> {
-    const { namespace, taskQueue } = this.#place;
+  async workers(taskQueue: string): Promise<number> {
+    const { namespace } = this.#place;
     const request = {
       namespace,
       taskQueue: { name: taskQueue },

@@ -1,6 +1,7 @@
 import type { RecoveryInput } from '../contracts/recovery/input.ts';
 import { recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
 import { markdown } from '../contracts/shown-text.ts';
+import { priorityOf } from '../contracts/task-queues.ts';
 import type { StartableScenario } from '../workflows/scenarios.ts';
 
 /** Characters of the summary; Temporal takes 400 bytes, and encryption adds to them. */
@@ -25,6 +26,7 @@ export function startOptions(scenario: StartableScenario, input: RecoveryInput) 
   ].flatMap(([name, value]) => (value === undefined ? [] : [markdown`${name ?? ''}: ${value}`]));
   return {
     workflowTaskTimeout,
+    priority: priorityOf(scenario.slug, cluster),
     staticSummary: summary.length > summaryLimit ? `${summary.slice(0, summaryLimit - 1)}…` : summary,
     staticDetails: [scenario.summary, ...facts].join('\n\n'),
     memo: {

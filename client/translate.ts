@@ -9,14 +9,14 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import { ApplicationFailure, NamespaceNotFoundError, ValueError } from '@temporalio/common';
+import { queueOf, type TaskQueues } from '../contracts/task-queues.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 import { ClientError } from './client-error.ts';
 
 /** Where recoveries are; errors name it. */
-export interface TemporalPlace {
+export interface TemporalPlace extends TaskQueues {
   readonly address: string;
   readonly namespace: string;
-  readonly taskQueue: string;
 }
 
 /** What was asked, in words that follow "could not": `show volume-rebind/prod/a/b`. */
@@ -135,9 +135,10 @@ export function unreachable({ doing, place }: Asked, details: string, options: E
   return new ClientError('unreachable', message, options);
 }
 
-function noWorker({ doing, place }: Asked, options: ErrorOptions): ClientError {
+function noWorker({ doing, place, workflowId }: Asked, options: ErrorOptions): ClientError {
+  const [, cluster = ''] = workflowId?.split('/') ?? [];
   const message =
-    `could not ${doing}: no worker of the task queue ${place.taskQueue} answered in time. The recovery itself is safe in Temporal ` +
+    `could not ${doing}: no worker of the task queue ${queueOf(place, cluster)} answered in time. The recovery itself is safe in Temporal ` +
     'and goes on when one is back. Start one: rekindle worker. One that runs must have the same codec keys; ' +
     '`rekindle doctor` shows more.';
   return new ClientError('no-worker', message, options);

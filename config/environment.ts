@@ -27,6 +27,8 @@ export interface Environment {
   readonly metricsAddress: string | null;
   /** REKINDLE_HEALTH_ADDRESS: `host:port` where the worker answers `/healthz` and `/readyz`; unset means none. */
   readonly healthAddress: string | null;
+  /** OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, else OTEL_EXPORTER_OTLP_ENDPOINT with `/v1/traces`; unset means no traces. */
+  readonly tracesUrl: string | null;
   /** REKINDLE_LOG_LEVEL; default info. */
   readonly logLevel: LogLevel;
   /** REKINDLE_ACTOR, else user@host: who acts, for decisions made at the command line. */
@@ -75,6 +77,7 @@ export function readEnvironment(variables: NodeJS.ProcessEnv = process.env): Env
     uiUrl: url('REKINDLE_UI_URL', value('REKINDLE_UI_URL')),
     metricsAddress: address('REKINDLE_METRICS_ADDRESS'),
     healthAddress: address('REKINDLE_HEALTH_ADDRESS'),
+    tracesUrl: tracesUrl(value),
     logLevel: logLevel(value('REKINDLE_LOG_LEVEL')),
     actor: value('REKINDLE_ACTOR') ?? `${value('USER') ?? userName()}@${hostname()}`,
     cacheFolder: join(value('XDG_CACHE_HOME') ?? join(home, '.cache'), 'rekindle'),
@@ -91,6 +94,16 @@ function deployment(deploymentName: string | null, buildId: string | null): Work
       : ['TEMPORAL_WORKER_BUILD_ID', 'TEMPORAL_DEPLOYMENT_NAME'];
   throw new EnvironmentError(
     `${missing}: not set, although ${set} is. Set both, or neither for a worker without a version.`,
+  );
+}
+
+function tracesUrl(value: (name: string) => string | null): string | null {
+  if (value('OTEL_SDK_DISABLED')?.toLowerCase() === 'true') return null;
+  const named = (name: string) => url(name, value(name));
+  return (
+    named('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT') ??
+    named('OTEL_EXPORTER_OTLP_ENDPOINT')?.replace(/\/?$/, '/v1/traces') ??
+    null
   );
 }
 

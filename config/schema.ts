@@ -6,7 +6,7 @@ import { path } from './schema/names.ts';
 import { notificationsSchema } from './schema/notifications.ts';
 import { approvalSchema, contactSchema, refuseUnknownChannels } from './schema/people.ts';
 import { refuseProofWithoutKeys, serverSchema } from './schema/server.ts';
-import { codecSchema, temporalSchema } from './schema/temporal.ts';
+import { codecSchema, refuseQueuesWithoutCluster, temporalSchema } from './schema/temporal.ts';
 
 /**
  * The inventory `rekindle.yaml`. Unknown fields are errors everywhere. It names secrets by file and never holds one, because
@@ -44,6 +44,7 @@ export const inventorySchema = z
       .describe('Clusters by the name that inputs, workflow ids and reports use.'),
   })
   .superRefine(refuseUnknownChannels)
+  .superRefine(refuseQueuesWithoutCluster)
   .superRefine(refuseProofWithoutKeys);
 
 export type Inventory = z.infer<typeof inventorySchema>;

@@ -13,6 +13,7 @@ import { heartbeatInterceptor } from './interceptors/heartbeat.ts';
 import { createLogger } from './logger.ts';
 import type { WorkerOverrides } from './main.ts';
 import { installRuntime } from './runtime.ts';
+import { openTraces } from './traces/open.ts';
 
 /** The queue on which only this host's agent listens. */
 export function hostTaskQueue(cluster: string, host: string): string {
@@ -38,6 +39,7 @@ export async function runAgent(
   const { native, temporal } = await connect(settings, logger, interrupted.signal);
   await temporal.close();
   const taskQueue = hostTaskQueue(agent.cluster, agent.host);
+  const traces = await openTraces(settings.environment, 'rekindle-agent');
   const worker = await Worker.create({
     connection: native,
     namespace: settings.inventory.temporal.namespace,
@@ -59,6 +61,7 @@ export async function runAgent(
         heartbeatInterceptor,
         failureInterceptor,
         authenticityInterceptor(keys !== null),
+        ...traces.interceptors,
         ...(overrides.interceptors ?? []),
       ],
     },
@@ -70,6 +73,7 @@ export async function runAgent(
   try {
     await worker.run();
   } finally {
+    await traces.close();
     await native.close();
   }
 }

@@ -3,6 +3,7 @@ import { NativeConnection } from '@temporalio/worker';
 import type { Settings } from '../config/settings.ts';
 import { connectClient, type TemporalClient } from '../temporal/client.ts';
 import { connectionOptions } from '../temporal/connection-options.ts';
+import { forWorker } from '../temporal/proxy-options.ts';
 import type { Logger } from './logger.ts';
 
 export interface TemporalConnections {
@@ -26,7 +27,7 @@ export async function connect(settings: Settings, logger: Logger, signal?: Abort
       const temporal = await connectClient(settings, connectTimeoutMs);
       try {
         await temporal.connection.workflowService.describeNamespace({ namespace });
-        const native = await NativeConnection.connect(connectionOptions(settings.inventory.temporal));
+        const native = await NativeConnection.connect(forWorker(connectionOptions(settings.inventory.temporal)));
         return { native, temporal };
       } catch (error) {
         await temporal.close();

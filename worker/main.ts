@@ -5,8 +5,8 @@ import { createOrchestrator, type OrchestratorOptions } from './orchestrator.ts'
 import { installRuntime } from './runtime.ts';
 import { createAllActivities } from './wiring.ts';
 
-/** Overrides of a test harness; the command line gives none. */
-export type WorkerOverrides = Partial<Pick<OrchestratorOptions, 'activities' | 'interceptors'>>;
+/** The command line gives `clusters`; the rest is for test harnesses. */
+export type WorkerOverrides = Partial<Pick<OrchestratorOptions, 'activities' | 'interceptors' | 'clusters'>>;
 
 /**
  * `rekindle worker`: runs until SIGTERM or SIGINT, then lets running activities finish. Throws ConfigError, EnvironmentError or
@@ -29,7 +29,7 @@ export async function runWorker(settings: Settings = loadSettings(), overrides: 
   const health =
     environment.healthAddress === null
       ? null
-      : await startHealthServer(environment.healthAddress, () => orchestrator.worker.getState() === 'RUNNING');
+      : await startHealthServer(environment.healthAddress, orchestrator.isRunning);
   try {
     await orchestrator.run();
   } finally {

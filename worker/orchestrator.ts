@@ -2,6 +2,7 @@ import {
   type ActivityInterceptorsFactory,
   Worker,
   type WorkerDeploymentOptions,
+  type WorkerOptions,
   type WorkflowBundleOption,
 } from '@temporalio/worker';
 import type { WorkerDeployment } from '../config/environment.ts';
@@ -14,6 +15,8 @@ import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
 import { heartbeatInterceptor } from './interceptors/heartbeat.ts';
 import type { Logger } from './logger.ts';
+import { polledQueues } from './polled-queues.ts';
+import { openTraces } from './traces/open.ts';
 import { builtWorkflows } from './workflow-bundle.ts';
 
 export interface OrchestratorOptions {
@@ -25,13 +28,16 @@ export interface OrchestratorOptions {
   readonly interceptors?: readonly ActivityInterceptorsFactory[];
   /** Default: the workflows of Rekindle. */
   readonly workflowBundle?: WorkflowBundleOption;
+  /** Only the task queues of these clusters. Default: all queues. */
+  readonly clusters?: readonly string[];
   /** Gives up waiting for Temporal. */
   readonly signal?: AbortSignal;
 }
 
 export interface Orchestrator {
-  readonly worker: Worker;
   readonly temporal: TemporalClient;
+  /** Whether every task queue is polled. */
+  isRunning(): boolean;
   /** Works until the shutdown is complete, then closes its connections. */
   run(): Promise<void>;
   /** Asks for the end; running activities get the grace time to finish. */
@@ -45,17 +51,18 @@ const shutdownForceTime = '75 seconds';
 /** The worker of the recoveries: workflows and all activities but those of the control-plane hosts. */
 export async function createOrchestrator(options: OrchestratorOptions): Promise<Orchestrator> {
   const { settings, logger } = options;
-  const { namespace, taskQueue, address } = settings.inventory.temporal;
+  const { namespace, address } = settings.inventory.temporal;
+  const taskQueues = polledQueues(settings.inventory.temporal, options.clusters);
   const { deployment } = settings.environment;
   const dataConverter = createDataConverter(settings.codecKeyFile, 'worker');
   const { native, temporal } = await connect(settings, logger, options.signal);
   const added = await ensureSearchAttributes(temporal.connection, namespace);
   if (added.length > 0) logger.info({ added }, 'search attributes added to the namespace');
   if (settings.codecKeyFile === null) logger.warn('no codec keys: Temporal stores inputs and results readable');
-  const worker = await Worker.create({
+  const traces = await openTraces(settings.environment, 'rekindle-worker');
+  const ofEachQueue: Omit<WorkerOptions, 'taskQueue'> = {
     connection: native,
     namespace,
-    taskQueue,
     dataConverter,
     ...(deployment !== null && { workerDeploymentOptions: ofBuild(deployment) }),
     workflowBundle: options.workflowBundle ?? { codePath: builtWorkflows },
@@ -65,6 +72,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
         heartbeatInterceptor,
         failureInterceptor,
         authenticityInterceptor(settings.codecKeyFile !== null),
+        ...traces.interceptors,
         ...(options.interceptors ?? []),
       ],
     },
@@ -77,20 +85,29 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     maxConcurrentActivityTaskExecutions: 400,
     maxConcurrentWorkflowTaskExecutions: 40,
     maxCachedWorkflows: 600,
-  });
-  logger.info({ address, namespace, taskQueue, ...deployment }, 'worker ready');
+  };
+  const workers = await Promise.all(taskQueues.map((taskQueue) => Worker.create({ ...ofEachQueue, taskQueue })));
+  const running = () => workers.filter((worker) => worker.getState() === 'RUNNING');
+  const shutdown = () => {
+    for (const worker of running()) worker.shutdown();
+  };
+  logger.info({ address, namespace, taskQueues, ...deployment }, 'worker ready');
   return {
-    worker,
     temporal,
+    isRunning: () => running().length === workers.length,
     run: async () => {
+      // One that breaks ends the others: a process that serves only some of its queues must be restarted.
+      const runs = workers.map((worker) => worker.run().finally(shutdown));
       try {
-        await worker.run();
+        await Promise.all(runs);
       } finally {
+        await Promise.allSettled(runs);
+        await traces.close();
         await temporal.close();
         await native.close();
       }
     },
-    shutdown: () => worker.shutdown(),
+    shutdown,
   };
 }
 

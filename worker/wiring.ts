@@ -66,6 +66,7 @@ export function createAllActivities(
   const leases = createLeaseClient({
     client,
     taskQueue: inventory.temporal.taskQueue,
+    ownQueues: inventory.temporal.ownQueues,
     signal: () => Context.current().cancellationSignal,
     asker: () => Context.current().info.workflowExecution?.workflowId,
   });

@@ -1,4 +1,8 @@
+import { Agent, type AgentOptions } from 'node:https';
 import { AdaptiveRetryStrategy, DefaultRateLimiter } from '@smithy/core/retry';
+import { HttpsProxyAgent } from 'hpagent';
+import type { OutgoingProxy } from '../../config/proxy.ts';
+import { inSpan } from '../spans.ts';
 
 /**
  * What the SDK itself repeats. `what-failed` for calls whose repeat is harmless: reads, absolute values, client tokens. `throttled-only`
@@ -35,4 +39,39 @@ export function sharedRetryStrategy(
   limiters.set(key, rateLimiter);
   const Strategy = repeats === 'throttled-only' ? ThrottledOnly : AdaptiveRetryStrategy;
   return new Strategy(attempts, { rateLimiter });
+}
+
+/** Tunnels through the proxy, except to the hosts that it does not carry, such as VPC endpoints. */
+export function proxiedAgent(proxy: OutgoingProxy, sockets: AgentOptions): Agent {
+  const agent = new HttpsProxyAgent({ ...sockets, proxy: proxy.url });
+  const tunnel = agent.createConnection;
+  agent.createConnection = (options, done) => {
+    const open = proxy.carries(options.host ?? '', Number(options.port)) ? tunnel : Agent.prototype.createConnection;
+    return open.call(agent, options, done);
+  };
+  return agent;
+}
+
+type Middleware = <Input, Output>(
+  next: (input: Input) => Promise<Output>,
+  context: { readonly clientName?: string; readonly commandName?: string },
+) => (input: Input) => Promise<Output>;
+
+const asSpan: Middleware =
+  (next, { clientName = '', commandName = '' }) =>
+  (input) => {
+    const [service, method] = [clientName.replace(/Client$/, ''), commandName.replace(/Command$/, '')];
+    return inSpan(
+      `${service}.${method}`,
+      { 'rpc.system': 'aws-api', 'rpc.service': service, 'rpc.method': method },
+      () => next(input),
+    );
+  };
+
+/** Each command of the client, with its retries, is a span. */
+export function traced<Client extends { readonly middlewareStack: { add(middleware: Middleware): void } }>(
+  client: Client,
+): Client {
+  client.middlewareStack.add(asSpan);
+  return client;
 }

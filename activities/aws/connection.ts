@@ -1,4 +1,5 @@
-import { type Repeats, sharedRetryStrategy } from './client.ts';
+import { readProxy } from '../../config/proxy.ts';
+import { proxiedAgent, type Repeats, sharedRetryStrategy } from './client.ts';
 
 /**
  * Options of every AWS client. Addresses and credentials come by the SDK's own chain (environment, profile, web identity,
@@ -6,6 +7,7 @@ import { type Repeats, sharedRetryStrategy } from './client.ts';
  */
 export function awsConnection(service: string, region: string, repeats: Repeats = 'what-failed') {
   const sockets = { keepAlive: true, maxSockets: 128 } as const;
+  const proxy = readProxy();
   return {
     region,
     /** Lets CloudTrail distinguish what Rekindle did from what people and controllers did. */
@@ -16,7 +18,7 @@ export function awsConnection(service: string, region: string, repeats: Repeats 
       requestTimeout: 15_000,
       throwOnRequestTimeout: true,
       httpAgent: sockets,
-      httpsAgent: sockets,
+      httpsAgent: proxy === null ? sockets : proxiedAgent(proxy, sockets),
     },
   } as const;
 }

@@ -9,6 +9,7 @@ import {
   releaseUpdateName,
 } from '../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import { leasePriority, queueOf, type TaskQueues } from '../../contracts/task-queues.ts';
 import { distrusted } from '../../contracts/unauthenticated.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { limitConcurrency } from '../limit-concurrency.ts';
@@ -18,16 +19,15 @@ import { holderState, translateTemporalError } from './translate.ts';
 /** Temporal bears ten updates in flight to one workflow; several workers share them. Beyond, the activity's retry waits. */
 const updatesInFlight = 6;
 
-export interface LeaseClientOptions {
+export interface LeaseClientOptions extends TaskQueues {
   readonly client: Client;
-  readonly taskQueue: string;
   /** Ends the wait for an answer when the activity is cancelled. */
   readonly signal: () => AbortSignal;
   /** Workflow id of the run that asks. */
   readonly asker?: () => string | undefined;
 }
 
-export function createLeaseClient({ client, taskQueue, signal, asker }: LeaseClientOptions): LeaseClient {
+export function createLeaseClient({ client, signal, asker, ...queues }: LeaseClientOptions): LeaseClient {
   const inTurn = limitConcurrency(updatesInFlight);
 
   const update = <Answer>(cluster: string, name: string, argument: unknown, updateId: string): Promise<Answer> =>
@@ -36,7 +36,8 @@ export function createLeaseClient({ client, taskQueue, signal, asker }: LeaseCli
         const state: LeaseState = { cluster, holdings: [] };
         const startWorkflowOperation = new WithStartWorkflowOperation<LeaseWorkflow>(leaseWorkflowType, {
           workflowId: leaseWorkflowId(cluster),
-          taskQueue,
+          taskQueue: queueOf(queues, cluster),
+          priority: leasePriority(cluster),
           workflowIdConflictPolicy: 'USE_EXISTING',
           args: [state],
           staticSummary: `Who acts on ${cluster}`,

@@ -12,6 +12,7 @@ import {
   type VolumeType,
 } from '@aws-sdk/client-ec2';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
+import { traced } from '../aws/client.ts';
 import { awsConnection } from '../aws/connection.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
 import { BatchedReads, SharedReads } from '../shared-reads.ts';
@@ -61,8 +62,8 @@ class AwsEc2Region implements Ec2Region {
 
   constructor(region: string) {
     this.region = region;
-    this.#ec2 = new EC2Client(awsConnection('ec2', region));
-    this.#sts = new STSClient(awsConnection('sts', region));
+    this.#ec2 = traced(new EC2Client(awsConnection('ec2', region)));
+    this.#sts = traced(new STSClient(awsConnection('sts', region)));
   }
 
   close(): void {

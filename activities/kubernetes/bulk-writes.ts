@@ -6,6 +6,7 @@ import type { HttpReply } from './http-exchange.ts';
 import { collectionPath, describeRef, objectPath } from './kinds.ts';
 import type { BulkWrites, KubernetesObject } from './port.ts';
 import type { SettledServer } from './settled-server.ts';
+import { traced } from './traced.ts';
 import { type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
 
 /**
@@ -34,7 +35,9 @@ export function bulkWrites({ cluster, send, settled }: BulkSources): BulkWrites 
   async function once(request: BulkRequest, target: string): Promise<KubernetesObject> {
     const about: KubernetesCall = { cluster, method: request.method, target };
     try {
-      const { status, text, overNewConnection, retryAfterSeconds } = await send(request);
+      const { status, text, overNewConnection, retryAfterSeconds } = await traced(about, request.path, () =>
+        send(request),
+      );
       settled.answered(overNewConnection);
       if (status >= 200 && status < 300) return JSON.parse(text) as KubernetesObject;
       throw translateStatus(status, statusBody(text), about, retryAfterSeconds);

@@ -34,6 +34,7 @@ import type {
   WatchSelection,
 } from './port.ts';
 import { SettledServer } from './settled-server.ts';
+import { traced } from './traced.ts';
 import { type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
 
 /** How one cluster is reached; both come from the inventory. */
@@ -253,7 +254,9 @@ function connectCluster(cluster: string, config: KubeConfig, userAgent: string, 
       if (method !== 'GET') url.searchParams.set('timeout', serverLimit);
       const options = await connection();
       const exchange = { url, method, options, limitMs: clientLimitMs, ...extra };
-      const { status, text, overNewConnection, retryAfterSeconds } = await httpExchange(exchange);
+      const { status, text, overNewConnection, retryAfterSeconds } = await traced(about, path, () =>
+        httpExchange(exchange),
+      );
       settled.answered(overNewConnection);
       if (status >= 200 && status < 300) return JSON.parse(text);
       throw translateStatus(status, statusBody(text), about, retryAfterSeconds);

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { ConfigError } from '../../config/config-error.ts';
 import { EnvironmentError } from '../../config/environment.ts';
 import { loadEnvironmentFile } from '../../config/environment-file.ts';
+import { readProxy } from '../../config/proxy.ts';
 import { chooseServer, readRemoteServer } from '../../config/remote-server.ts';
 import { sandboxHint } from '../../config/sandbox-hint.ts';
 import { entryOf } from '../../errors/codes.ts';
@@ -24,11 +25,13 @@ const program = new Command('rekindle')
     '--server <url>',
     'go through this `rekindle server`, with the token of REKINDLE_TOKEN_FILE; default REKINDLE_SERVER',
   )
-  .hook('preAction', (command, acting) => {
+  .hook('preAction', async (command, acting) => {
     const { envFile, server } = command.opts<{ envFile?: string; server?: string }>();
     if (envFile !== undefined) loadEnvironmentFile(envFile);
     if (server !== undefined) chooseServer(server);
     refuseWithServer(acting, server !== undefined);
+    const proxy = readProxy();
+    if (proxy !== null) (await import('./proxy-fetch.ts')).proxyFetch(proxy);
   })
   .showSuggestionAfterError()
   .showHelpAfterError('(`rekindle --help` lists the commands)');

@@ -48,11 +48,11 @@ export function keptSchedule(description: ScheduleDescription): KeptSchedule {
 
 /** Everything of a schedule that `apply` decides; equal for equal schedules. */
 export function fingerprint({ spec, policies, action }: ScheduleDescription): string {
-  const { workflowType, workflowId, taskQueue, args, memo, staticSummary, staticDetails } = action;
+  const { workflowType, workflowId, taskQueue, priority, args, memo, staticSummary, staticDetails } = action;
   return canonical({
     spec,
     policies,
-    action: { workflowType, workflowId, taskQueue, args, memo, staticSummary, staticDetails },
+    action: { workflowType, workflowId, taskQueue, priority, args, memo, staticSummary, staticDetails },
   });
 }
 

@@ -6,6 +6,7 @@ import type { Inventory, Schedule } from '../../config/schema.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
+import { queueOf } from '../../contracts/task-queues.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios.ts';
 import { type WatchInput, workflowId as watchId, workflowType as watchType } from '../../workflows/watch/contract.ts';
 import { ClientError } from '../client-error.ts';
@@ -101,7 +102,7 @@ function wantedSchedule(
     workflowType: scenario.workflowType,
     // Temporal adds the time of the start: the lease, not the id, keeps it apart from a run that was started by hand.
     workflowId: scenario.workflowId(input),
-    taskQueue: inventory.temporal.taskQueue,
+    taskQueue: queueOf(inventory.temporal, cluster),
     args: [input],
   });
 }
@@ -114,7 +115,7 @@ function watchSchedule(inventory: Inventory, cluster: string, schedule: Schedule
     type: 'startWorkflow',
     workflowType: watchType,
     workflowId: watchId(input),
-    taskQueue: inventory.temporal.taskQueue,
+    taskQueue: queueOf(inventory.temporal, cluster),
     args: [input],
     staticSummary: `Whether ${cluster} could be recovered now`,
   });

@@ -1,4 +1,5 @@
 import type { Inventory } from '../../config/schema.ts';
+import { queuesOf } from '../../contracts/task-queues.ts';
 import type { ClusterReadiness } from '../../workflows/readiness/contract.ts';
 import type { ListedRecovery } from '../listed-recovery.ts';
 import type { ReadinessClient } from '../readiness/readiness.ts';
@@ -53,30 +54,25 @@ export class Standing {
     const looks = Object.entries(inventory.clusters).map(([cluster, { readinessEveryMinutes }]) =>
       readiness.ask(cluster, { maxAgeMs: readinessEveryMinutes * 60_000, deadline: this.#now() }),
     );
+    const polled = queuesOf(inventory.temporal, Object.keys(inventory.clusters)).map(async (queue) => ({
+      labels: { task_queue: queue },
+      value: await recoveries.workers(queue),
+    }));
     const [running, last, kept, workers, clusters] = await Promise.all([
       asked('running recoveries', recoveries.list({ running: true, limit: 2_000 })),
       asked('ended recoveries', recoveries.list({ limit: mostEnded })),
       asked('schedules', schedules.list()),
-      asked(
-        'workers',
-        recoveries.workers().then((count) => [count]),
-      ),
+      asked('workers', Promise.all(polled)),
       asked('readiness', Promise.all(looks)),
     ]);
     const looked = clusters.filter((one) => one !== null);
     const keys = Object.entries(keysChanged()).map(([key, value]) => ({ labels: { key }, value }));
     const ends = certificateEnds === null ? [] : [{ labels: {}, value: certificateEnds }];
-    const queue = { task_queue: inventory.temporal.taskQueue };
     const lines = [
       measured('rekindle_recoveries', 'gauge', 'Recoveries under way, by what they wait for.', underWay(running)),
       ...ended(last),
       ...ofSchedules(kept),
-      measured(
-        'rekindle_workers',
-        'gauge',
-        'Workers that ask for recoveries to run.',
-        workers.map((value) => ({ labels: queue, value })),
-      ),
+      measured('rekindle_workers', 'gauge', 'Workers that ask for recoveries to run.', workers),
       ...ofReadiness(looked),
       measured('rekindle_certificate_end_timestamp_seconds', 'gauge', 'When the certificate of the server ends.', ends),
       measured('rekindle_key_changed_timestamp_seconds', 'gauge', 'When the file of a key was last changed.', keys),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hostAndPort, line } from '../../contracts/name-schemas.ts';
+import { hostAndPort, label, line } from '../../contracts/name-schemas.ts';
 import { path } from './names.ts';
 
 /** mTLS or server TLS. `{}` alone means TLS with the system's certificate authorities. */
@@ -21,9 +21,24 @@ export const temporalSchema = z.strictObject({
   address: hostAndPort.default('127.0.0.1:7233').describe('Frontend of the Temporal service, host:port.'),
   namespace: line(255).default('default').describe('Temporal namespace that holds the recoveries.'),
   taskQueue: line(255).default('rekindle').describe('Task queue of the orchestrator.'),
+  ownQueues: z
+    .array(label('the name of a cluster'))
+    .optional()
+    .describe('Clusters with a task queue of their own, <taskQueue>/<cluster>, for `rekindle worker --clusters`.'),
   tls: tls.optional().describe('TLS towards Temporal; leave out for plain text.'),
   apiKeyFile: path.optional().describe('File that holds the API key, mode 0600.'),
 });
+
+export function refuseQueuesWithoutCluster(
+  { temporal, clusters }: { readonly temporal: z.infer<typeof temporalSchema>; readonly clusters: object },
+  context: z.RefinementCtx,
+): void {
+  const message = `a cluster of the inventory: ${Object.keys(clusters).join(', ')}`;
+  for (const [index, name] of (temporal.ownQueues ?? []).entries()) {
+    if (!Object.hasOwn(clusters, name))
+      context.addIssue({ code: 'custom', path: ['temporal', 'ownQueues', index], message });
+  }
+}
 
 /** Payload encryption. Without a key file inputs, results and failures lie readable in the history. */
 export const codecSchema = z.strictObject({

@@ -35,6 +35,9 @@ export const partVersions = {
   /** Only the test of the chart needs it, and the definitions of what it asks of the Prometheus operator. */
   helm: '3',
   'prometheus-operator-crds': '0.92.1',
+  /** Only the test of the Dockerfile and the compose file needs them. */
+  hadolint: '2.15.1',
+  'docker-compose': '5',
   /** Any Chromium or Chrome that the machine has is taken. Only tests of pages need one. */
   chromium: 'stable',
   /** CustomResourceDefinitions are YAML files in a directory; these are those of the CSI snapshot API. */

@@ -49,9 +49,9 @@ async function namespaceAnswers(address: string): Promise<boolean> {
 /**
  * The Temporal server with its UI, on a SQLite file, with the throttle of its task queues opened. The file is written ahead and not
  * synced: it survives the death of the server at any moment, and not that of the machine, as with the sandbox's etcd. Synced, with one
- * connection to the file, the server took four to five times as long for a hundred recoveries at once.
+ * connection to the file, the server took four to five times as long for a hundred recoveries at once. `dynamicConfig`: further `name=value`.
  */
-export const temporalPart: ManagedPart = {
+export const temporalPartWith = (dynamicConfig: readonly string[]): ManagedPart => ({
   name,
   dependsOn: [],
 
@@ -72,6 +72,7 @@ export const temporalPart: ManagedPart = {
         ...['--sqlite-pragma', 'journal_mode=wal', '--sqlite-pragma', 'synchronous=0'],
         ...['--dynamic-config-value', 'history.transferProcessorMaxPollRPS=2000'],
         ...['--dynamic-config-value', 'history.timerProcessorMaxPollRPS=2000'],
+        ...dynamicConfig.flatMap((value) => ['--dynamic-config-value', value]),
         ...(await searchAttributeFlags()),
       ],
     });
@@ -99,4 +100,6 @@ export const temporalPart: ManagedPart = {
   async wipe(context) {
     rmSync(context.path('temporal'), { recursive: true, force: true });
   },
-};
+});
+
+export const temporalPart = temporalPartWith([]);

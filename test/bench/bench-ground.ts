@@ -23,9 +23,12 @@ export interface BenchGround extends RecoveryGround {
   prove(world: ClaimWorld, handle: StartedRecovery): Promise<void>;
 }
 
-export async function openBenchGround(sandbox: Sandbox): Promise<BenchGround> {
+export async function openBenchGround(
+  sandbox: Sandbox,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<BenchGround> {
   const access = await openCluster(sandbox.context);
-  const ground = await openRecoveryGround(sandbox, `bench-${randomUUID().slice(0, 6)}`);
+  const ground = await openRecoveryGround(sandbox, `bench-${randomUUID().slice(0, 6)}`, variables);
   return {
     ...ground,
     sandbox,

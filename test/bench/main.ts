@@ -15,10 +15,11 @@ import { benchNamespaceRestore } from './namespace-restore/bench.ts';
 import { benchReadiness } from './readiness/bench.ts';
 import { type Figures, renderFigures } from './render.ts';
 import { renderNodes } from './render-nodes.ts';
+import { benchScale } from './scale/bench.ts';
 import { replaceSection, sectionOf } from './sections.ts';
 import { benchServer } from './server/bench.ts';
 
-const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | readiness | server [options]
+const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | readiness | server | scale [options]
 
 volume-rebind:
   --parts P,...      one, kill, many (default all)
@@ -48,6 +49,12 @@ readiness:
 server:
   --recoveries N     that Temporal holds (default 500); it needs no sandbox
 
+scale:
+  --workers N,...    worker processes of each round (default 1,2,4)
+  --at-once N        volumes lost in each round (default 100)
+  --recoveries N     open at once on one worker (default 500)
+  --temporal ADDR    a Temporal server without TLS to use instead of the sandbox's; namespaces are added to it
+
 all:
   --sandbox DIR      use and keep the sandbox of that directory; by default a fresh one is made and removed
   --no-write         print the figures and leave docs/benchmarks.md as it is`;
@@ -68,6 +75,8 @@ const { values, positionals } = readOptions(
       'by-velero': { type: 'string', default: '4000' },
       volumes: { type: 'string', default: '8' },
       recoveries: { type: 'string', default: '500' },
+      workers: { type: 'string', default: '1,2,4' },
+      temporal: { type: 'string' },
       sandbox: { type: 'string' },
       write: { type: 'boolean', default: true },
     },
@@ -124,6 +133,13 @@ function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: 
 const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> = {
   'volume-rebind': onGround(volumeSection),
   'node-replacement': onGround(nodesSection),
+  scale: (sandbox) =>
+    benchScale(sandbox, {
+      workers: values.workers.split(',').map(Number),
+      atOnce: Number(values['at-once']),
+      open: Number(values.recoveries),
+      temporal: values.temporal,
+    }),
   'etcd-restore': (sandbox) => benchEtcdRestore(sandbox, rounds, Number(values['snapshot-mib'])),
   'cluster-recovery': (sandbox) => benchClusterRecovery(sandbox, Number(values.volumes)),
   'namespace-restore': onGround((ground) =>

@@ -3,6 +3,7 @@
  * and nothing records them; the server's database is deleted; the same input is started on the empty server, and approved.
  */
 import { randomUUID } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
@@ -98,6 +99,7 @@ async function recover(ground: Ground, loss: StoreLoss, { name, lose, patienceMs
         });
         effectsOf ??= handle.firstExecutionRunId;
         const over = new AbortController();
+        setMaxListeners(0, over.signal); // each call adds one
         const untilOver = <T>(call: () => Promise<T>) => temporal.client.withAbortSignal(over.signal, call);
         if (run > 0) untilOver(() => approveWhenAsked(handle, patienceMs, () => over.signal.aborted)).catch(() => {});
         const end = Promise.race([untilOver<RecoveryResult>(() => handle.result()), worker.ended]);

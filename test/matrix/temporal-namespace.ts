@@ -21,8 +21,14 @@ export interface OwnNamespace {
   close(): Promise<void>;
 }
 
-export async function openNamespace(sandbox: Sandbox, namespace: string): Promise<OwnNamespace> {
-  const home = await connectClient(loadSettings(readEnvironment({ ...sandbox.env, TEMPORAL_NAMESPACE: 'default' })));
+export async function openNamespace(
+  sandbox: Sandbox,
+  namespace: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<OwnNamespace> {
+  const home = await connectClient(
+    loadSettings(readEnvironment({ ...sandbox.env, ...variables, TEMPORAL_NAMESPACE: 'default' })),
+  );
   try {
     await home.connection.workflowService.registerNamespace({
       namespace,
@@ -31,7 +37,7 @@ export async function openNamespace(sandbox: Sandbox, namespace: string): Promis
   } finally {
     await home.close();
   }
-  return joinNamespace(sandbox, namespace);
+  return joinNamespace(sandbox, namespace, variables);
 }
 
 /** A namespace that exists; `variables` may name another server than the sandbox's. */

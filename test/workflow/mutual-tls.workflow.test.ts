@@ -5,12 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer, type Server } from 'node:tls';
 import { NativeConnection } from '@temporalio/worker';
-import { afterAll, beforeAll, expect, inject, it } from 'vitest';
+import { afterAll, beforeAll, expect, inject, it, onTestFinished } from 'vitest';
 import { readEnvironment } from '../../config/environment.ts';
+import { readProxy } from '../../config/proxy.ts';
 import { loadSettings } from '../../config/settings.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../sandbox/cluster/certificates.ts';
 import { connectionOptions } from '../../temporal/connection-options.ts';
+import { forWorker } from '../../temporal/proxy-options.ts';
 import { runRekindle } from '../sandbox/cli/run-rekindle.ts';
+import { startProxy } from '../worlds/connect-proxy.ts';
 
 let folder: string;
 let server: Server;
@@ -35,12 +38,13 @@ async function endOfTls(authority: KeyedCertificate): Promise<Server> {
 }
 
 /** What a command reads, with these fields of `temporal.tls`. */
-function environmentWith(tls: string): Record<string, string> {
+function environmentWith(tls: string, host = '127.0.0.1'): Record<string, string> {
   const { port } = server.address() as AddressInfo;
+  const name = host === '127.0.0.1' ? 'serverName: temporal.example.com, ' : '';
   const file = join(folder, 'rekindle.yaml');
   writeFileSync(
     file,
-    `{version: 1, temporal: {address: "127.0.0.1:${port}", tls: {serverName: temporal.example.com, ${tls}}},
+    `{version: 1, temporal: {address: "${host}:${port}", tls: {${name}${tls}}},
       clusters: {tls-alone: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}}}}`,
   );
   return { REKINDLE_CONFIG: file };
@@ -60,19 +64,31 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it('is reached by the command line and by workers with the certificate of the inventory', async () => {
-  const environment = environmentWith('caFile: ca.crt, certFile: client.crt, keyFile: client.key');
-  // Other tests leave recoveries on this server that are encrypted with keys of theirs.
-  const listed = await runRekindle(environment, 'list', '--cluster', 'tls-alone', '-o', 'json');
-  expect(listed.code, listed.stderr).toBe(0);
-  expect(JSON.parse(listed.stdout)).toEqual([]);
-  const { temporal } = loadSettings(readEnvironment(environment)).inventory;
-  const connection = await NativeConnection.connect(connectionOptions(temporal));
-  await expect(connection.workflowService.getSystemInfo({})).resolves.toMatchObject({
-    serverVersion: expect.stringMatching(/\d/),
-  });
-  await connection.close();
-});
+it.each([
+  ['directly', '127.0.0.1', 0],
+  ['through a proxy', 'temporal.example.com', 2],
+])(
+  'is reached %s by the command line and by workers with the certificate of the inventory',
+  async (_how, host, tunnels) => {
+    const proxy = await startProxy();
+    onTestFinished(proxy.close);
+    const environment = {
+      ...proxy.env,
+      ...environmentWith('caFile: ca.crt, certFile: client.crt, keyFile: client.key', host),
+    };
+    // Other tests leave recoveries on this server that are encrypted with keys of theirs.
+    const listed = await runRekindle(environment, 'list', '--cluster', 'tls-alone', '-o', 'json');
+    expect(listed.code, listed.stderr).toBe(0);
+    expect(JSON.parse(listed.stdout)).toEqual([]);
+    const { temporal } = loadSettings(readEnvironment(environment)).inventory;
+    const connection = await NativeConnection.connect(forWorker(connectionOptions(temporal), readProxy(environment)));
+    await expect(connection.workflowService.getSystemInfo({})).resolves.toMatchObject({
+      serverVersion: expect.stringMatching(/\d/),
+    });
+    await connection.close();
+    expect(proxy.tunnels).toHaveLength(tunnels);
+  },
+);
 
 it.each([
   ['without a certificate of our own', 'caFile: ca.crt'],

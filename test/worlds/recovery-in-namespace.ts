@@ -27,7 +27,8 @@ export async function openRecoveryGround(
   namespace: string,
   more: Readonly<Record<string, string>> = {},
 ): Promise<RecoveryGround> {
-  const temporal = await openNamespace(sandbox, namespace);
+  const { TEMPORAL_ADDRESS } = more;
+  const temporal = await openNamespace(sandbox, namespace, TEMPORAL_ADDRESS === undefined ? {} : { TEMPORAL_ADDRESS });
   const env = { ...temporal.env, ...more };
   const logFile = join(sandbox.dir, 'logs', `${namespace}.log`);
   let worker = await startWorkerProcess(env, logFile);

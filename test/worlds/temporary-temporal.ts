@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openContext } from '../../sandbox/context.ts';
 import { stopProcess } from '../../sandbox/processes/detached-process.ts';
-import { temporalPart } from '../../sandbox/temporal/temporal-part.ts';
+import { temporalPartWith } from '../../sandbox/temporal/temporal-part.ts';
 
 export interface TemporaryTemporal {
   /** `host:port` */
@@ -17,7 +17,8 @@ export interface TemporaryTemporal {
 }
 
 /** The real Temporal development server on free ports, whose namespace `default` has the search attributes of recoveries. */
-export async function startTemporal(): Promise<TemporaryTemporal> {
+export async function startTemporal(dynamicConfig: readonly string[] = []): Promise<TemporaryTemporal> {
+  const temporalPart = temporalPartWith(dynamicConfig);
   const dir = await mkdtemp(join(tmpdir(), 'rekindle-temporal-'));
   const context = openContext(dir, (line) => console.log(`temporal: ${line}`));
   const stop = async (): Promise<void> => {

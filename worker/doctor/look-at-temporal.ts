@@ -1,5 +1,6 @@
 import proto from '@temporalio/proto';
 import type { Settings } from '../../config/settings.ts';
+import { queuesOf } from '../../contracts/task-queues.ts';
 import { connectClient } from '../../temporal/client.ts';
 import { missingSearchAttributes } from '../../temporal/ensure-search-attributes.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
@@ -8,7 +9,8 @@ const { TaskQueueType, WorkerVersioningMode } = proto.temporal.api.enums.v1;
 
 /** Temporal answers, knows the namespace and the attributes, and a worker polls. */
 export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> {
-  const { address, namespace, taskQueue } = settings.inventory.temporal;
+  const { temporal, clusters } = settings.inventory;
+  const { address, namespace } = temporal;
   const mend = `Start Temporal, or set TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (now ${address}, ${namespace}).`;
   return look('Temporal', mend, async () => {
     const { connection, close } = await connectClient(settings, 5_000);
@@ -16,11 +18,10 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
       const service = connection.workflowService;
       await service.describeNamespace({ namespace });
       const missing = await missingSearchAttributes(connection, namespace);
-      const polled = await service.describeTaskQueue({
-        namespace,
-        taskQueue: { name: taskQueue },
-        taskQueueType: TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW,
-      });
+      const taskQueueType = TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW;
+      const workers = queuesOf(temporal, Object.keys(clusters)).map(async (name) =>
+        judgeWorkers(name, await service.describeTaskQueue({ namespace, taskQueue: { name }, taskQueueType })),
+      );
       return [
         ok('Temporal', `${address} answers, namespace ${namespace}`),
         missing.length === 0
@@ -30,7 +31,7 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
               `missing: ${missing.map(({ name }) => name).join(', ')}`,
               'A worker adds them when it starts.',
             ),
-        judgeWorkers(taskQueue, polled),
+        ...(await Promise.all(workers)),
       ];
     } finally {
       await close();

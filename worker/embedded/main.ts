@@ -56,10 +56,7 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
       worked = orchestrator.run();
     },
     async close() {
-      // Throws when it ends already, which is as good.
-      try {
-        shutdown();
-      } catch {}
+      shutdown();
       await worked?.catch(() => {});
       await server.stop();
       release();

@@ -68,7 +68,7 @@ async function withOrchestrator<T>(
   try {
     return await body(orchestrator, start);
   } finally {
-    if (orchestrator.worker.getState() === 'RUNNING') orchestrator.shutdown();
+    orchestrator.shutdown();
     await running;
   }
 }
@@ -182,11 +182,11 @@ describe('the orchestrator', () => {
       await finished;
       return 'finished in the grace time';
     };
-    await withOrchestrator(act, async ({ worker, shutdown }, start) => {
+    await withOrchestrator(act, async ({ isRunning, shutdown }, start) => {
       const handle = await start();
       await running;
       shutdown();
-      expect(worker.getState()).not.toBe('STOPPED');
+      expect(isRunning()).toBe(false);
       finish();
       const completed = await until(async () => {
         const plain = new Client({ connection: plainConnection });

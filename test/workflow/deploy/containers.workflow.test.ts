@@ -1,0 +1,26 @@
+/** What can be checked of the image and the compose file without a container engine, by their own tools. */
+import { spawnSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
+import { readRepositoryFile, repositoryRoot } from '../../unit/architecture/source-file.ts';
+
+/** The first run installs the tool. */
+const timeout = 300_000;
+
+it('hadolint has no objection to the Dockerfile', { timeout }, async () => {
+  const { path } = await ensurePart('hadolint');
+  const lint = (input: string) => spawnSync(path, ['-'], { input, encoding: 'utf8' });
+  const dockerfile = readRepositoryFile('deploy/image/Dockerfile');
+  expect(lint(dockerfile)).toMatchObject({ status: 0, stdout: '' });
+  expect(lint(`${dockerfile}USER root\n`).stdout).toContain('DL3002');
+});
+
+it('Docker Compose accepts the compose file, and every image has a version', { timeout }, async () => {
+  const { path } = await ensurePart('docker-compose');
+  const env = { REKINDLE_USER: '1000:1000', REKINDLE_HOME: '/etc/rekindle' };
+  const args = ['--file=-', '--profile=monitoring', 'config', '--images'];
+  const images = (input: string) => spawnSync(path, args, { input, env, cwd: repositoryRoot, encoding: 'utf8' });
+  const file = readRepositoryFile('docker-compose.yml');
+  expect(images(file)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^(\S+:v?[\d.]+\n)+$/) });
+  expect(images(file.replace('read_only:', 'readonly:')).stderr).toContain('readonly');
+});

@@ -1,0 +1,8 @@
+import type { Environment } from '../../config/environment.ts';
+import type { Traces } from './otlp.ts';
+
+/** OpenTelemetry is not even loaded unless a collector is named. */
+export async function openTraces({ tracesUrl }: Pick<Environment, 'tracesUrl'>, service: string): Promise<Traces> {
+  if (tracesUrl === null) return { interceptors: [], close: async () => {} };
+  return (await import('./otlp.ts')).otlpTraces(tracesUrl, service);
+}
