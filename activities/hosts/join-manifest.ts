@@ -35,7 +35,8 @@ export function withFlags(text: string, flags: Readonly<Record<string, string>>)
       env.items = env.items.filter((item) => !isMap(item) || item.get('name') !== environmentName(flag));
     }
   }
-  return document.toString({ lineWidth: 0 });
+  // The kubelet reads a file that begins with a brace as JSON, never as YAML.
+  return text.trimStart().startsWith('{') ? JSON.stringify(document, null, 2) : document.toString({ lineWidth: 0 });
 }
 
 /** Removes the flag in each of its forms; returns where it stood first, null where it did not. */

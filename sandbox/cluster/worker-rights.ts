@@ -59,9 +59,10 @@ export function groupsOf(slug: string): readonly string[] {
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', ...recoveries],
     'namespace-restore': ['namespace-restore-existing'],
   };
+  const known = rightsGroups();
   return [slug, ...(options[slug] ?? [])]
     .map((name) => `${groupPrefix}${name}`)
-    .filter((group) => rightsGroups().includes(group));
+    .filter((group) => known.includes(group));
 }
 
 /** Path of the kubeconfig of a worker of those groups; the context in it has the cluster's name. */
