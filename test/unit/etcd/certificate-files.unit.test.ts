@@ -113,3 +113,9 @@ it('unsealed, no private key leaves the host, whatever its folder is called', as
   here.write('parked', 'no folder');
   await expect(save()).rejects.toMatchObject({ code: 'host-files-unreadable' });
 });
+
+it('a certificate is valid up to its last moment', () => {
+  const judged = (now: number) => judgeCertificate({ certificate: leaf.certificate }, now);
+  const last = Date.parse(judged(0).expiresAt ?? '');
+  expect([judged(last).problem, judged(last + 1).problem]).toEqual([null, expect.stringContaining('ran out')]);
+});

@@ -27,7 +27,11 @@ const apiServer = (flags: readonly string[], image = 'registry.k8s.io/kube-apise
 beforeEach(() => {
   here = hostFolder();
   here.write('manifests/etcd.yaml', etcdManifest(here));
-  here.write('etcdutl', '#!/bin/sh\necho "etcdutl version: 3.6.16"\necho "API version: 3.6"\n', 0o755);
+  here.write(
+    'etcdutl',
+    '#!/bin/sh\n[ "$*" = version ] && echo "etcdutl version: 3.6.16"\necho "API version: 3.6"\n',
+    0o755,
+  );
   setRuntime(here, [containerOf('etcd', 'EXITED')]);
 });
 afterEach(() => here.remove());
@@ -62,7 +66,17 @@ describe('the facts of a host', () => {
       encryptionKeys: [expect.stringMatching(/^secretbox\/one\//)],
       serviceAccountKey: expect.stringMatching(/^[0-9a-f]{64}$/),
     });
-    expect(facts.etcd.freeBytes).toBeGreaterThan(0);
+    expect(facts.etcd.freeBytes).toBeGreaterThan(2 ** 24);
+  });
+
+  it('name the members that the manifest lists, and a second manifest of etcd once', async () => {
+    const flags = { 'initial-cluster': 'a=https://a', 'initial-advertise-peer-urls': 'https://a ,https://b' };
+    for (const file of ['etcd.yaml', 'etcd.yaml.bak']) here.write(`manifests/${file}`, etcdManifest(here, { flags }));
+    here.write('etcdutl', '#!/bin/sh\n', 0o755);
+    expect(await readHostFacts(here.host)).toMatchObject({
+      etcd: { peerUrl: 'https://a', initialCluster: [{ name: 'a' }], toolVersion: '' },
+      problems: [expect.stringContaining('both define etcd')],
+    });
   });
 
   it('say what is running and what is not there', async () => {
@@ -77,7 +91,8 @@ describe('the facts of a host', () => {
     here.write('manifests/api.yaml', apiServer(['--encryption-provider-config=/conf/none.yaml']));
     here.write('manifests/api.yaml.bak', apiServer(['--secure-port=1']));
     here.write('manifests/etcd.yaml', etcdManifest(here, { flags: { 'data-dir': '/elsewhere' } }));
-    const { problems, etcd } = await readHostFacts(here.host);
+    const { problems, etcd, encryptionKeys } = await readHostFacts(here.host);
+    expect(encryptionKeys).toEqual([]);
     expect(problems).toEqual([
       expect.stringContaining('--data-dir=/elsewhere of etcd is in no hostPath volume'),
       expect.stringContaining('both define kube-apiserver'),

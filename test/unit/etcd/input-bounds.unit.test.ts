@@ -41,3 +41,24 @@ it.each<[keyof HostActivities, object, readonly object[]]>([
   expect(schema.safeParse(good).error).toBeUndefined();
   expect(changes.filter((change) => schema.safeParse({ ...good, ...change }).success)).toEqual([]);
 });
+
+it('a refusal names the field and what is allowed', () => {
+  const schemas = hostInputSchemas('prod', { ...own, ownSnapshotBucket: null });
+  const refusal = (name: keyof HostActivities, input: object) =>
+    schemas[name]
+      .safeParse(input)
+      .error?.issues.map(({ path, message }) => `${path}: ${message}`)
+      .join();
+  expect(refusal('checkEtcdSnapshot', { ...snapshot, bucket: 'other' })).toMatch(/^bucket: .* knows snapshots$/);
+  expect(refusal('takeEtcdSnapshot', { ...identity, ...place, lockDays: 0 })).toMatch(/knows no bucket$/);
+  expect(
+    refusal('prepareEtcdData', {
+      ...identity,
+      snapshot,
+      sha256: 'a'.repeat(64),
+      initialCluster,
+      bumpRevision: 5,
+      ...token('x'),
+    }),
+  ).toBe('tokenKey: must be the token of this recovery');
+});

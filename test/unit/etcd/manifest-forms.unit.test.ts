@@ -3,6 +3,13 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { containersOf } from '../../../activities/hosts/containers.ts';
+import {
+  isWaiting,
+  layoutOf,
+  newBeforeFolder,
+  renamedIn,
+  syncFolders,
+} from '../../../activities/hosts/data/data-layout.ts';
 import { lookForMember } from '../../../activities/hosts/data/member-places.ts';
 import { inside } from '../../../activities/hosts/inside.ts';
 import { keepManifest, withFlags } from '../../../activities/hosts/join-manifest.ts';
@@ -97,4 +104,19 @@ it('the manifest that a recovery keeps is the first, whatever an attempt left un
 
 it.each(['', '.', '..'])('%j is no name, even where the path would stay in its folder', (name) => {
   expect(() => inside(here.at('etcd'), 'a', name, 'b')).toThrow('leads out');
+});
+
+it('every folder in which data or log is renamed is flushed to its disk', () => {
+  here.write(
+    'parked/etcd.yaml',
+    etcdManifest(here, { flags: { 'wal-dir': here.at('disk/wal') }, hostPaths: { log: here.at('disk') } }),
+  );
+  const layout = layoutOf(here.host, 'r1');
+  expect(renamedIn(layout)).toEqual([here.at('etcd'), here.at('disk')]);
+  expect(newBeforeFolder(layout, new TestPace())).toBe(here.at('etcd/rekindle-r1/before-2026-01-01T00-00-00.000Z'));
+  expect(renamedIn(layout)).toEqual(
+    ['etcd/rekindle-r1', 'etcd', 'disk/rekindle-r1-log', 'disk'].map((path) => here.at(path)),
+  );
+  expect(isWaiting(layout)).toBe(false);
+  expect(() => syncFolders([here.at('gone')])).toThrow('ENOENT');
 });

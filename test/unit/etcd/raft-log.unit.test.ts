@@ -1,5 +1,7 @@
 /** How far the data of a stopped member goes, by its own log: of several members the one with the highest commit has everything. */
+import { readdir, readlink } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { opensAsDatabase, readKeys } from '../../../activities/hosts/data/bolt-keys.ts';
 import { readLogOwner, readRaftLog } from '../../../activities/hosts/data/raft-log.ts';
 import { readSurvivingData } from '../../../activities/hosts/data/survivor.ts';
 import { etcdFile } from '../../worlds/etcd-file.ts';
@@ -44,8 +46,23 @@ describe('the log of a member', () => {
   });
 
   it('ends where a later entry took the place of others', async () => {
-    segment(0, entry(2, 10), entry(2, 11), entry(4, 10));
+    segment(0, entry(2, 10), entry(2, 11), entry(4, 10), checksum, metadata(7, 9));
     expect(await read()).toEqual({ term: 4, lastIndex: 10, commitIndex: 0 });
+  });
+
+  it.runIf(process.platform === 'linux')('is closed after each reading, as the database is', async () => {
+    segment(0, metadata(7, 9));
+    here.write('db', etcdFile([]));
+    await Promise.all([
+      read(),
+      readLogOwner(here.at('wal')),
+      opensAsDatabase(here.at('db')),
+      readKeys(here.at('db'), '/'),
+    ]);
+    const open = await Promise.all(
+      (await readdir('/proc/self/fd')).map((one) => readlink(`/proc/self/fd/${one}`).catch(() => '')),
+    );
+    expect(open.filter((path) => path.startsWith(here.at()))).toEqual([]);
   });
 
   it('is none without segments, or where nothing is written in them', async () => {
@@ -58,14 +75,15 @@ describe('the log of a member', () => {
 
   it('says whose it is in its newest segment', async () => {
     segment(0, checksum, metadata(7, 9));
-    segment(1, checksum, metadata(300, 70_000), entry(1, 1));
-    expect(await readLogOwner(here.at('wal'))).toEqual({ memberId: '300', clusterId: '70000' });
+    segment(1, checksum, metadata(128, 70_000), entry(1, 1));
+    expect(await readLogOwner(here.at('wal'))).toEqual({ memberId: '128', clusterId: '70000' });
   });
 
   it.each<[string, readonly Buffer[]]>([
     ['begins with other records', [checksum, entry(1, 1), entry(1, 2), metadata(7, 9)]],
     ['names one id alone', [frame(1, number(1, 7))]],
     ['names other fields', [frame(1, [...number(3, 7), ...number(4, 9)])]],
+    ['has an id without end', [frame(1, [8, ...Array(11).fill(255), 1, ...number(2, 9)])]],
     ['is empty', []],
   ])('says nothing of whose it is where it %s', async (_how, frames) => {
     segment(0, ...frames);

@@ -1,4 +1,5 @@
 /** A member that starts alone on a copy: its real data and its real log stay as they are. */
+import { statSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { endSurvivor, startSurvivor } from '../../../activities/hosts/data/survivor.ts';
 import { parseStaticPod } from '../../../activities/hosts/static-pod.ts';
@@ -22,12 +23,14 @@ beforeEach(() => {
 afterEach(() => here.remove());
 
 it('takes the log along where --wal-dir has it elsewhere, and leaves no trace', async () => {
+  here.write('etcd/rekindle-r1/survivor/member/wal/half.wal', 'of an attempt that died');
   const before = here.read('parked/etcd.yaml');
   // Nobody listens here, so it is waited for in vain.
   const impatient = Object.assign(new TestPace(), { ends: () => 0 });
   await expect(startSurvivor(here.host, 'r1', impatient)).rejects.toMatchObject({
     code: 'static-pod-not-started',
   });
+  expect(here.has('etcd/rekindle-r1/survivor/member/wal/half.wal')).toBe(false);
   const copy = '/var/lib/etcd/rekindle-r1/survivor';
   expect(parseStaticPod(here.read('manifests/etcd.yaml'))?.flags).toMatchObject({
     'data-dir': copy,
@@ -37,8 +40,10 @@ it('takes the log along where --wal-dir has it elsewhere, and leaves no trace', 
   });
   expect(here.read('etcd/rekindle-r1/survivor/member/snap/db')).toBe('data');
   expect(here.read('etcd/rekindle-r1/survivor/member/wal/0.wal')).toBe('log');
+  expect(statSync(here.at('manifests/etcd.yaml')).mode & 0o777).toBe(0o600);
   expect(await endSurvivor(here.host, 'r1', new TestPace())).toContain('the copy is gone');
   expect(here.read('parked/etcd.yaml')).toBe(before);
+  expect(statSync(here.at('parked/etcd.yaml')).mode & 0o777).toBe(0o600);
   expect([here.has('etcd/rekindle-r1/survivor'), here.has('manifests/etcd.yaml')]).toEqual([false, false]);
   expect([here.read('etcd/member/snap/db'), here.read('disk/wal/0.wal')]).toEqual(['data', 'log']);
 });

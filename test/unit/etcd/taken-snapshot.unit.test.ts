@@ -4,6 +4,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { takeSnapshot } from '../../../activities/hosts/data/take-snapshot.ts';
+import { readHostFacts } from '../../../activities/hosts/facts.ts';
 import { KeyRing } from '../../../config/keys/key-ring.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
@@ -84,6 +85,22 @@ describe('a snapshot', () => {
     );
     expect(stored[0]?.metadata).toMatchObject({ 'recovery-id': recoveryId, revision: '41' });
     expect(readdirSync(here.at('scratch', String(process.pid)))).toEqual([]);
+  });
+
+  it('is not locked without lock days, and not mistaken for that of a recovery whose id begins alike', async () => {
+    await take();
+    const other = { ...input, lockDays: 0, recoveryId: recoveryId.replace('d9cb', '0000') };
+    expect(await takeSnapshot(here.host, store, other, new TestPace(0))).toMatchObject({
+      recoveryId: other.recoveryId,
+    });
+    expect([...store.objects.values()].slice(2)).toMatchObject([
+      { lockedUntil: null, contentType: 'application/octet-stream' },
+      { lockedUntil: null, contentType: 'application/json' },
+    ]);
+  });
+
+  it('has its member reported where that runs on other data than its manifest names', async () => {
+    expect((await readHostFacts(here.host)).problems).toEqual([expect.stringContaining('there is no data in')]);
   });
 
   it('is taken once a recovery, by the word of a record that nobody else could have written', async () => {

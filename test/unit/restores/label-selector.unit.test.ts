@@ -22,7 +22,7 @@ describe('a label selector', () => {
     ['!tier', { app: 'x' }, { tier: 'db' }],
     ['! tier', {}, { tier: '' }],
     ['tier in (a, b),app', { tier: 'b', app: 'x' }, { tier: 'b' }],
-    ['tier=db,app!=x', { tier: 'db' }, { tier: 'db', app: 'x' }],
+    ['tier=db, app!=x', { tier: 'db' }, { tier: 'db', app: 'x' }],
   ])('%s takes %j and not %j', (text, taken, other) => {
     expect([fits(text, taken), fits(text, other)]).toEqual([true, false]);
   });
