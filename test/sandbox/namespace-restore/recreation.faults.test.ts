@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
 import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
 import { LiveKinds, resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
 import { planObjects } from '../../../activities/restores/objects/plan-objects.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
@@ -27,7 +27,10 @@ afterAll(() => bare?.close());
 
 /** Creates an object, and gives what is planned for a backup that has it with that change. */
 async function planOf(kind: Kind, name: string, content: object, change: object, finalizers: readonly string[] = []) {
-  const created = await cluster.create(kind, { metadata: { name, namespace, finalizers }, ...content });
+  const created = await cluster.create<KubernetesObject>(kind, {
+    metadata: { name, namespace, finalizers },
+    ...content,
+  });
   const saved = { resource: resourceOf(kind), namespace, name, object: { ...created, ...change } };
   const live = await LiveKinds.of(cluster, new AbortController().signal);
   const options = { existing: 'recreate', namespaceMapping: {}, modifiers: [] } as const;

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { copyConditions } from '../../../workflows/cluster-backup/copy-conditions.ts';
+import type { BackupFacts } from '../../../workflows/cluster-backup/facts.ts';
+import { facts, onCeph } from '../backups/point-facts.ts';
+import { claim, health } from './facts.ts';
+
+function conditionsWith(unsaved: number) {
+  const claims = [
+    ...facts.standing.claims,
+    ...Array.from({ length: unsaved }, (_, index) => claim(`c${index}`, { volume: onCeph })),
+  ];
+  return copyConditions({
+    standing: { ...facts.standing, claims },
+    copies: facts,
+    saved: {},
+    health,
+  } as unknown as BackupFacts);
+}
+
+it('a snapshot in the region of the cluster is a usable copy, and none outside of it', () => {
+  expect(conditionsWith(0)).toMatchObject([
+    { met: true, blocking: false, detail: '1 of 1 claims' },
+    { met: false, blocking: false, detail: expect.stringMatching(/^0 of 1 claims: production\/data /) },
+  ]);
+});
+
+it('claims without any copy are all counted, and twenty are named', () => {
+  const [usable] = conditionsWith(21);
+  expect(usable).toMatchObject({ met: false, detail: expect.stringMatching(/^1 of 22 claims/) });
+  expect(usable?.detail.split('; ')).toHaveLength(20);
+});
