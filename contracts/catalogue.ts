@@ -13,7 +13,7 @@ export const catalogue = {
   'node-replacement': 'Replace dead nodes in waves, capacity first, or add nodes',
   'cluster-backup': 'Back the cluster up with Velero by a policy, and say what is not protected',
   'config-backup': 'Save RBAC, network policies and kube-system, encrypted; or bring them back',
-  'namespace-restore': 'Bring objects back from a Velero backup, judged one by one',
+  'namespace-restore': 'Bring objects back from a backup of Velero or K10, judged one by one',
   'cross-cluster-restore': 'Restore a backup of one cluster into another, held back until promoted',
   'recovery-drill': 'Rehearse the loss of a cluster in another one, measure it, and take everything away again',
   'consistency-check': 'Ask databases, pages and commands whether the data is whole, against a baseline if you like',

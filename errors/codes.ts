@@ -2,6 +2,7 @@ import type { CodeEntry } from './code-entry.ts';
 import { codecCodes } from './registry/codec.ts';
 import { coreCodes } from './registry/core.ts';
 import { etcdCodes } from './registry/etcd.ts';
+import { kastenCodes } from './registry/kasten.ts';
 import { nodeCodes } from './registry/nodes.ts';
 import { serverCodes } from './registry/server.ts';
 import { veleroCodes } from './registry/velero.ts';
@@ -15,6 +16,7 @@ export const codes = {
   ...etcdCodes,
   ...nodeCodes,
   ...veleroCodes,
+  ...kastenCodes,
   ...serverCodes,
 } as const;
 

@@ -5,6 +5,7 @@ import { workerRightsPart } from './cluster/worker-rights.ts';
 import type { SandboxContext } from './context.ts';
 import { controllersPart } from './controllers/controllers-part.ts';
 import { controlPlanePart } from './hosts/control-plane-part.ts';
+import { kastenPart } from './kasten/kasten-part.ts';
 import type { ManagedPart } from './processes/managed-part.ts';
 import { ledgerPart } from './seed/ledger-part.ts';
 import { seedPart } from './seed/seed-part.ts';
@@ -38,6 +39,7 @@ function clusterParts({ name, workloads }: ClusterTopology): readonly ManagedPar
 /** What not every use needs, by the word of `up --with`, and what it brings with it: a second cluster is there to be restored into. */
 const extras: Readonly<Record<string, readonly string[]>> = {
   velero: ['velero'],
+  kasten: ['kasten'],
   databases: ['databases'],
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],
@@ -53,6 +55,7 @@ export function partsOf(context: SandboxContext): readonly ManagedPart[] {
     ...commonParts,
     ...clusters.flatMap(clusterParts),
     ...(extra('velero') ? clusters.map(({ name }) => veleroPart(name)) : []),
+    ...(extra('kasten') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => kastenPart(name)) : []),
     ...(extra('databases') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => serversPart(name)) : []),
     ...(extra('ledger') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => ledgerPart(name)) : []),
   ];

@@ -11,7 +11,7 @@ import { drillInputs } from '../activities/drills/input-schema.ts';
 import { ec2Inputs } from '../activities/ec2/input-schema.ts';
 import { etcdInputs } from '../activities/etcd/input-schema.ts';
 import { inventoryInputs } from '../activities/inventory/input-schema.ts';
-import { kastenInputs } from '../activities/kasten/input-schema.ts';
+import { kastenInputs, kastenRestoreInputs } from '../activities/kasten/input-schema.ts';
 import { lossInputs } from '../activities/losses/input-schema.ts';
 import { nodeInputs } from '../activities/nodes/input-schema.ts';
 import { notificationInputs } from '../activities/notifications/input-schema.ts';
@@ -40,6 +40,7 @@ export const activityInputs = {
   configuration: configurationInputs,
   backupTools: backupToolInputs,
   kasten: kastenInputs,
+  kastenRestores: kastenRestoreInputs,
   backups: backupInputs,
   backupStores: backupStoreInputs,
   velero: veleroInputs,

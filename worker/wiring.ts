@@ -17,7 +17,7 @@ import { createEc2Activities } from '../activities/ec2/activities.ts';
 import { awsEc2Regions } from '../activities/ec2/client.ts';
 import { createEtcdActivities } from '../activities/etcd/activities.ts';
 import { createInventoryActivities } from '../activities/inventory/activities.ts';
-import { createKastenActivities } from '../activities/kasten/activities.ts';
+import { createKastenActivities, createKastenRestoreActivities } from '../activities/kasten/activities.ts';
 import { connectKubernetes } from '../activities/kubernetes/client.ts';
 import { createLossActivities } from '../activities/losses/activities.ts';
 import { createNodeActivities } from '../activities/nodes/activities.ts';
@@ -132,6 +132,7 @@ export function createAllActivities(
     }),
     backupTools: createBackupToolActivities({ clusters }),
     kasten: createKastenActivities({ clusters }),
+    kastenRestores: createKastenRestoreActivities(restoring),
     backups: createBackupActivities({ clusters, files }),
     backupStores: createBackupStoreActivities(restoring),
     velero: createVeleroActivities({ clusters, files }),

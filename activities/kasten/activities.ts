@@ -1,7 +1,11 @@
 import type { KubernetesClusters, KubernetesObject } from '../kubernetes/port.ts';
 import { activityPace, type Pace } from '../pace.ts';
-import type { KastenActivities } from './contract.ts';
+import type { S3Regions } from '../s3/port.ts';
+import { cancelAction, watchAction } from './action-state.ts';
+import type { KastenActivities, KastenRestoreActivities } from './contract.ts';
 import { kastenKinds } from './kinds.ts';
+import { findRestored, startRestore } from './restore-action.ts';
+import { surveyRestore } from './survey.ts';
 import { kastenPoints } from './translate.ts';
 
 export type { KastenActivities } from './contract.ts';
@@ -22,5 +26,25 @@ export function createKastenActivities({ clusters, pace = activityPace }: Kasten
       ]);
       return kastenPoints(points, contents);
     },
+  };
+}
+
+export function createKastenRestoreActivities({
+  clusters,
+  regions,
+  pace = activityPace,
+}: KastenDependencies & { readonly regions: S3Regions }): KastenRestoreActivities {
+  const deps = { clusters, regions, pace };
+  return {
+    /** Safe to retry: reads, and stores a list that is named after its content. */
+    surveyKastenRestore: (input) => surveyRestore(deps, input),
+    /** Safe to retry: namespace, RestorePoint and action are each looked for by name first. */
+    startKastenRestore: (input) => startRestore(deps, input),
+    /** Safe to retry: reads only. */
+    watchKastenRestore: (input) => watchAction(deps, input),
+    /** Safe to retry: a second request to cancel changes nothing. */
+    cancelKastenRestore: (input) => cancelAction(deps, input),
+    /** Safe to retry: reads only. */
+    findKastenRestored: (input) => findRestored(deps, input),
   };
 }

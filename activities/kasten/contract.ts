@@ -1,4 +1,7 @@
 /** Kasten K10 as its API shows it. It serves its kinds itself, and only lists, reads, creates and deletes them: nothing here is watched or changed. */
+import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import type { RefusalCode } from '../../errors/codes.ts';
+import type { ListedObjectsInput, ListPlace, RestoreSurvey } from '../restores/contract.ts';
 
 export interface KastenPoint {
   /** That was saved, and that the restore point lies in. */
@@ -25,4 +28,102 @@ export interface KastenPoints {
 
 export interface KastenActivities {
   listKastenPoints(input: { readonly cluster: string }): Promise<KastenPoints>;
+}
+
+/** A change that K10 makes to objects on their way. */
+export interface KastenTransform {
+  readonly name: string;
+  readonly subject: { readonly [Field in 'group' | 'version' | 'resource' | 'name']?: string };
+  readonly json: readonly {
+    readonly op: 'test' | 'add' | 'remove' | 'copy' | 'move' | 'replace';
+    readonly path: string;
+    readonly from?: string;
+    readonly value?: unknown;
+    readonly regex?: string;
+  }[];
+}
+
+export interface KastenSurveyInput extends RecoveryIdentity {
+  readonly cluster: string;
+  /** `latest`, or the name of a RestorePoint or of its content. */
+  readonly backup: string;
+  readonly namespaces: readonly string[];
+  readonly resources: readonly string[] | null;
+  readonly selector: string | null;
+  readonly namespaceMapping: Readonly<Record<string, string>>;
+  /** `name` or `namespace/name`; null: the one that the export names. */
+  readonly profile: string | null;
+  readonly lists: ListPlace;
+}
+
+/** The restore point of one namespace, pinned by its content. */
+export interface ChosenPoint {
+  readonly from: string;
+  readonly target: string;
+  readonly name: string;
+  readonly content: string;
+  /** SHA-256 over the identity of the content and the names of what it holds. */
+  readonly digest: string;
+  readonly takenAt: string;
+  /** Where the export is read from; null for a snapshot in the cluster's own storage. */
+  readonly profile: { readonly namespace: string; readonly name: string } | null;
+}
+
+export interface PassedPoint {
+  readonly name: string;
+  readonly takenAt: string | null;
+  readonly code: RefusalCode;
+  readonly why: string;
+}
+
+export interface KastenPlan extends Pick<RestoreSurvey, 'counts' | 'samples' | 'list' | 'namespaces' | 'expected'> {
+  readonly kind: 'planned';
+  readonly points: readonly ChosenPoint[];
+  /** Newer points that cannot be used. */
+  readonly passedOver: readonly PassedPoint[];
+}
+
+export type KastenSurvey =
+  | KastenPlan
+  | {
+      readonly kind: 'refused';
+      readonly code: RefusalCode;
+      readonly message: string;
+      readonly passedOver: readonly PassedPoint[];
+    };
+
+export interface ActionInput {
+  readonly cluster: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly limitSeconds: number;
+}
+
+export interface StartKastenInput extends ListedObjectsInput {
+  /** Of the RestoreAction. */
+  readonly name: string;
+  readonly point: ChosenPoint;
+  readonly transforms: readonly KastenTransform[];
+}
+
+export interface ActionState {
+  /** K10's word for it; `Gone` where there is no such action. */
+  readonly state: string;
+  readonly ended: boolean;
+  readonly percent: number | null;
+  /** Failed phases, causes from the outermost in, and exceptions that K10 went on after. */
+  readonly problems: readonly string[];
+}
+
+/** Of the objects that were to be created, how many exist and how many do not, with up to ten of each. */
+export type Presence = Readonly<
+  Record<'present' | 'missing', { readonly count: number; readonly samples: readonly string[] }>
+>;
+
+export interface KastenRestoreActivities {
+  surveyKastenRestore(input: KastenSurveyInput): Promise<KastenSurvey>;
+  startKastenRestore(input: StartKastenInput): Promise<void>;
+  watchKastenRestore(input: ActionInput): Promise<ActionState>;
+  cancelKastenRestore(input: ActionInput & RecoveryIdentity): Promise<ActionState>;
+  findKastenRestored(input: ListedObjectsInput & { readonly namespace: string }): Promise<Presence>;
 }

@@ -9,7 +9,13 @@ import type { KastenPoint, KastenPoints } from './contract.ts';
 const mostOfNamespace = 5;
 
 /** What K10 writes on contents. */
-const labels = { namespace: 'k10.kasten.io/appNamespace', exportType: 'k10.kasten.io/exportType' } as const;
+export const labels = {
+  namespace: 'k10.kasten.io/appNamespace',
+  appType: 'k10.kasten.io/appType',
+  exportType: 'k10.kasten.io/exportType',
+  exportProfile: 'k10.kasten.io/exportProfile',
+  importProfile: 'k10.kasten.io/importProfile',
+} as const;
 
 const time = z.iso.datetime({ offset: true }).nullish();
 
@@ -17,16 +23,19 @@ const time = z.iso.datetime({ offset: true }).nullish();
 const restorePoint = z.object({
   metadata: z.object({ name: objectName, namespace: label('the name of a namespace') }),
   spec: z.object({ restorePointContentRef: z.object({ name: objectName }).nullish() }).nullish(),
-  status: z.object({ actionTime: time, logicalSizeBytes: z.number().min(0).nullish() }).nullish(),
+  status: z.object({ scheduledTime: time, actionTime: time, logicalSizeBytes: z.number().min(0).nullish() }).nullish(),
 });
 
 const pointContent = z.object({
   metadata: z.object({ name: objectName, labels: z.record(z.string(), z.string()).nullish() }),
-  status: z.object({ actionTime: time }).nullish(),
+  status: z.object({ scheduledTime: time, actionTime: time }).nullish(),
 });
 
 /** Each restore point with what it refers to, and the contents whose RestorePoint is gone. Pure. */
-export function kastenPoints(points: readonly KubernetesObject[], contents: readonly KubernetesObject[]): KastenPoints {
+export function everyPoint(
+  points: readonly KubernetesObject[],
+  contents: readonly KubernetesObject[],
+): Omit<KastenPoints, 'omitted'> {
   const read = readableMembers(points, (one) => restorePoint.parse(one), nameOf('RestorePoint'));
   const behind = readableMembers(contents, (one) => pointContent.parse(one), nameOf('RestorePointContent'));
   const byName = new Map(behind.values.map((content) => [content.metadata.name, content]));
@@ -36,7 +45,7 @@ export function kastenPoints(points: readonly KubernetesObject[], contents: read
       ...{ namespace: metadata.namespace, name: metadata.name, listed: true },
       content: content?.metadata.name ?? null,
       exported: isExported(content),
-      takenAt: status?.actionTime ?? content?.status?.actionTime ?? null,
+      takenAt: dataTime(content?.status) ?? dataTime(status),
       sizeBytes: status?.logicalSizeBytes ?? null,
     };
   });
@@ -45,16 +54,27 @@ export function kastenPoints(points: readonly KubernetesObject[], contents: read
     const { name, labels: own } = content.metadata;
     const namespace = own?.[labels.namespace];
     if (referred.has(name) || namespace === undefined) return [];
-    const { actionTime: takenAt = null } = content.status ?? {};
+    const takenAt = dataTime(content.status);
     return [{ namespace, name, listed: false, content: name, exported: isExported(content), takenAt, sizeBytes: null }];
   });
-  const { kept, omitted } = newestOfEach([...listed, ...alone], {
+  return { points: [...listed, ...alone], skipped: [...read.skipped, ...behind.skipped] };
+}
+
+/** The newest of them. Pure. */
+export function kastenPoints(points: readonly KubernetesObject[], contents: readonly KubernetesObject[]): KastenPoints {
+  const { points: all, skipped } = everyPoint(points, contents);
+  const { kept, omitted } = newestOfEach(all, {
     groupOf: ({ namespace, exported }) => `${namespace} ${exported}`,
     takenAt: ({ takenAt }) => takenAt,
     isGood: ({ content }) => content !== null,
     most: mostOfNamespace,
   });
-  return { points: kept, omitted, skipped: [...read.skipped, ...behind.skipped] };
+  return { points: kept, omitted, skipped };
+}
+
+/** An export runs after its snapshot and holds no newer data: both share the scheduled time. */
+function dataTime(status: z.output<typeof pointContent>['status']): string | null {
+  return status?.scheduledTime ?? status?.actionTime ?? null;
 }
 
 function isExported(content: z.output<typeof pointContent> | undefined): boolean {

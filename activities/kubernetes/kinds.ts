@@ -4,6 +4,8 @@ export interface Kind {
   readonly kind: string;
   readonly plural: string;
   readonly namespaced: boolean;
+  /** Objects are addressed at this subresource instead. */
+  readonly subresource?: string;
 }
 
 export function kind(
@@ -65,7 +67,8 @@ export function collectionPath({ apiVersion, plural, namespaced }: Kind, namespa
 }
 
 export function objectPath(kind: Kind, { name, namespace }: ObjectRef): string {
-  return `${collectionPath(kind, namespace)}/${encodeURIComponent(name)}`;
+  const path = `${collectionPath(kind, namespace)}/${encodeURIComponent(name)}`;
+  return kind.subresource === undefined ? path : `${path}/${kind.subresource}`;
 }
 
 /** As people write it: `PersistentVolumeClaim production/data-db-0`. */

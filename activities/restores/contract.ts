@@ -227,6 +227,8 @@ export interface FindBackupInput extends VeleroPlace {
   readonly fromBucket?: boolean;
   /** Backups that were looked into, and hold nothing of a namespace that is wanted: `latest` is another one. */
   readonly empty?: readonly string[];
+  /** Likewise those that could not be read, each with the reason. */
+  readonly unreadable?: Readonly<Record<string, string>>;
 }
 
 export interface FoundBackup {

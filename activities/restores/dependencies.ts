@@ -6,6 +6,11 @@ import type { BackupStore } from '../velero/contract.ts';
 import type { SignedFiles } from '../velero/port.ts';
 import type { KeptContents } from './saved/kept-contents.ts';
 
+/** What it takes to work with the objects of a plan, whichever tool restores them. */
+export interface PlanDependencies extends Pick<RestoreDependencies, 'regions' | 'pace'> {
+  readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+}
+
 export interface RestoreDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'> & BulkClusters;
   readonly files: SignedFiles;

@@ -20,7 +20,7 @@ import type { ModifierRule, RestoreActivities } from './contract.ts';
 const names = texts.nullable();
 /** The bucket of another cluster. */
 const from = z.exactOptional(z.object(backupStore));
-const storedList = z.object({ bucket: store.bucket, key: objectKey, sha256, objects: count });
+export const storedList = z.object({ bucket: store.bucket, key: objectKey, sha256, objects: count });
 /** Velero judges the rest of a rule. */
 const modifiers = z.array(
   z.looseObject({ conditions: z.looseObject({ groupResource: text }) }) as unknown as z.ZodType<ModifierRule>,
@@ -49,6 +49,7 @@ export const wanted = {
   backup: text,
   namespaces: names,
   resources: z.exactOptional(names),
+  unreadable: z.exactOptional(labels),
   empty: z.exactOptional(texts),
 } as const;
 

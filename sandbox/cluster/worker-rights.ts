@@ -57,7 +57,7 @@ export function groupsOf(slug: string): readonly string[] {
     'config-backup': ['config-restore'],
     // What it breaks on purpose is recovered by these.
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', ...recoveries],
-    'namespace-restore': ['namespace-restore-existing'],
+    'namespace-restore': ['namespace-restore-existing', 'namespace-restore-kasten'],
   };
   const known = rightsGroups();
   return [slug, ...(options[slug] ?? [])]

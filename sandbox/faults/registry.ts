@@ -30,6 +30,7 @@ import { fault as execDrops } from './exec-drops.ts';
 import type { Fault, FaultParameters } from './fault.ts';
 import { fault as hostUnreachable } from './host-unreachable.ts';
 import { fault as http500 } from './http-500.ts';
+import { fault as kastenDown } from './kasten-down.ts';
 import { fault as kubeletDown } from './kubelet-down.ts';
 import { fault as launchSuspended } from './launch-suspended.ts';
 import { fault as launchTemplateBroken } from './launch-template-broken.ts';
@@ -81,6 +82,7 @@ export const faults: readonly Fault[] = [
   hostUnreachable,
   kubeletDown,
   badWrite,
+  kastenDown,
   veleroDown,
   veleroRestartedMidway,
   bslUnavailable,

@@ -15,6 +15,7 @@ import {
   webNamespace,
 } from '../worlds/restore-world.ts';
 import { restoredDirectly } from './direct-restore.ts';
+import { kastenEntries, kastenSituations } from './kasten-restore.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
@@ -142,6 +143,7 @@ const modifiers = [
 ];
 
 const situations = {
+  ...kastenSituations,
   'namespace-gone': situation({
     lose: async (port, namespace) => {
       await deleteNamespace(port, namespace);
@@ -213,5 +215,6 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     removeReplaced: immutable,
     settleRestores: [{ situation: 'cancelled' }],
     putBackReplaced: [{ situation: 'cancelled-after-removal' }],
+    ...kastenEntries,
   },
 };

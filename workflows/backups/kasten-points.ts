@@ -19,6 +19,6 @@ function pointOf({ namespace, name, content, listed, exported, takenAt, sizeByte
 function noteOn(content: string | null, listed: boolean): string {
   if (content === null) return 'K10 no longer has its content';
   return listed
-    ? 'K10 alone restores it, from its dashboard or by a RestoreAction'
-    : 'its RestorePoint is gone: K10 restores it once one is made for this content';
+    ? 'namespace-restore has K10 restore it'
+    : 'its RestorePoint is gone: namespace-restore makes one for this content';
 }

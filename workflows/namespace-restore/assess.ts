@@ -4,7 +4,7 @@ import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts'
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { defaultEngine, engineWanted } from '../velero/engine.ts';
 import { judgeHealth } from '../velero/judge-health.ts';
-import { isUsable, newestHolding } from '../velero/newest-holding.ts';
+import { isUsable, newestReadable } from '../velero/newest-holding.ts';
 import { findBackup, limits, readVeleroHealth, readVeleroSettings, surveyRestore } from '../velero/proxies.ts';
 import type { RestoreSelection } from '../velero/selection.ts';
 import { settledSurvey } from '../velero/settled-survey.ts';
@@ -50,16 +50,16 @@ export async function assess(
       });
     return settledSurvey(ask, context);
   };
-  const { found, survey } = await newestHolding(
+  const { found, survey, ...broken } = await newestReadable(
     backup,
-    (empty) =>
+    (passed) =>
       findBackup({
-        ...{ cluster, veleroNamespace, backup, namespaces, resources, empty },
+        ...{ cluster, veleroNamespace, backup, namespaces, resources, ...passed },
         ...(alone && { fromBucket: true }),
       }),
     look,
   );
-  const facts = { velero, health: verdictOn(found), found, survey };
+  const facts = { velero, health: verdictOn(found), found, survey, ...broken };
   const { volumes = [] } = survey ?? {};
   if (volumes.length === 0) return facts;
   const { region } = settings;

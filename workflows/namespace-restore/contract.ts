@@ -1,11 +1,18 @@
+import type { KastenTransform } from '../../activities/kasten/contract.ts';
 import { ownValue } from '../../contracts/own-value.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../velero/selection.ts';
 
-/** Objects of a Velero backup that are to come back. */
+/** Objects of a Velero backup or a Kasten K10 restore point that are to come back. */
 export interface NamespaceRestoreInput extends RecoveryInput, RestoreSelection {
-  /** `latest` (the newest completed backup that holds the namespaces), or a name. */
+  /** `latest` (the newest usable one of either tool that holds the namespaces), or a name. */
   readonly backup: string;
+  /** Only this tool is asked; default both. */
+  readonly tool?: 'velero' | 'kasten-k10';
+  /** K10 only: the location profile that an export is read from, `name` or `namespace/name`. */
+  readonly profile?: string;
+  /** K10 only: changes on the way. */
+  readonly transforms?: readonly KastenTransform[];
 }
 
 export const workflowType = 'namespaceRestore';

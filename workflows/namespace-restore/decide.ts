@@ -119,7 +119,11 @@ function refusalOf({ cluster, backup, namespaces }: RestoringInput, { health, fo
       `backup ${chosen.name} is ${chosen.phase || 'New'}${chosen.failureReason === null ? '' : `: ${chosen.failureReason}`}`,
     );
   }
-  const ending = survey?.namespaces.find(({ state }) => state === 'terminating');
+  return stillTerminating(survey?.namespaces ?? []);
+}
+
+export function stillTerminating(namespaces: RestoreSurvey['namespaces']) {
+  const ending = namespaces.find(({ state }) => state === 'terminating');
   if (ending !== undefined) {
     return refuse(
       'namespace-terminating',
@@ -151,6 +155,6 @@ function fewOf({ samples }: RestoreSurvey): string {
   return [...samples.unserved, ...samples.conflict, ...samples.keep].slice(0, 3).join(', ');
 }
 
-function refuse(code: RefusalCode, message: string): Verdict<RestoreWork> & { kind: 'refuse' } {
+export function refuse(code: RefusalCode, message: string): Verdict<never> & { kind: 'refuse' } {
   return { kind: 'refuse', code, message };
 }

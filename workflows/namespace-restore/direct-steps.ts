@@ -4,7 +4,7 @@ import type { DirectInput } from '../../activities/restores/contract.ts';
 import type { ScenarioContext, Step, StepUndo } from '../recovery/scenario.ts';
 import { applyObjects, linkOwners, takeBackCreated } from '../velero/proxies.ts';
 import { directName } from './restore-object.ts';
-import type { AppliedUntilNow, DirectWork, RestoreMemory, RestoreWork } from './work.ts';
+import type { AppliedUntilNow, DirectWork, RestoredWork, RestoreMemory, RestoreWork } from './work.ts';
 
 /** Some seconds of work: long against the start of an activity, short for a pause, and a hundred events for 100,000 objects. */
 const partSize = 2_000;
@@ -12,7 +12,7 @@ const partSize = 2_000;
 const objectsASecond = 250;
 
 export function listed(
-  { cluster, region, artefactBucket, list }: RestoreWork,
+  { cluster, region, artefactBucket, list }: RestoredWork,
   { recoveryId, workflowId }: ScenarioContext,
 ) {
   return { cluster, list, lists: { region, bucket: artefactBucket }, recoveryId, workflowId };

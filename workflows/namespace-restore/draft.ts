@@ -19,13 +19,7 @@ const shown: readonly PlannedAction[] = ['create', 'update', 'recreate', 'keep',
 /** What an operator reads before approving: counts and samples; the whole list is on S3. Pure. */
 export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: RestoreFacts, now: number): PlanDraft {
   const { found } = facts;
-  const { backup, counts, samples } = survey;
-  const told = shown
-    .filter((action) => counts[action] > 0)
-    .map(
-      (action) =>
-        `${counts[action]} ${verbs[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
-    );
+  const { backup, counts } = survey;
   const takenAt = backup.startedAt;
   return {
     summary: `${counts.create} objects created, ${counts.update} changed, ${counts.recreate} recreated in ${work.cluster} from backup ${backup.name}`,
@@ -38,8 +32,7 @@ export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: Restore
     },
     preconditions: [...preconditionsOf(survey), ...volumePreconditions(survey, facts)],
     warnings: [
-      ...told,
-      `Every object with what is done with it: s3://${survey.list.bucket}/${survey.list.key}`,
+      ...objectLines(survey),
       ...(work.waves.length > 1
         ? [
             `In this order: ${work.waves.map(({ namespaces }) => namespaces?.join(' + ') ?? 'everything else').join(', then ')}`,
@@ -61,6 +54,20 @@ export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: Restore
     ],
     ...askBecause(work, found),
   };
+}
+
+/** Counts and samples by action, and where the whole list is. Pure. */
+export function objectLines(
+  { counts, samples, list }: Pick<RestoreSurvey, 'counts' | 'samples' | 'list'>,
+  words: Partial<typeof verbs> = {},
+): string[] {
+  const told = shown
+    .filter((action) => counts[action] > 0)
+    .map(
+      (action) =>
+        `${counts[action]} ${words[action] ?? verbs[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
+    );
+  return [...told, `Every object with what is done with it: s3://${list.bucket}/${list.key}`];
 }
 
 /** Who restores what, and what a cancel does with it. */

@@ -1,10 +1,18 @@
 import { z } from 'zod';
+import { kastenProfile, kastenTransforms } from '../../contracts/kasten-schemas.ts';
 import { checkpointedInputFields } from '../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../velero/input-schema.ts';
 
 /** Unknown fields are an error: a misspelt option must not be taken for its default. */
 export const inputSchema = z.strictObject({
   ...checkpointedInputFields,
-  backup: backupField,
+  backup: backupField.describe(
+    '`latest`: the newest usable Velero backup or K10 restore point that holds the namespaces; or a name.',
+  ),
   ...restoreSelectionFields,
+  tool: z.enum(['velero', 'kasten-k10']).optional().describe('Only this backup tool is asked; default both.'),
+  profile: kastenProfile
+    .optional()
+    .describe('K10 only: the location profile that an export is read from; default the one it was exported to.'),
+  transforms: kastenTransforms.optional().describe('K10 only: changes on the way, as a RestoreAction takes them.'),
 });

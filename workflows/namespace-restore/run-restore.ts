@@ -79,6 +79,6 @@ async function untilEnded(
   }
 }
 
-function failure(type: Code, message: string): ApplicationFailure {
+export function failure(type: Code, message: string): ApplicationFailure {
   return ApplicationFailure.create({ type, message, nonRetryable: true });
 }

@@ -3,11 +3,15 @@ import { checkRecovered } from '../consistency/check-recovered.ts';
 import type { Check, ScenarioContext } from '../recovery/scenario.ts';
 import { limits, waitRestoredReady } from '../velero/proxies.ts';
 import { judgeBound, judgeObjects, judgeReady } from './judge-evidence.ts';
-import type { RestoreMemory, RestoreWork } from './work.ts';
+import type { RestoredWork, RestoreMemory, RestoreWork } from './work.ts';
 
 /** Restored object by object, then claims bound, workloads ready, databases consistent. */
 export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
-  const list: Check[] = [restored(work, memory), ...failedObjects(memory), ...known(work)];
+  return [restored(work, memory), ...failedObjects(memory), ...known(work), ...runningChecks(work, context)];
+}
+
+/** Bound, ready and consistent: the same whichever tool restored. */
+export function runningChecks(work: RestoredWork, context: ScenarioContext): readonly Check[] {
   const state = once(() => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData } = work;
     const lists = { region, bucket };
@@ -15,7 +19,6 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
   });
   const { claims, workloads } = work.expected;
   return [
-    ...list,
     ...(claims > 0 ? [bound(work, state)] : []),
     ...(workloads > 0 ? [ready(work, state)] : []),
     ...(work.claimsWithData > 0 ? [consistent(work, state, context)] : []),
@@ -94,7 +97,7 @@ function known({ emptyClaims, backupErrors, backup }: RestoreWork): Check[] {
   ];
 }
 
-function bound(work: RestoreWork, state: State): Check {
+function bound(work: RestoredWork, state: State): Check {
   const about = { claim: 'bound', target: `claims of ${work.cluster}`, source: 'GET persistentvolumeclaims' } as const;
   return {
     ...about,
@@ -102,7 +105,7 @@ function bound(work: RestoreWork, state: State): Check {
   };
 }
 
-function ready(work: RestoreWork, state: State): Check {
+function ready(work: RestoredWork, state: State): Check {
   const about = {
     claim: 'ready',
     target: `workloads of ${work.cluster}`,
@@ -115,7 +118,7 @@ function ready(work: RestoreWork, state: State): Check {
 }
 
 /** All restored data as one claim, each database with its own answer. */
-function consistent(work: RestoreWork, state: State, { recoveryId }: ScenarioContext): Check {
+function consistent(work: RestoredWork, state: State, { recoveryId }: ScenarioContext): Check {
   const { cluster, region, artefactBucket: bucket, dataFrom, namespaceMapping } = work;
   const baselines = { ...(work.countedIn ?? { region, bucket }), namespaceMapping };
   const about = { claim: 'consistent', target: `restored data of ${cluster}`, source: 'exec in the pods' } as const;

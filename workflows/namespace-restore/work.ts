@@ -1,3 +1,4 @@
+import type { ActionState, ChosenPoint, KastenTransform } from '../../activities/kasten/contract.ts';
 import type { DeadWebhook, ModifierRule, StoredList } from '../../activities/restores/contract.ts';
 import type { BackupStore } from '../../activities/velero/contract.ts';
 import type { VolumeToMake } from '../volumes/snapshot-volume.ts';
@@ -78,6 +79,30 @@ export interface RestoreWork {
   readonly backupErrors: readonly string[];
 }
 
+/** What the work of every tool has: enough for scopes and for the checks of what runs. */
+export type RestoredWork = Pick<
+  RestoreWork,
+  | 'cluster'
+  | 'region'
+  | 'artefactBucket'
+  | 'list'
+  | 'targets'
+  | 'namespaceMapping'
+  | 'expected'
+  | 'emptyClaims'
+  | 'claimsWithData'
+  | 'dataFrom'
+  | 'countedIn'
+>;
+
+export interface KastenWork extends RestoredWork {
+  /** One RestoreAction each. */
+  readonly points: readonly ChosenPoint[];
+  readonly transforms: readonly KastenTransform[];
+  /** Objects that are missing and whose kinds the cluster does not serve. */
+  readonly unserved: number;
+}
+
 /** What the steps learn. */
 export interface RestoreMemory {
   /** Attempts made by wave, from 1. */
@@ -91,6 +116,8 @@ export interface RestoreMemory {
   volumeTries?: Record<string, number>;
   /** Of the direct engine: up to where the plan is applied, what each part has done, and in all. */
   applied?: AppliedUntilNow;
+  /** Of K10: how the last action of each point ended, by the name of the action. */
+  actions?: Record<string, ActionState>;
 }
 
 export interface AppliedUntilNow {

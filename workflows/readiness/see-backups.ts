@@ -6,7 +6,7 @@ import type { PointFacts } from '../backups/facts.ts';
 import { newestFirst } from '../backups/found-point.ts';
 import { seeCopies } from '../backups/see-copies.ts';
 import { snapshotPoints } from '../backups/snapshot-points.ts';
-import { scenario as namespaceRestore, type RestoreFacts } from '../namespace-restore/part.ts';
+import { scenario as namespaceRestore } from '../namespace-restore/part.ts';
 import { asked } from '../recovery/asked.ts';
 import { foresee } from '../recovery/foresee.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
@@ -102,8 +102,8 @@ async function planRestore(
     engine: 'velero' as const,
   };
   const plan = await asked(() =>
-    foresee(namespaceRestore, input, context, (seen: RestoreFacts) => {
-      const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = seen.survey ?? {};
+    foresee(namespaceRestore, input, context, ({ velero }) => {
+      const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
       surveys.push({ empty, findings, errors });
     }),
   );

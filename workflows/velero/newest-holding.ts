@@ -1,4 +1,6 @@
-import type { FoundBackup, RestoreSurvey } from '../../activities/restores/contract.ts';
+import { patched } from '@temporalio/workflow';
+import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../activities/restores/contract.ts';
+import { failureFacts } from '../recovery/failure.ts';
 
 /** Backups that are looked into for a namespace that was gone for days: each is read whole. */
 const mostLooks = 5;
@@ -28,6 +30,36 @@ export async function newestHolding<Found extends FoundBackup, Survey extends Re
   return last.survey === null && empty.length > 0
     ? { ...first, found: { ...first.found, others: last.found.others } }
     : last;
+}
+
+/** The same, and `latest` also passes over backups that cannot be read. Where no older one can be, the refusal of the newest stands. */
+export async function newestReadable(
+  backup: string,
+  find: (passed: Pick<FindBackupInput, 'empty' | 'unreadable'>) => Promise<FoundBackup>,
+  look: (found: FoundBackup) => Promise<RestoreSurvey | null>,
+): Promise<Looked<FoundBackup, RestoreSurvey> & { readonly unreadable?: readonly string[] }> {
+  const unreadable: Record<string, string> = {};
+  const refusals: unknown[] = [];
+  let last = '';
+  const next = async (empty: readonly string[]) => {
+    const found = await find({ empty, ...(refusals.length > 0 && { unreadable }) });
+    last = found.backup?.name ?? '';
+    return found;
+  };
+  while (refusals.length < mostLooks) {
+    try {
+      const looked = await newestHolding(backup, next, look);
+      if (refusals.length === 0) return looked;
+      if (looked.survey === null) break;
+      return { ...looked, unreadable: Object.keys(unreadable) };
+    } catch (error) {
+      const { code, message } = failureFacts(error);
+      if (backup !== 'latest' || code !== 'backup-unreadable' || !patched('latest-readable')) throw error;
+      unreadable[last] = message;
+      refusals.push(error);
+    }
+  }
+  throw refusals[0];
 }
 
 async function lookAt<Found, Survey>(

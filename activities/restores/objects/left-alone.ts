@@ -35,6 +35,8 @@ export function passedOver({ resource, object }: Pick<SavedObject, 'resource' | 
  * addresses and without their owner when they are restored beside it. Pure.
  */
 export function leftAlone(saved: SavedObject, { usesCsiSnapshots }: { usesCsiSnapshots: boolean }): string | null {
+  // Creating an action starts it: an old RestoreAction would put old data over what has just come back.
+  if (/\.(actions|apps)\.kio\.kasten\.io$/.test(saved.resource)) return 'Kasten K10 keeps its own';
   switch (saved.resource) {
     case 'pods':
     case 'jobs.batch':

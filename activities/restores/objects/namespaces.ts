@@ -2,14 +2,14 @@ import { ownValue } from '../../../contracts/own-value.ts';
 import { kinds } from '../../kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/port.ts';
 import type { NamespaceState, PlannedObject, SurveyInput } from '../contract.ts';
-import type { RestoreDependencies } from '../dependencies.ts';
+import type { PlanDependencies } from '../dependencies.ts';
 import type { SavedObject } from './saved-objects.ts';
 
 /** What the recovery changes. */
 export const changingActions: ReadonlySet<string> = new Set(['create', 'update', 'recreate']);
 
 /** Every namespace has these, also an empty one. */
-const ofEveryNamespace: ReadonlySet<string> = new Set([
+export const ofEveryNamespace: ReadonlySet<string> = new Set([
   'configmaps kube-root-ca.crt',
   'configmaps openshift-service-ca.crt',
   'serviceaccounts default',
@@ -33,8 +33,8 @@ export function emptyNamespaces(
 
 /** How the namespaces of the restore are in the cluster, and their labels, which webhooks select by. */
 export async function namespaceStates(
-  { clusters, pace }: RestoreDependencies,
-  { cluster: name, namespaceMapping }: SurveyInput,
+  { clusters, pace }: PlanDependencies,
+  { cluster: name, namespaceMapping }: Pick<SurveyInput, 'cluster' | 'namespaceMapping'>,
   objects: readonly PlannedObject[],
   saved: readonly SavedObject[],
 ) {

@@ -1,4 +1,5 @@
 import { type BackupScope, backupScope, lackingNamespaces, lackingParts } from '../../../contracts/backup-scope.ts';
+import { ownValue } from '../../../contracts/own-value.ts';
 import { veleroKinds } from '../../velero/kinds.ts';
 import type { BackupObject } from '../../velero/objects.ts';
 import { storedBackups } from '../../velero/stored-backups.ts';
@@ -8,7 +9,7 @@ import type { RestoreDependencies } from '../dependencies.ts';
 
 const mostOthers = 10;
 
-type Wanted = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty'>;
+type Wanted = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable'>;
 
 /**
  * The newest completed backup that holds what is wanted, or the one of that name. Where Velero is out of reach, the bucket itself is asked: what the
@@ -66,7 +67,8 @@ function candidateOf(object: BackupObject, wanted: Wanted): Candidate {
     : null;
   // Without named namespaces any backup has some, and what it lacks of the others is a part.
   const absent = wanted.namespaces === null ? null : lackingNamespaces(scope, wantedScope(wanted));
-  const unfit = phase === 'Completed' ? (empty ?? absent) : phase;
+  const unfit =
+    phase === 'Completed' ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent) : phase;
   return { object, unfit, lacks: lackingOf(scope, wanted), volumes: scope.volumes || !wantsClaims(wanted) };
 }
 

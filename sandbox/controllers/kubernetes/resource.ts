@@ -7,7 +7,7 @@ export interface Resource {
   readonly namespaced: boolean;
 }
 
-function resource(apiVersion: string, kind: string, plural: string, namespaced = true): Resource {
+export function resource(apiVersion: string, kind: string, plural: string, namespaced = true): Resource {
   return { apiVersion, kind, plural, namespaced };
 }
 

@@ -71,6 +71,7 @@ async function restored(answers: Answers, workflowType = 'namespaceRestore'): Pr
       readVeleroHealth: async () => answers.health ?? health,
       findBackup: async () => ({ backup: nightlyBackup, others: [], lacks: null, olderHoldsMore: false }),
       surveyRestore: async () => survey,
+      surveyKastenRestore: async () => ({ kind: 'refused', code: 'kasten-not-installed', message: '', passedOver: [] }),
       createRestore: async () => ({ uid: 'u', alreadyThere: false }),
       watchRestore: async () => ({ phase: 'Completed', standing: 'ended', itemsRestored: 2, errors: 0, warnings: 0 }),
       judgeRestored: async () => judgement,

@@ -1,0 +1,85 @@
+/** What a restore point holds, by the `details` of its content. Definitions may be Secrets: only names and labels leave this module. */
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { objectName } from '../../contracts/name-schemas.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { KubernetesPort } from '../kubernetes/port.ts';
+import { kastenKinds, withDetails } from './kinds.ts';
+
+export const claims = 'persistentvolumeclaims';
+
+export interface Artifact {
+  /** `deployments.apps` */
+  readonly resource: string;
+  readonly name: string;
+  /** Null where K10 does not show the definition. */
+  readonly labels: Readonly<Record<string, string>> | null;
+}
+
+export interface Holdings {
+  readonly artifacts: readonly Artifact[];
+  readonly digest: string;
+}
+
+/** The action names each object, and must fit into one request. */
+const mostArtifacts = 10_000;
+
+const spec = z.object({
+  group: z
+    .string()
+    .regex(/^[-a-z0-9.]{0,253}$/)
+    .nullish(),
+  resource: z.string().regex(/^[-a-z0-9]{1,63}$/),
+  // In a filter an empty name, or one with a wildcard, would stand for other objects.
+  name: objectName.regex(/^[^*?]+$/),
+  config: z.unknown().optional(),
+});
+
+/** Artifacts without `spec` are the data of volumes. */
+const details = z.object({
+  metadata: z.object({ uid: z.string().nullish() }),
+  status: z.object({
+    restorePointDetails: z.object({
+      artifacts: z.array(z.object({ meta: z.object({ spec: spec.nullish() }).nullish() })).max(mostArtifacts),
+    }),
+  }),
+});
+
+const definition = z.object({ metadata: z.object({ labels: z.record(z.string(), z.string()).nullish() }) });
+
+/** @throws RekindleError `backup-unreadable` where the content is gone, or K10's answer is not understood in full */
+export async function readHoldings(cluster: KubernetesPort, name: string, signal: AbortSignal): Promise<Holdings> {
+  const answer = await cluster.read(withDetails(kastenKinds.restorePointContent), { name }, signal);
+  if (answer === null) throw new RekindleError('backup-unreadable', `K10 no longer has the content ${name}`);
+  const { data, error } = details.safeParse(answer);
+  if (data === undefined) {
+    const [issue] = error.issues;
+    throw new RekindleError(
+      'backup-unreadable',
+      `the details of ${name}, at ${issue?.path.join('.')}: ${issue?.message}`,
+    );
+  }
+  const found = data.status.restorePointDetails.artifacts.flatMap(({ meta }) =>
+    meta?.spec ? artifactOf(meta.spec) : [],
+  );
+  const byKey = new Map(found.map((one) => [`${one.resource} ${one.name}`, one]));
+  const keys = [...byKey.keys()].sort();
+  return {
+    artifacts: keys.flatMap((key) => byKey.get(key) ?? []),
+    digest: createHash('sha256')
+      .update(JSON.stringify([data.metadata.uid, keys]))
+      .digest('hex'),
+  };
+}
+
+function artifactOf({ group, resource, name, config }: z.output<typeof spec>): Artifact {
+  return { resource: group ? `${resource}.${group}` : resource, name, labels: labelsOf(config) };
+}
+
+function labelsOf(config: unknown): Artifact['labels'] {
+  try {
+    return definition.parse(JSON.parse(String(config))).metadata.labels ?? {};
+  } catch {
+    return null;
+  }
+}

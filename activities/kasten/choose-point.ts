@@ -1,0 +1,106 @@
+import { ownValue } from '../../contracts/own-value.ts';
+import { fieldsOf } from '../../contracts/plain-objects.ts';
+import { vendorWords } from '../../contracts/vendor-words.ts';
+import { isRefusal } from '../../errors/codes.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
+import { type Artifact, readHoldings } from './artifacts.ts';
+import type { ChosenPoint, KastenPoint, KastenSurveyInput, PassedPoint } from './contract.ts';
+import { kastenKinds, profileKind } from './kinds.ts';
+import { everyPoint, labels } from './translate.ts';
+
+/** Five backups, each as a snapshot and as an export. */
+const mostLooks = 10;
+
+export interface Search {
+  readonly cluster: KubernetesPort;
+  readonly signal: AbortSignal;
+  readonly input: KastenSurveyInput;
+  /** What is wanted of a point; throws a refusal where that is nothing. */
+  select(artifacts: readonly Artifact[]): readonly Artifact[];
+}
+
+export interface Chosen {
+  readonly point: ChosenPoint;
+  readonly artifacts: readonly Artifact[];
+}
+
+/** The newest usable restore point of a namespace, or the one of that name; and those before it that cannot be used. */
+export async function choosePoint(
+  search: Search,
+  namespace: string,
+): Promise<{ chosen: Chosen | null; passedOver: PassedPoint[] }> {
+  const { cluster, signal, input } = search;
+  // By the label of the content: whoever may write to the namespace can make a RestorePoint that refers to anything.
+  const [listed, contents, profiles] = await Promise.all([
+    cluster.list(kastenKinds.restorePoint, { namespace }, signal),
+    cluster.list(kastenKinds.restorePointContent, { labelSelector: `${labels.namespace}=${namespace}` }, signal),
+    cluster.list(profileKind, {}, signal),
+  ]);
+  const { points, skipped } = everyPoint(listed, contents);
+  const latest = input.backup === 'latest';
+  const wanted = points.filter(({ name, content }) => latest || [name, content].includes(input.backup));
+  const passedOver = (latest ? skipped : []).map(
+    (why): PassedPoint => ({
+      name: `of ${namespace}`,
+      takenAt: null,
+      code: 'backup-unreadable',
+      why: vendorWords(why),
+    }),
+  );
+  for (const point of wanted.sort(bestFirst).slice(0, mostLooks)) {
+    const marks = contents.find(({ metadata }) => metadata.name === point.content)?.metadata.labels ?? {};
+    try {
+      if (latest) mustBeOwn(marks);
+      const named = marks[labels.importProfile] ?? marks[labels.exportProfile];
+      const isLocal = !point.exported && named === undefined;
+      if (isLocal && input.profile !== null)
+        throw new RekindleError('nothing-selected', 'it is no export, and `profile` asks for one');
+      const profile = isLocal ? null : usableProfile(input.profile ?? named, profiles);
+      return { chosen: await open(search, point, profile), passedOver };
+    } catch (error) {
+      if (!(error instanceof RekindleError && isRefusal(error.code))) throw error;
+      passedOver.push({ name: point.name, takenAt: point.takenAt, code: error.code, why: error.message });
+    }
+  }
+  return { chosen: null, passedOver };
+}
+
+/** Of one backup the export comes first: its snapshot may have been lost with whatever else was. */
+function bestFirst(one: KastenPoint, other: KastenPoint): number {
+  const time = ({ takenAt }: KastenPoint) => (takenAt === null ? 0 : Date.parse(takenAt));
+  return time(other) - time(one) || Number(other.exported) - Number(one.exported) || one.name.localeCompare(other.name);
+}
+
+/** These are restored only by name. */
+function mustBeOwn(marks: Readonly<Record<string, string>>): void {
+  if (labels.importProfile in marks)
+    throw new RekindleError('nothing-selected', 'it was imported from another cluster');
+  if ((marks[labels.appType] ?? 'namespace') !== 'namespace')
+    throw new RekindleError('nothing-selected', 'it is not of the whole namespace');
+}
+
+function usableProfile(wanted: string | undefined, profiles: readonly KubernetesObject[]): ChosenPoint['profile'] {
+  const unusable = (why: string) => new RekindleError('kasten-profile-unusable', vendorWords(why));
+  if (!wanted) throw unusable('the export does not name its profile');
+  const fullName = ({ metadata }: KubernetesObject) => `${metadata.namespace}/${metadata.name}`;
+  const [found, another] = profiles.filter((one) => [one.metadata.name, fullName(one)].includes(wanted));
+  if (found === undefined)
+    throw unusable(`profile ${wanted} does not exist; there is: ${profiles.map(fullName).join(', ') || 'none'}`);
+  if (another !== undefined) throw unusable(`profile ${wanted} may be ${fullName(found)} or ${fullName(another)}`);
+  const { validation = 'not done' } = fieldsOf(found.status);
+  if (validation !== 'Success') throw unusable(`the validation of profile ${fullName(found)} is ${validation}`);
+  return { namespace: found.metadata.namespace ?? '', name: found.metadata.name };
+}
+
+async function open(
+  { cluster, signal, input, select }: Search,
+  { namespace: from, name, content, takenAt }: KastenPoint,
+  profile: ChosenPoint['profile'],
+): Promise<Chosen> {
+  if (content === null) throw new RekindleError('backup-not-usable', `K10 has no content of ${from} behind it`);
+  if (takenAt === null) throw new RekindleError('backup-not-usable', 'it does not say when it was taken');
+  const { artifacts, digest } = await readHoldings(cluster, content, signal);
+  const target = ownValue(input.namespaceMapping, from) ?? from;
+  return { point: { from, target, name, content, digest, takenAt, profile }, artifacts: select(artifacts) };
+}

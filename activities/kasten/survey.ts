@@ -1,0 +1,111 @@
+import type { RefusalCode } from '../../errors/codes.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { brokenAlone } from '../kubernetes/discovery.ts';
+import type { PlannedObject } from '../restores/contract.ts';
+import type { PlanDependencies } from '../restores/dependencies.ts';
+import { parseSelector, selects } from '../restores/objects/label-selector.ts';
+import { LiveKinds } from '../restores/objects/live-kinds.ts';
+import { namespaceStates, ofEveryNamespace } from '../restores/objects/namespaces.ts';
+import { summarize } from '../restores/objects/summarize.ts';
+import { expectedOf } from '../restores/readiness.ts';
+import { storeList } from '../restores/stored-list.ts';
+import type { Artifact } from './artifacts.ts';
+import { type Chosen, choosePoint } from './choose-point.ts';
+import type { KastenSurvey, KastenSurveyInput, PassedPoint } from './contract.ts';
+import { kastenKinds } from './kinds.ts';
+
+/** So many points that were passed over are named. */
+const mostNamed = 20;
+
+/** What K10 would restore, object by object. That it cannot is an answer, not an error: Velero may. */
+export async function surveyRestore(deps: PlanDependencies, input: KastenSurveyInput): Promise<KastenSurvey> {
+  try {
+    return await survey(deps, input);
+  } catch (error) {
+    if (!(error instanceof RekindleError) || !/^restorepoint/i.test(String(error.details.target))) throw error;
+    if (error.code === 'forbidden') return refused('kasten-not-allowed', error.message);
+    if (brokenAlone(kastenKinds.restorePoint.apiVersion, error) === null) throw error;
+    return refused('kasten-down', `the API of K10 in ${input.cluster} does not answer (HTTP ${error.details.status})`);
+  }
+}
+
+async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise<KastenSurvey> {
+  const cluster = deps.clusters.cluster(input.cluster);
+  const signal = deps.pace.signal();
+  if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) {
+    return refused('kasten-not-installed', `${input.cluster} does not serve the API of Kasten K10`);
+  }
+  const live = await LiveKinds.of(cluster, signal);
+  const search = { cluster, signal, input, select: (all: readonly Artifact[]) => selected(all, input, live) };
+  const chosen: Chosen[] = [];
+  const passed: PassedPoint[] = [];
+  let refusal: readonly [RefusalCode, string] | undefined;
+  for (const namespace of new Set(input.namespaces)) {
+    const found = await choosePoint(search, namespace);
+    passed.push(...found.passedOver);
+    if (found.chosen === null) refusal ??= whyNone(input.backup, namespace, found.passedOver);
+    else chosen.push(found.chosen);
+  }
+  const points = chosen.map(({ point }) => point);
+  if (refusal !== undefined) {
+    const why = 'K10 cannot restore all of the namespaces: restore this one by itself to use it';
+    const unused = points.map(({ name, takenAt }): PassedPoint => ({ name, takenAt, code: 'no-backup', why }));
+    return refused(...refusal, [...passed, ...unused]);
+  }
+  const objects: PlannedObject[] = [];
+  for (const { point, artifacts } of chosen)
+    for (const artifact of artifacts) objects.push(await planned(live, point, artifact));
+  return {
+    ...{ kind: 'planned', points, passedOver: passed.slice(0, mostNamed), ...summarize(objects) },
+    list: await storeList(deps.regions, input.lists, input, 'plan', objects),
+    namespaces: (await namespaceStates(deps, input, objects, [])).states,
+    expected: expectedOf(objects),
+  };
+}
+
+function whyNone(backup: string, namespace: string, passed: readonly PassedPoint[]): readonly [RefusalCode, string] {
+  const [first] = passed;
+  if (first === undefined)
+    return ['no-backup', `K10 has no restore point ${backup === 'latest' ? '' : `${backup} `}of ${namespace}`];
+  const reasons = passed.slice(0, 3).map(({ name, why }) => `${name}: ${why}`);
+  return [first.code, `K10 has no usable restore point of ${namespace}: ${reasons.join('; ')}`];
+}
+
+function refused(code: RefusalCode, message: string, passed: readonly PassedPoint[] = []): KastenSurvey {
+  return { kind: 'refused', code, message, passedOver: passed.slice(0, mostNamed) };
+}
+
+/** Objects of the namespace by kinds and labels. Cluster-scoped ones (its storage classes) are never restored. */
+function selected(all: readonly Artifact[], { resources, selector }: KastenSurveyInput, live: LiveKinds) {
+  const kinds = resources?.flatMap((word) => [word, ...live.namesOf(word)]);
+  const labelSelector = selector === null ? null : parseSelector(selector);
+  if (selector !== null && labelSelector === null) {
+    throw new RekindleError('invalid-input', `selector: "${selector}" is no label selector such as tier=frontend`);
+  }
+  const wanted = all.filter(({ resource, name, labels }) => {
+    if (live.kind(resource)?.namespaced === false || kinds?.includes(resource) === false) return false;
+    if (labelSelector === null) return true;
+    if (labels !== null) return selects(labelSelector, labels);
+    throw new RekindleError(
+      'option-not-supported',
+      `\`selector\`: K10 does not show the labels of ${resource} ${name}`,
+    );
+  });
+  if (wanted.every(isOfEveryNamespace))
+    throw new RekindleError('nothing-selected', 'it holds no object that is wanted');
+  return wanted;
+}
+
+function isOfEveryNamespace({ resource, name }: Artifact): boolean {
+  return ofEveryNamespace.has(`${resource} ${name}`);
+}
+
+async function planned(live: LiveKinds, { from, target }: Chosen['point'], artifact: Artifact): Promise<PlannedObject> {
+  const { resource, name } = artifact;
+  const kind = live.kind(resource);
+  const object = { resource, kind: kind?.kind ?? resource, from, namespace: target, name };
+  if (isOfEveryNamespace(artifact)) return { ...object, action: 'leave', why: 'the cluster makes its own' };
+  const exists = (await live.find(resource, target, name)) !== null;
+  if (kind === null || live.silence(resource) !== null) return { ...object, action: 'unserved' };
+  return { ...object, action: exists ? 'keep' : 'create' };
+}

@@ -1,0 +1,35 @@
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rekindle-namespace-restore-kasten
+rules:
+  # What a restore point holds. Never `delete`: deleting a content deletes the backup.
+  - apiGroups: [apps.kio.kasten.io]
+    resources: [restorepointcontents, restorepointcontents/details]
+    verbs: [get]
+  # A lost namespace took its RestorePoints with it.
+  - apiGroups: [apps.kio.kasten.io]
+    resources: [restorepoints]
+    verbs: [get, create]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get, create]
+  - apiGroups: [actions.kio.kasten.io]
+    resources: [restoreactions, cancelactions]
+    verbs: [create]
+  - apiGroups: [actions.kio.kasten.io]
+    resources: [restoreactions, restoreactions/details]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: rekindle-namespace-restore-kasten
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: rekindle-namespace-restore-kasten
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: rekindle:namespace-restore-kasten
