@@ -208,6 +208,8 @@ export interface RestoreSurvey {
   readonly claims: readonly ClaimFinding[];
   /** Claims that come back with data of the backup. */
   readonly claimsWithData: number;
+  /** Why the files of a file-system backup would not come back, or would do harm; at most 20, absent for none. */
+  readonly fileObstacles?: readonly string[];
   /** Claims and workloads that are to be there afterwards, and can be asked how they are. */
   readonly expected: { readonly claims: number; readonly workloads: number };
   /** Absent where Velero restores everything unasked. */
@@ -398,6 +400,8 @@ export interface Judgement {
   readonly failed: number;
   /** At most 50; all of them are in `list`. */
   readonly failures: readonly FailedObject[];
+  /** Whether files of a file-system backup are among them: their pods will never start. */
+  readonly filesMissing?: true;
   /** What was looked for and not compared, with the reason: `2 PersistentVolume looked for alone`; at most 20. */
   readonly notCompared?: readonly string[];
   /** What Velero said about nothing that was planned, at most 20. */

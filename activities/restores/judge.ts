@@ -13,6 +13,7 @@ import { nameOf } from './objects/summarize.ts';
 import { readModifiers } from './prepared/modifiers.ts';
 import { openSaved } from './saved/open-saved.ts';
 import { readList, storeList } from './stored-list.ts';
+import { fileVolumes, unfilledClaims } from './velero/file-volumes.ts';
 
 const mostFailures = 50;
 const mostMessages = 20;
@@ -29,7 +30,7 @@ export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput
   const cluster = deps.clusters.cluster(input.cluster);
   const planned = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
   // Velero read it after we had compared it.
-  const { objects, content } = await openSaved(deps, { ...input, content: undefined });
+  const { objects, content, infos } = await openSaved(deps, { ...input, content: undefined });
   if (input.content !== undefined) demandContent(content, input.backup, input.content);
   const saved = new Map(objects.map((one) => [keyOf(one), one]));
   const messages = [...(await refusalsOf(deps, input)), ...(await messagesOf(deps, input))];
@@ -41,11 +42,21 @@ export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput
     ...{ mapping, nodePorts, modifiers: readModifiers(modifiers) },
     autoscaled: autoscaledIn(saved.values()),
   };
+  const unfilled = await unfilledClaims(cluster, fileVolumes(planned, infos, input.backup), input, pace.signal());
   const until = pace.now() + adoptionSeconds * 1000;
   for (;;) {
     const live = await LiveKinds.of(cluster, pace.signal());
     const seen = await judgeObjects({ planned, saved, messages, live, context });
-    if (seen.withoutOwner === 0 || pace.now() >= until) return summed(deps, input, seen, planned, messages);
+    if (seen.withoutOwner === 0 || pace.now() >= until) {
+      const judgement = await summed(
+        deps,
+        input,
+        { ...seen, failures: [...unfilled, ...seen.failures] },
+        planned,
+        messages,
+      );
+      return { ...judgement, ...(unfilled.length > 0 && { filesMissing: true }) };
+    }
     pace.report(`${seen.withoutOwner} objects wait for their owners to take them back`);
     await pace.sleep(pauseMs);
   }

@@ -19,6 +19,7 @@ import { deadWebhooks } from './objects/webhooks.ts';
 import { expectedOf } from './readiness.ts';
 import { openSaved, type SavedBackup } from './saved/open-saved.ts';
 import { storeList } from './stored-list.ts';
+import { fileVolumes, missingMovers, separated } from './velero/file-volumes.ts';
 import { demandUploader } from './velero/restic.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
 import { parseNativeSnapshots, parseVolumeInfos } from './velero/volume-infos.ts';
@@ -28,14 +29,16 @@ const mostFindings = 50;
 
 /** Reads the backup and the cluster, and plans every object. Changes nothing but the list that it stores. */
 export async function surveyRestore(deps: RestoreDependencies, input: SurveyInput): Promise<RestoreSurvey> {
-  return surveySaved(deps, input, await openSaved(deps, input));
+  const saved = await openSaved(deps, input);
+  return surveySaved(deps, input, saved, backupSummary(saved.backup).storageLocation);
 }
 
-/** Plans every object of a backup that was read, against the cluster as it is now. */
+/** Plans every object of a backup that was read, against the cluster as it is now. `location`: of a backup that is this cluster's own. */
 export async function surveySaved(
   deps: RestoreDependencies,
   input: SurveyInput,
   { backup, content, objects: saved, damaged, results, infos }: SavedBackup,
+  location: string | null = null,
 ): Promise<RestoreSurvey> {
   const { clusters, regions, pace } = deps;
   const signal = pace.signal();
@@ -78,6 +81,8 @@ export async function surveySaved(
   await pause();
   const list = await storeList(regions, input.lists, input, 'plan', objects);
   await pause();
+  const files = fileVolumes(objects, infos, input.backup);
+  const obstacles = [...separated(files), ...(await missingMovers(live, files, input.veleroNamespace, location))];
   const { errors } = parseResults(results, `BackupResults of ${input.backup}`);
   return {
     backup: backupSummary(backup),
@@ -101,6 +106,7 @@ export async function surveySaved(
     webhooks: await deadWebhooks(cluster, changed, labels, signal),
     claims: findings.slice(0, mostFindings),
     claimsWithData: withData,
+    ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, mostErrors) }),
     expected: expectedOf(objects),
     ...(share !== undefined && { engines: share }),
     ...(input.ownVolumes && volumesToMake(objects, selected, infos, input.backup)),

@@ -32,6 +32,9 @@ export const veleroCodes = {
   ),
   'no-backup': refusal('Name one of the backups that are there, or wait until they are synced from the bucket.'),
   'backup-not-usable': refusal('Name another backup; `latest` takes the newest completed one.'),
+  'files-not-restorable': refusal(
+    'Nothing was changed. A file-system backup needs its claim and pod restored together, a node agent, and a Ready repository: fix what is named, then start again.',
+  ),
   'nothing-selected': refusal('Widen namespaces, resources or selector; the backup has its own list of what it holds.'),
   'nothing-to-restore': nothingToDo(
     'Nothing is missing. Where saved states of differing objects are wanted, start with existing "update" or "recreate".',

@@ -10,6 +10,8 @@ export const kubeletLabel = { name: 'sandbox.rekindle.io/kubelet', value: 'kwok'
 export const databaseAnnotation = 'sandbox.rekindle.io/database';
 /** Ready so many seconds after its volumes were attached; such a pod, too, is played by the sandbox's own kubelet. */
 export const startupSecondsAnnotation = 'sandbox.rekindle.io/startup-seconds';
+/** Its container is really run, as a process, by the sandbox's own kubelet. */
+export const processAnnotation = 'sandbox.rekindle.io/process';
 
 interface MatchExpression {
   readonly key: string;
@@ -40,10 +42,12 @@ function stage(
 const readyStatus = '.status.conditions.[] | select( .type == "Ready" ) | .status';
 const deleted: MatchExpression = { key: '.metadata.deletionTimestamp', operator: 'Exists' };
 const alive: MatchExpression = { key: '.metadata.deletionTimestamp', operator: 'DoesNotExist' };
-const simple: MatchExpression[] = [databaseAnnotation, startupSecondsAnnotation].map((annotation) => ({
-  key: `.metadata.annotations["${annotation}"]`,
-  operator: 'DoesNotExist',
-}));
+const simple: MatchExpression[] = [databaseAnnotation, startupSecondsAnnotation, processAnnotation].map(
+  (annotation) => ({
+    key: `.metadata.annotations["${annotation}"]`,
+    operator: 'DoesNotExist',
+  }),
+);
 
 const withoutClaim: MatchExpression = {
   key: '.spec.volumes.[] | .persistentVolumeClaim.claimName',

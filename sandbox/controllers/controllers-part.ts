@@ -14,7 +14,7 @@ import {
 import { type ManagedPart, PartState } from '../processes/managed-part.ts';
 import { recordedWriter } from './kubelet/volume-writer.ts';
 import { stopServer } from './postgres/postgres-server.ts';
-import { volumeRoots } from './volume-roots.ts';
+import { serverRoots, volumeRoots } from './volume-roots.ts';
 
 const program = new URL('./main.ts', import.meta.url).pathname;
 
@@ -33,8 +33,7 @@ function isReady(context: SandboxContext, cluster: string, pid: number | undefin
 
 /** Every directory of a volume that a server of this cluster writes to. */
 function directoriesInUse(context: SandboxContext, cluster: string): string[] {
-  const roots = volumeRoots(context);
-  return [roots.ebs, join(roots.ceph, 'images')]
+  return serverRoots(context)
     .filter((root) => existsSync(root))
     .flatMap((root) => readdirSync(root).map((name) => join(root, name)))
     .filter((path) => path.endsWith('.owner.json'))
@@ -86,6 +85,7 @@ export function controllersPart(cluster: string): ManagedPart {
 
     async wipe(context) {
       rmSync(context.path('controllers', cluster), { recursive: true, force: true });
+      rmSync(volumeRoots(context).local, { recursive: true, force: true });
       rmSync(volumeRoots(context).ceph, { recursive: true, force: true });
     },
   };

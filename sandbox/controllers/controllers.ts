@@ -17,13 +17,14 @@ import { createRbdDriver } from './drivers/rbd-driver.ts';
 import { runHostMachines } from './host-machines.ts';
 import { DatabaseContainer } from './kubelet/database-container.ts';
 import { PodController } from './kubelet/pod-controller.ts';
+import { createProcessPods } from './kubelet/process-pods.ts';
 import { createVolumesInUse } from './kubelet/volumes-in-use.ts';
 import { KubernetesApi } from './kubernetes/kubernetes-api.ts';
 import { NodeController } from './nodes/node-controller.ts';
 import { partitionedFile } from './nodes/partitioned-instances.ts';
 import { serverKinds } from './servers/server-kinds.ts';
 import { userAgent } from './user-agent.ts';
-import { volumeRoots } from './volume-roots.ts';
+import { podsDirectory, serverRoots, volumeRoots } from './volume-roots.ts';
 
 export interface ControllersOptions {
   readonly context: SandboxContext;
@@ -61,7 +62,7 @@ export async function runControllers(
     api,
     cluster,
     network: egressFolder(context.dir, cluster),
-    roots: [roots.ebs, join(roots.ceph, 'images')],
+    roots: serverRoots(context),
     kinds: serverKinds({
       place: {
         binaries: options.postgresql,
@@ -82,11 +83,12 @@ export async function runControllers(
   const living = new Set(view.pods.list().map((pod) => pod.metadata?.uid ?? ''));
   await databases.takeOver(living, roots.ceph);
   const machine = (node: string) => nodes.machine(node);
-  const pods = new PodController({ view, databases, machine });
+  const pods = new PodController({ view, databases, machine, podsDirectory: podsDirectory(context, cluster) });
   const beforeDetach = (source: { handle: string; driver: string }, node: { name: string }) =>
     pods.release(source, node.name);
   const controllers = [
     pods,
+    createProcessPods(context, view, machine),
     createVolumesInUse({ view, machine }),
     createProvisioner(view),
     createAttacher({ view, beforeDetach }),

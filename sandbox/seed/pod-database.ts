@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import type { SandboxContext } from '../context.ts';
 import { currentWriter, type VolumeWriter } from '../controllers/kubelet/volume-writer.ts';
 import type { Address } from '../controllers/postgres/wire.ts';
-import { volumeRoots } from '../controllers/volume-roots.ts';
+import { serverRoots } from '../controllers/volume-roots.ts';
 
 export interface PodName {
   readonly cluster: string;
@@ -19,8 +19,7 @@ interface RunningServer extends VolumeWriter {
 
 /** Every PostgreSQL that runs for a pod of any cluster of this sandbox. */
 function runningServers(context: SandboxContext): RunningServer[] {
-  const roots = volumeRoots(context);
-  return [roots.ebs, join(roots.ceph, 'images')].flatMap((root) =>
+  return serverRoots(context).flatMap((root) =>
     list(root)
       .filter((entry) => entry.endsWith('.owner.json'))
       .map((entry) => join(root, entry.slice(0, -'.owner.json'.length)))

@@ -109,6 +109,8 @@ export async function startVeleroServer(
     env: {
       AWS_ENDPOINT_URL_EC2: endpoint,
       AWS_REGION: region,
+      // kopia keeps its configuration and its cache there.
+      HOME: dirname(credentials),
       // Restored volumes then carry the name of the cluster that they are in, and not of the one that they were saved in.
       AWS_CLUSTER_NAME: cluster,
       AWS_SHARED_CREDENTIALS_FILE: credentials,

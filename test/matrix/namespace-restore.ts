@@ -15,6 +15,7 @@ import {
   webNamespace,
 } from '../worlds/restore-world.ts';
 import { restoredDirectly } from './direct-restore.ts';
+import { fileSituations } from './file-restore.ts';
 import { kastenEntries, kastenSituations } from './kasten-restore.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
@@ -143,6 +144,7 @@ const modifiers = [
 ];
 
 const situations = {
+  ...fileSituations,
   ...kastenSituations,
   'namespace-gone': situation({
     lose: async (port, namespace) => {
@@ -199,12 +201,12 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readVeleroSettings: gone,
     readVeleroHealth: gone,
     findBackup: gone,
-    surveyRestore: gone,
+    surveyRestore: [...gone, { situation: 'tampered-repository', points: ['effect'] }],
     holdWebhooks: gone,
     putResourceModifiers: byVelero,
     createRestore: byVelero,
-    watchRestore: byVelero,
-    judgeRestored: gone,
+    watchRestore: [...byVelero, { situation: 'local-volume', points: ['effect'] }],
+    judgeRestored: [...gone, { situation: 'tampered-files', points: ['effect'] }],
     releaseWebhooks: gone,
     removeResourceModifiers: byVelero,
     waitRestoredReady: gone,

@@ -20,6 +20,7 @@ export function decide(
   if (refusal !== null) return refusal;
   const { velero, survey } = facts;
   if (survey === null) return refuse('backup-not-usable', 'the backup could not be looked at');
+  if (survey.fileObstacles !== undefined) return refuse('files-not-restorable', survey.fileObstacles.join('; '));
   const { counts } = survey;
   const changes = counts.create + counts.update + counts.recreate;
   const all = Object.values(counts).reduce((sum, one) => sum + one, 0);

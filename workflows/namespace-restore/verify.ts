@@ -5,23 +5,31 @@ import { limits, waitRestoredReady } from '../velero/proxies.ts';
 import { judgeBound, judgeObjects, judgeReady } from './judge-evidence.ts';
 import type { RestoredWork, RestoreMemory, RestoreWork } from './work.ts';
 
+/** Seconds. Pods that wait for files which will not come are looked at, not waited for. */
+const hopeless = { ready: 10, database: 10 };
+
 /** Restored object by object, then claims bound, workloads ready, databases consistent. */
 export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
-  return [restored(work, memory), ...failedObjects(memory), ...known(work), ...runningChecks(work, context)];
+  const patience = memory.judgement?.filesMissing ? hopeless : limits;
+  return [restored(work, memory), ...failedObjects(memory), ...known(work), ...runningChecks(work, context, patience)];
 }
 
 /** Bound, ready and consistent: the same whichever tool restored. */
-export function runningChecks(work: RestoredWork, context: ScenarioContext): readonly Check[] {
+export function runningChecks(
+  work: RestoredWork,
+  context: ScenarioContext,
+  patience: typeof hopeless = limits,
+): readonly Check[] {
   const state = once(() => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData } = work;
     const lists = { region, bucket };
-    return waitRestoredReady({ cluster, lists, list: planned, withoutData, limitSeconds: limits.ready });
+    return waitRestoredReady({ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready });
   });
   const { claims, workloads } = work.expected;
   return [
     ...(claims > 0 ? [bound(work, state)] : []),
     ...(workloads > 0 ? [ready(work, state)] : []),
-    ...(work.claimsWithData > 0 ? [consistent(work, state, context)] : []),
+    ...(work.claimsWithData > 0 ? [consistent(work, state, context, patience.database)] : []),
   ];
 }
 
@@ -118,7 +126,7 @@ function ready(work: RestoredWork, state: State): Check {
 }
 
 /** All restored data as one claim, each database with its own answer. */
-function consistent(work: RestoredWork, state: State, { recoveryId }: ScenarioContext): Check {
+function consistent(work: RestoredWork, state: State, { recoveryId }: ScenarioContext, limitSeconds: number): Check {
   const { cluster, region, artefactBucket: bucket, dataFrom, namespaceMapping } = work;
   const baselines = { ...(work.countedIn ?? { region, bucket }), namespaceMapping };
   const about = { claim: 'consistent', target: `restored data of ${cluster}`, source: 'exec in the pods' } as const;
@@ -127,7 +135,7 @@ function consistent(work: RestoredWork, state: State, { recoveryId }: ScenarioCo
     run: async () => {
       const { filledClaims: claims } = await state();
       const data = { cluster, recoveryId, claims, dataFrom, baselines };
-      return { ...about, ...(await checkRecovered({ ...data, limitSeconds: limits.database })) };
+      return { ...about, ...(await checkRecovered({ ...data, limitSeconds })) };
     },
   };
 }

@@ -17,13 +17,15 @@ import type { Machine } from '../nodes/node-controller.ts';
 import { killServer } from '../postgres/postgres-server.ts';
 import { type LookAgain, WorkQueue } from '../work-queue.ts';
 import type { DatabaseContainer } from './database-container.ts';
+import { awaitsFiles, mountLocalVolumes } from './local-volumes.ts';
 import { type ContainerPhase, podStatus, sameStatus } from './pod-status.ts';
-import { podVolumes } from './pod-volumes.ts';
+import { localDriver, podVolumes } from './pod-volumes.ts';
 
 export interface PodControllerOptions {
   readonly view: ClusterView;
   readonly machine: (node: string) => Machine;
   readonly databases: DatabaseContainer;
+  readonly podsDirectory: string;
 }
 
 /** What the kubelet remembers of a pod between two looks. Lost with the process, and rebuilt from the pod's status. */
@@ -158,6 +160,9 @@ export class PodController {
       if (directory === undefined) return { phase: 'creating', message: `waiting for ${needs.waitsFor}` };
       return this.#crash(pod, memory, `the volume is gone: waiting for ${needs.waitsFor}`);
     }
+    mountLocalVolumes(this.#options.podsDirectory, pod, needs.volumes);
+    if (pod.status?.phase !== 'Running' && awaitsFiles(pod, needs.volumes))
+      return { phase: 'creating', message: 'waiting for its files', initializing: true };
     memory.attachedAt ??= Date.now();
     if (pod.metadata?.annotations?.[databaseAnnotation] === undefined) return this.#plainContainer(pod, memory);
     const first = needs.volumes[0];
@@ -183,6 +188,7 @@ export class PodController {
     if (memory.directory !== undefined && databases.runs(memory.directory, uid)) {
       return existsSync(memory.directory) ? memory.directory : undefined;
     }
+    if (source.driver === localDriver) return existsSync(source.handle) ? source.handle : undefined;
     const node = pod.spec?.nodeName ?? '';
     const id = view.csiNodes.get(node)?.spec.drivers.find((entry) => entry.name === source.driver)?.nodeID ?? '';
     const attachment = view.attachments.get(attachmentName(source, node));

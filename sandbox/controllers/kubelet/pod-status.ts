@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { V1ContainerStatus, V1Pod, V1PodCondition } from '@kubernetes/client-node';
 
 export type ContainerPhase =
-  | { readonly phase: 'creating'; readonly message: string }
+  | { readonly phase: 'creating'; readonly message: string; readonly initializing?: true }
   | {
       readonly phase: 'running';
       readonly ready: boolean;
@@ -33,6 +33,7 @@ export function podStatus(pod: V1Pod, { main, restarts, now, hostIp }: PodFacts)
   const problem = ready
     ? undefined
     : { reason: 'ContainersNotReady', message: main.message ?? 'containers are not ready' };
+  const initializing = main.phase === 'creating' && main.initializing === true;
   const ip = podIp(pod.metadata?.uid ?? '');
   return {
     phase: started ? 'Running' : 'Pending',
@@ -42,10 +43,11 @@ export function podStatus(pod: V1Pod, { main, restarts, now, hostIp }: PodFacts)
     ...(started ? { podIP: ip, podIPs: [{ ip }] } : {}),
     conditions: conditions(pod.status?.conditions ?? [], now, [
       { type: 'PodReadyToStartContainers', status: started ? 'True' : 'False' },
-      { type: 'Initialized', status: 'True' },
+      { type: 'Initialized', status: initializing ? 'False' : 'True' },
       { type: 'ContainersReady', status: ready ? 'True' : 'False', ...problem },
       { type: 'Ready', status: ready ? 'True' : 'False', ...problem },
     ]),
+    ...((initializing || started) && initStatuses(pod, started, now)),
     containerStatuses: (pod.spec?.containers ?? []).map((container) => ({
       name: container.name,
       image: container.image ?? '',
@@ -54,6 +56,19 @@ export function podStatus(pod: V1Pod, { main, restarts, now, hostIp }: PodFacts)
       ...containerState(main, containerBefore(pod, container.name), now),
     })),
   };
+}
+
+function initStatuses({ spec }: V1Pod, ended: boolean, now: string): object | undefined {
+  const state = ended ? { terminated: { exitCode: 0, reason: 'Completed' } } : { running: { startedAt: now } };
+  const initContainerStatuses = spec?.initContainers?.map(({ name, image = '' }) => ({
+    name,
+    image,
+    imageID: '',
+    restartCount: 0,
+    ready: ended,
+    state,
+  }));
+  return initContainerStatuses && { initContainerStatuses };
 }
 
 function containerBefore(pod: V1Pod, name: string): V1ContainerStatus | undefined {

@@ -3,6 +3,9 @@ import type { V1Pod } from '@kubernetes/client-node';
 import type { ClusterView } from '../cluster-view.ts';
 import { attachmentName, type VolumeSource, volumeSource } from '../csi/volume-source.ts';
 
+/** In the place of a driver for a local PersistentVolume, whose handle is its path. Nothing attaches it. */
+export const localDriver = 'local';
+
 export interface PodVolume {
   /** The name in the pod's `volumes`. */
   readonly name: string;
@@ -30,6 +33,10 @@ export function podVolumes(view: ClusterView, pod: V1Pod): PodVolumes {
     const object = view.claims.get(`${pod.metadata?.namespace}/${claim}`);
     const volume = view.volumes.get(object?.spec?.volumeName ?? '');
     if (object?.status?.phase !== 'Bound' || volume === undefined) return { waitsFor: `claim ${claim} to be bound` };
+    if (volume.spec?.local !== undefined) {
+      found.push({ name, claim, source: { driver: localDriver, handle: volume.spec.local.path }, attached: true });
+      continue;
+    }
     const source = volumeSource(volume.spec);
     if (source === undefined) return { waitsFor: `volume ${volume.metadata?.name}: its driver is not here` };
     const attachment = view.attachments.get(attachmentName(source, pod.spec?.nodeName ?? ''));

@@ -51,6 +51,7 @@ describe('the verdict', () => {
     ['velero-down', factsOf(null, { health: { kind: 'ill', code: 'velero-down', message: 'it is down' } })],
     ['no-backup', factsOf(null, { found: { backup: null, others: ['older: PartiallyFailed'] } })],
     ['backup-not-usable', factsOf(null)],
+    ['files-not-restorable', factsOf(surveyOf({ create: 1 }, { fileObstacles: ['no node agent'] }))],
     ['nothing-selected', factsOf(surveyOf({ leave: 4 }))],
     // Only the namespace would be created, by a Restore that names no kind: Velero takes that for all of them.
     ['nothing-selected', factsOf(surveyOf({ create: 1, leave: 2 }, { includedResources: [] }))],

@@ -1,0 +1,127 @@
+/**
+ * Claims whose data is in a file-system backup. Velero writes the files through the pod that it restores, whatever becomes of the claim: a new claim without
+ * its pod stays empty, and a new pod puts old files over a claim that was to be kept. Velero calls both `Completed`.
+ */
+import { fieldsOf } from '../../../contracts/plain-objects.ts';
+import { vendorWords } from '../../../contracts/vendor-words.ts';
+import { backupKinds } from '../../backups/kinds.ts';
+import { kinds } from '../../kubernetes/kinds.ts';
+import type { KubernetesPort } from '../../kubernetes/port.ts';
+import { ofVelero } from '../../velero/kinds.ts';
+import type { FailedObject, JudgeInput, PlannedObject } from '../contract.ts';
+import type { LiveKinds } from '../objects/live-kinds.ts';
+import { volumeRecords } from './volume-infos.ts';
+
+export const podVolumeRestore = ofVelero('PodVolumeRestore', 'podvolumerestores');
+
+export interface FileVolume {
+  /** As the backup has it, and as it is called in the cluster. */
+  readonly from: string;
+  readonly namespace: string;
+  readonly claim: string;
+  readonly pod: string;
+  /** Its name in the pod. */
+  readonly volume: string;
+  /** `kopia` or `restic` */
+  readonly uploader: unknown;
+  readonly newClaim: boolean;
+  readonly newPod: boolean;
+}
+
+/** Those whose claim or pod the plan creates; a claim that several pods mount may come more than once. Pure. */
+export function fileVolumes(planned: readonly PlannedObject[], infos: string | null, backup: string): FileVolume[] {
+  const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
+    ({ backupMethod, pvcName, result, skipped }) =>
+      backupMethod === 'PodVolumeBackup' && pvcName && result !== 'failed' && !skipped,
+  );
+  if (records.length === 0) return [];
+  const created = new Map(
+    planned
+      .filter(({ action }) => action === 'create' || action === 'recreate')
+      .map(({ resource, from, name, namespace }) => [`${resource} ${from}/${name}`, namespace]),
+  );
+  return records.flatMap(({ pvcNamespace, pvcName, pvbInfo }) => {
+    const { podName, volumeName, uploaderType: uploader } = fieldsOf(pvbInfo);
+    const [from = '', claim = '', pod = '', volume = ''] = [pvcNamespace, pvcName, podName, volumeName].map((name) =>
+      typeof name === 'string' ? vendorWords(name, 253) : '',
+    );
+    const [claimIn, podIn] = [
+      created.get(`persistentvolumeclaims ${from}/${claim}`),
+      created.get(`pods ${from}/${pod}`),
+    ];
+    const namespace = claimIn ?? podIn;
+    return namespace
+      ? { from, namespace, claim, pod, volume, uploader, newClaim: Boolean(claimIn), newPod: Boolean(podIn) }
+      : [];
+  });
+}
+
+/** Claims and pods that would not come back together. Pure. */
+export function separated(volumes: readonly FileVolume[]): string[] {
+  const filled = new Set(volumes.flatMap(({ namespace, claim, newPod }) => (newPod ? `${namespace}/${claim}` : [])));
+  return volumes.flatMap(({ namespace, claim, pod, newClaim }) => {
+    const name = `${namespace}/${claim}`;
+    if (!newClaim) {
+      return `restoring pod ${pod} would write old files over claim ${name}, which is not restored: restore both, or leave pods out of \`resources\``;
+    }
+    return filled.has(name)
+      ? []
+      : `claim ${name} would stay empty, since its files come back through pod ${pod}: select that pod too, and delete its workload if it exists`;
+  });
+}
+
+/** What would leave the pods waiting for their files. `location` is null for another cluster's backup, whose repositories are not known here yet. */
+export async function missingMovers(
+  live: Pick<LiveKinds, 'list'>,
+  volumes: readonly FileVolume[],
+  namespace: string,
+  location: string | null,
+): Promise<string[]> {
+  if (volumes.length === 0) return [];
+  const agents = await live.list(kinds.daemonSet, { namespace });
+  const runs = agents.some(
+    ({ metadata, status }) => metadata.name === 'node-agent' && Number(fieldsOf(status).numberReady) > 0,
+  );
+  const broken = (await live.list(backupKinds.repository, { namespace })).flatMap(({ metadata, spec, status }) => {
+    const { volumeNamespace, backupStorageLocation, repositoryType } = fieldsOf(spec);
+    const { phase, message = 'no reason is given' } = fieldsOf(status);
+    const needed =
+      backupStorageLocation === location &&
+      volumes.some(({ from, uploader }) => from === volumeNamespace && uploader === repositoryType);
+    return needed && phase === 'NotReady'
+      ? `repository ${metadata.name} is NotReady: ${vendorWords(String(message), 300)}`
+      : [];
+  });
+  return [...(runs ? [] : [`no pod of DaemonSet ${namespace}/node-agent is ready to write the files`]), ...broken];
+}
+
+/** Each claim for which no PodVolumeRestore of this recovery has completed. */
+export async function unfilledClaims(
+  cluster: KubernetesPort,
+  volumes: readonly FileVolume[],
+  { veleroNamespace, restores }: Pick<JudgeInput, 'veleroNamespace' | 'restores'>,
+  signal: AbortSignal,
+): Promise<FailedObject[]> {
+  if (volumes.length === 0) return [];
+  const all = await cluster.list(podVolumeRestore, { namespace: veleroNamespace }, signal);
+  const ours = all.filter(({ metadata }) => restores.includes(metadata.labels?.['velero.io/restore-name'] ?? ''));
+  return volumes
+    .filter(({ newPod }) => newPod)
+    .flatMap(({ namespace, claim, pod, volume }) => {
+      const states = ours.flatMap(({ spec, status }) => {
+        const into = fieldsOf(fieldsOf(spec).pod);
+        return into.namespace === namespace && into.name === pod && fieldsOf(spec).volume === volume
+          ? [fieldsOf(status)]
+          : [];
+      });
+      if (states.some(({ phase }) => phase === 'Completed')) return [];
+      const said = states.map(
+        ({ phase = 'New', message = 'no message' }) => `${phase}: ${vendorWords(String(message), 800)}`,
+      );
+      return {
+        object: `files of claim ${namespace}/${claim}`,
+        reason: `they were not restored; ${said.join('; ') || 'Velero made no PodVolumeRestore'}`,
+        next: `Do not restart pod ${pod}: it would run on incomplete data. Delete its workload and the claim, then restore from another backup.`,
+      };
+    });
+}
