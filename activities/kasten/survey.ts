@@ -4,7 +4,7 @@ import { brokenAlone } from '../kubernetes/discovery.ts';
 import type { PlannedObject } from '../restores/contract.ts';
 import type { PlanDependencies } from '../restores/dependencies.ts';
 import { parseSelector, selects } from '../restores/objects/label-selector.ts';
-import { LiveKinds } from '../restores/objects/live-kinds.ts';
+import { LiveKinds, resourceOf } from '../restores/objects/live-kinds.ts';
 import { namespaceStates, ofEveryNamespace } from '../restores/objects/namespaces.ts';
 import { summarize } from '../restores/objects/summarize.ts';
 import { expectedOf } from '../restores/readiness.ts';
@@ -23,7 +23,13 @@ export async function surveyRestore(deps: PlanDependencies, input: KastenSurveyI
     return await survey(deps, input);
   } catch (error) {
     if (!(error instanceof RekindleError) || !/^restorepoint/i.test(String(error.details.target))) throw error;
-    if (error.code === 'forbidden') return refused('kasten-not-allowed', error.message);
+    if (error.code === 'forbidden') {
+      // Rights are judged first: a kind that does not exist is forbidden too.
+      const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), deps.pace.signal());
+      const contents = resourceOf(kastenKinds.restorePointContent);
+      const installed = (live.kind(contents) ?? live.silence(contents)) !== null;
+      return installed ? refused('kasten-not-allowed', error.message) : notInstalled(input);
+    }
     if (brokenAlone(kastenKinds.restorePoint.apiVersion, error) === null) throw error;
     return refused('kasten-down', `the API of K10 in ${input.cluster} does not answer (HTTP ${error.details.status})`);
   }
@@ -32,9 +38,7 @@ export async function surveyRestore(deps: PlanDependencies, input: KastenSurveyI
 async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise<KastenSurvey> {
   const cluster = deps.clusters.cluster(input.cluster);
   const signal = deps.pace.signal();
-  if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) {
-    return refused('kasten-not-installed', `${input.cluster} does not serve the API of Kasten K10`);
-  }
+  if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) return notInstalled(input);
   const live = await LiveKinds.of(cluster, signal);
   const search = { cluster, signal, input, select: (all: readonly Artifact[]) => selected(all, input, live) };
   const chosen: Chosen[] = [];
@@ -61,6 +65,10 @@ async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise
     namespaces: (await namespaceStates(deps, input, objects, [])).states,
     expected: expectedOf(objects),
   };
+}
+
+function notInstalled({ cluster }: KastenSurveyInput): KastenSurvey {
+  return refused('kasten-not-installed', `${cluster} does not serve the API of Kasten K10`);
 }
 
 function whyNone(backup: string, namespace: string, passed: readonly PassedPoint[]): readonly [RefusalCode, string] {

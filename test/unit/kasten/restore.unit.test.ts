@@ -6,6 +6,7 @@ import { actionKinds, kastenKinds, profileKind } from '../../../activities/kaste
 import { kinds } from '../../../activities/kubernetes/kinds.ts';
 import { leftAlone } from '../../../activities/restores/objects/left-alone.ts';
 import { kastenTransforms } from '../../../contracts/kasten-schemas.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { judgeAction } from '../../../workflows/namespace-restore/kasten/verify.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
@@ -79,6 +80,15 @@ describe('the latest restore point', () => {
     content('twin', 1, exported);
     cluster.add(profileKind, { metadata: { namespace: 'kasten-io', name: 's3' }, status: { validation } });
     expect(await survey()).toMatchObject({ points: [{ name }] });
+  });
+
+  it('is out of reach without the rights, which matters only where K10 is installed', async () => {
+    const { cluster, survey } = world();
+    const target = 'restorepointcontents';
+    cluster.serves = () => Promise.reject(new RekindleError('forbidden', '403', { details: { target } }));
+    expect(await survey()).toMatchObject({ code: 'kasten-not-allowed' });
+    cluster.unserved.add(target);
+    expect(await survey()).toMatchObject({ code: 'kasten-not-installed' });
   });
 
   it('is not filtered by labels that K10 does not show', async () => {
