@@ -31,7 +31,7 @@ export const veleroCodes = {
     'Nothing was changed. Name another backup; the message says what is wrong with this one, such as a newer format or an altered tarball.',
   ),
   'no-backup': refusal('Name one of the backups that are there, or wait until they are synced from the bucket.'),
-  'backup-not-usable': refusal('Name another backup; `latest` takes the newest completed one.'),
+  'backup-not-usable': refusal('Name another backup; `latest` takes the newest usable one.'),
   'files-not-restorable': refusal(
     'Nothing was changed. A file-system backup needs its claim and pod restored together, a node agent, and a Ready repository: fix what is named, then start again.',
   ),

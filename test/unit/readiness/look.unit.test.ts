@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { kinds } from '../../../activities/kubernetes/kinds.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Proof } from '../../../workflows/readiness/contract.ts';
 import { clusterReadiness } from '../../../workflows/readiness/workflow.ts';
@@ -108,6 +109,12 @@ describe('what is missing has its name', () => {
         answers.readBackupStanding = null;
       },
       ...(['namespace web', /readBackupStanding has no answer/] as const),
+    ],
+    [
+      'a node agent that is down, where files are to come back',
+      ({ backup: { cluster } }) =>
+        cluster.edit(kinds.daemonSet, { name: 'node-agent', namespace: 'velero' }, { status: { numberReady: 0 } }),
+      ...(['namespace shop', /files-not-restorable.*node-agent/] as const),
     ],
     [
       'a claim that the backup has no data of',

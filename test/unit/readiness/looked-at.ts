@@ -66,15 +66,17 @@ export class LookedAt implements AnsweringActivities {
       const spec = { volumeName: `pv-${namespace}` };
       const claim = { metadata: { name: 'data', namespace }, spec, status: { phase: 'Bound' } };
       backup.save(kinds.claim, claim, {});
+      backup.save(kinds.pod, { metadata: { name: 'db', namespace }, spec: { containers: [] } }, {});
       const csi = { driver: 'ebs.csi.aws.com', volumeHandle: `vol-${namespace}` };
       cluster.add(kinds.volume, { metadata: { name: `pv-${namespace}` }, spec: { csi } } as never);
     }
     backup.volumes = JSON.stringify(
       namespaces.map((pvcNamespace) => ({
         ...{ pvcName: 'data', pvcNamespace, pvName: `pv-${pvcNamespace}`, backupMethod: 'PodVolumeBackup' },
-        ...{ result: 'succeeded', pvbInfo: { snapshotHandle: `files-${pvcNamespace}` } },
+        ...{ result: 'succeeded', pvbInfo: { snapshotHandle: `files-${pvcNamespace}`, podName: 'db' } },
       })),
     );
+    cluster.add(kinds.daemonSet, { metadata: { name: 'node-agent', namespace: 'velero' }, status: { numberReady: 1 } });
     cluster.add(schedule, {
       metadata: { name: 'nightly', namespace: 'velero', creationTimestamp: new Date().toISOString() },
       ...{ spec: { schedule: '17 2 * * *', template: {} } },
