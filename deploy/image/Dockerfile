@@ -27,7 +27,8 @@ RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /us
 # The slim image trusts nobody, and Temporal's library asks the system whom to trust.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=root:root /package /opt/rekindle
-ENV NODE_ENV=production
+# The user has no entry in /etc/passwd, where Node would look for its home.
+ENV NODE_ENV=production HOME=/tmp
 USER 10001:10001
 WORKDIR /tmp
 ENTRYPOINT ["node", "/opt/rekindle/bin/rekindle.js"]
