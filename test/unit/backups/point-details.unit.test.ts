@@ -129,7 +129,7 @@ describe('a copy of a volume', () => {
 
   it('by Kasten K10 is usable only while its content exists', () => {
     const change = { kasten: kasten(kastenPoint('a'), kastenPoint('b', null)) };
-    expect(pointOf('k-a', change)).toMatchObject({ usable: true, because: expect.stringContaining('RestoreAction') });
+    expect(pointOf('k-a', change)).toMatchObject({ usable: true, because: expect.stringContaining('restore it') });
     expect(pointOf('k-b', change)).toMatchObject({ usable: false, because: expect.stringContaining('no longer') });
   });
 });
