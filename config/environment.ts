@@ -19,12 +19,16 @@ export interface Environment {
   readonly deployment: WorkerDeployment | null;
   /** REKINDLE_CODEC_KEYS: wins over `codec.keyFile`. Absolute. */
   readonly codecKeyFile: string | null;
+  /** REKINDLE_INSTALLATION, else `default`: installations that share a bucket see only the checkpoints saved under their own name. */
+  readonly installation: string;
   /** REKINDLE_UI_URL: address of the Temporal UI, for links. */
   readonly uiUrl: string | null;
   /** REKINDLE_METRICS_ADDRESS: `host:port` where the worker answers Prometheus; unset means no metrics endpoint. */
   readonly metricsAddress: string | null;
   /** REKINDLE_HEALTH_ADDRESS: `host:port` where the worker answers `/healthz` and `/readyz`; unset means none. */
   readonly healthAddress: string | null;
+  /** OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, else OTEL_EXPORTER_OTLP_ENDPOINT with `/v1/traces`; unset means no traces. */
+  readonly tracesUrl: string | null;
   /** REKINDLE_LOG_LEVEL; default info. */
   readonly logLevel: LogLevel;
   /** REKINDLE_ACTOR, else user@host: who acts, for decisions made at the command line. */
@@ -69,9 +73,11 @@ export function readEnvironment(variables: NodeJS.ProcessEnv = process.env): Env
     temporalNamespace: value('TEMPORAL_NAMESPACE'),
     deployment: deployment(value('TEMPORAL_DEPLOYMENT_NAME'), value('TEMPORAL_WORKER_BUILD_ID')),
     codecKeyFile: codecKeyFile === null ? null : resolve(codecKeyFile),
+    installation: installation(value('REKINDLE_INSTALLATION') ?? 'default'),
     uiUrl: url('REKINDLE_UI_URL', value('REKINDLE_UI_URL')),
     metricsAddress: address('REKINDLE_METRICS_ADDRESS'),
     healthAddress: address('REKINDLE_HEALTH_ADDRESS'),
+    tracesUrl: tracesUrl(value),
     logLevel: logLevel(value('REKINDLE_LOG_LEVEL')),
     actor: value('REKINDLE_ACTOR') ?? `${value('USER') ?? userName()}@${hostname()}`,
     cacheFolder: join(value('XDG_CACHE_HOME') ?? join(home, '.cache'), 'rekindle'),
@@ -88,6 +94,23 @@ function deployment(deploymentName: string | null, buildId: string | null): Work
       : ['TEMPORAL_WORKER_BUILD_ID', 'TEMPORAL_DEPLOYMENT_NAME'];
   throw new EnvironmentError(
     `${missing}: not set, although ${set} is. Set both, or neither for a worker without a version.`,
+  );
+}
+
+function tracesUrl(value: (name: string) => string | null): string | null {
+  if (value('OTEL_SDK_DISABLED')?.toLowerCase() === 'true') return null;
+  const named = (name: string) => url(name, value(name));
+  return (
+    named('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT') ??
+    named('OTEL_EXPORTER_OTLP_ENDPOINT')?.replace(/\/?$/, '/v1/traces') ??
+    null
+  );
+}
+
+function installation(text: string): string {
+  if (/^\w[\w.-]{0,99}$/.test(text)) return text;
+  throw new EnvironmentError(
+    `REKINDLE_INSTALLATION: got ${JSON.stringify(text)}, expected up to 100 letters, digits, dots and hyphens, such as staging.`,
   );
 }
 

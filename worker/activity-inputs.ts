@@ -2,6 +2,7 @@ import { autoscalingInputs } from '../activities/autoscaling/input-schema.ts';
 import { backupStoreInputs } from '../activities/backup-stores/input-schema.ts';
 import { backupToolInputs } from '../activities/backup-tools/input-schema.ts';
 import { backupInputs } from '../activities/backups/input-schema.ts';
+import { checkpointInputs } from '../activities/checkpoints/input-schema.ts';
 import { claimInputs } from '../activities/claims/input-schema.ts';
 import { configurationInputs } from '../activities/configuration/input-schema.ts';
 import { coordinationInputs } from '../activities/coordination/input-schema.ts';
@@ -10,7 +11,7 @@ import { drillInputs } from '../activities/drills/input-schema.ts';
 import { ec2Inputs } from '../activities/ec2/input-schema.ts';
 import { etcdInputs } from '../activities/etcd/input-schema.ts';
 import { inventoryInputs } from '../activities/inventory/input-schema.ts';
-import { kastenInputs } from '../activities/kasten/input-schema.ts';
+import { kastenInputs, kastenRestoreInputs } from '../activities/kasten/input-schema.ts';
 import { lossInputs } from '../activities/losses/input-schema.ts';
 import { nodeInputs } from '../activities/nodes/input-schema.ts';
 import { notificationInputs } from '../activities/notifications/input-schema.ts';
@@ -24,6 +25,7 @@ import { veleroInputs } from '../activities/velero/input-schema.ts';
 /** What each activity of a worker takes, by system. */
 export const activityInputs = {
   inventory: inventoryInputs,
+  checkpoints: checkpointInputs,
   coordination: coordinationInputs,
   claims: claimInputs,
   nodes: nodeInputs,
@@ -39,6 +41,7 @@ export const activityInputs = {
   configuration: configurationInputs,
   backupTools: backupToolInputs,
   kasten: kastenInputs,
+  kastenRestores: kastenRestoreInputs,
   backups: backupInputs,
   backupStores: backupStoreInputs,
   velero: veleroInputs,

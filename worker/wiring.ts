@@ -5,18 +5,19 @@ import { awsAutoScalingRegions } from '../activities/autoscaling/client.ts';
 import { createBackupStoreActivities } from '../activities/backup-stores/activities.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
 import { createBackupActivities } from '../activities/backups/activities.ts';
+import { createCheckpointActivities } from '../activities/checkpoints/activities.ts';
 import { createClaimActivities } from '../activities/claims/activities.ts';
 import { createConfigurationActivities } from '../activities/configuration/activities.ts';
 import { ageFiles } from '../activities/configuration/client.ts';
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
-import { createLeaseClient } from '../activities/coordination/client.ts';
+import { createLeaseClient, knowsRun } from '../activities/coordination/client.ts';
 import { createDatabaseActivities } from '../activities/databases/activities.ts';
 import { createDrillActivities, defaultProbeImage } from '../activities/drills/activities.ts';
 import { createEc2Activities } from '../activities/ec2/activities.ts';
 import { awsEc2Regions } from '../activities/ec2/client.ts';
 import { createEtcdActivities } from '../activities/etcd/activities.ts';
 import { createInventoryActivities } from '../activities/inventory/activities.ts';
-import { createKastenActivities } from '../activities/kasten/activities.ts';
+import { createKastenActivities, createKastenRestoreActivities } from '../activities/kasten/activities.ts';
 import { connectKubernetes } from '../activities/kubernetes/client.ts';
 import { createLossActivities } from '../activities/losses/activities.ts';
 import { createNodeActivities } from '../activities/nodes/activities.ts';
@@ -67,7 +68,9 @@ export function createAllActivities(
   const leases = createLeaseClient({
     client,
     taskQueue: inventory.temporal.taskQueue,
+    ownQueues: inventory.temporal.ownQueues,
     signal: () => Context.current().cancellationSignal,
+    asker: () => Context.current().info.workflowExecution?.workflowId,
   });
   const databases = {
     clusters,
@@ -81,7 +84,13 @@ export function createAllActivities(
     stores: backupStoresOf(inventory),
   };
   const systems = {
-    inventory: createInventoryActivities({ inventory, inputSchemas }),
+    inventory: createInventoryActivities({ inventory, inputSchemas, checkpoints: codecKeyFile !== null }),
+    checkpoints: createCheckpointActivities({
+      regions: artefacts,
+      keys,
+      installation: environment.installation,
+      knownToTemporal: (run) => knowsRun(client, run),
+    }),
     coordination: createCoordinationActivities({ leases }),
     claims: createClaimActivities({ clusters }),
     nodes: createNodeActivities({ clusters, regions: machines }),
@@ -125,6 +134,7 @@ export function createAllActivities(
     }),
     backupTools: createBackupToolActivities({ clusters }),
     kasten: createKastenActivities({ clusters }),
+    kastenRestores: createKastenRestoreActivities(restoring),
     backups: createBackupActivities({ clusters, files }),
     backupStores: createBackupStoreActivities(restoring),
     velero: createVeleroActivities({ clusters, files }),

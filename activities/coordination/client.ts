@@ -9,6 +9,7 @@ import {
   releaseUpdateName,
 } from '../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import { leasePriority, queueOf, type TaskQueues } from '../../contracts/task-queues.ts';
 import { distrusted } from '../../contracts/unauthenticated.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { limitConcurrency } from '../limit-concurrency.ts';
@@ -18,14 +19,15 @@ import { holderState, translateTemporalError } from './translate.ts';
 /** Temporal bears ten updates in flight to one workflow; several workers share them. Beyond, the activity's retry waits. */
 const updatesInFlight = 6;
 
-export interface LeaseClientOptions {
+export interface LeaseClientOptions extends TaskQueues {
   readonly client: Client;
-  readonly taskQueue: string;
   /** Ends the wait for an answer when the activity is cancelled. */
   readonly signal: () => AbortSignal;
+  /** Workflow id of the run that asks. */
+  readonly asker?: () => string | undefined;
 }
 
-export function createLeaseClient({ client, taskQueue, signal }: LeaseClientOptions): LeaseClient {
+export function createLeaseClient({ client, signal, asker, ...queues }: LeaseClientOptions): LeaseClient {
   const inTurn = limitConcurrency(updatesInFlight);
 
   const update = <Answer>(cluster: string, name: string, argument: unknown, updateId: string): Promise<Answer> =>
@@ -34,7 +36,8 @@ export function createLeaseClient({ client, taskQueue, signal }: LeaseClientOpti
         const state: LeaseState = { cluster, holdings: [] };
         const startWorkflowOperation = new WithStartWorkflowOperation<LeaseWorkflow>(leaseWorkflowType, {
           workflowId: leaseWorkflowId(cluster),
-          taskQueue,
+          taskQueue: queueOf(queues, cluster),
+          priority: leasePriority(cluster),
           workflowIdConflictPolicy: 'USE_EXISTING',
           args: [state],
           staticSummary: `Who acts on ${cluster}`,
@@ -62,8 +65,30 @@ export function createLeaseClient({ client, taskQueue, signal }: LeaseClientOpti
   return {
     acquire: (cluster, request, updateId) => update<AcquireAnswer>(cluster, acquireUpdateName, request, updateId),
     release: (cluster, holder, updateId) => update<void>(cluster, releaseUpdateName, holder, updateId),
-    stateOf: (holder) => call(() => describe(client, holder)),
+    stateOf: (holder) =>
+      call(async () => {
+        const state = await describe(client, holder);
+        if (state.kind !== 'ended' || holder.workflowId === asker?.()) return state;
+        // The later run under its workflow id may have taken it over from a lost Temporal, and hold in its name.
+        const mayLiveOn = (await isRunning(client, holder.workflowId)) && !(await knowsRun(client, holder));
+        return mayLiveOn ? { kind: 'unknown-to-temporal' } : state;
+      }),
   };
+}
+
+/** Whether this Temporal has the history of that very run. */
+export async function knowsRun(client: Client, { workflowId, recoveryId }: RecoveryIdentity): Promise<boolean> {
+  try {
+    await client.workflow.getHandle(workflowId, recoveryId).describe();
+    return true;
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw translateTemporalError(error, false);
+  }
+}
+
+async function isRunning(client: Client, workflowId: string): Promise<boolean> {
+  return (await client.workflow.getHandle(workflowId).describe()).status.name === 'RUNNING';
 }
 
 /** The latest run under the holder's workflow id. */

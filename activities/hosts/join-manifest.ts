@@ -35,7 +35,8 @@ export function withFlags(text: string, flags: Readonly<Record<string, string>>)
       env.items = env.items.filter((item) => !isMap(item) || item.get('name') !== environmentName(flag));
     }
   }
-  return document.toString({ lineWidth: 0 });
+  // The kubelet reads a file that begins with a brace as JSON, never as YAML.
+  return text.trimStart().startsWith('{') ? JSON.stringify(document, null, 2) : document.toString({ lineWidth: 0 });
 }
 
 /** Removes the flag in each of its forms; returns where it stood first, null where it did not. */
@@ -55,7 +56,11 @@ function takeOut(list: YAMLSeq, flag: string): number | null {
 /** The parked manifest as it was before this recovery changed it, beside it. */
 export function keepManifest({ settings: { parked } }: Host, file: string, recoveryId: string): string {
   const kept = inside(parked, `${file}.before-${recoveryId}`);
-  if (!existsSync(kept)) copyFileSync(join(parked, file), kept);
+  if (existsSync(kept)) return kept;
+  // A repeat rebuilds the manifest from this copy, so it gets its name only when it is complete.
+  const unfinished = inside(parked, `${file}.new`);
+  copyFileSync(join(parked, file), unfinished);
+  renameSync(unfinished, kept);
   return kept;
 }
 

@@ -57,11 +57,12 @@ export function groupsOf(slug: string): readonly string[] {
     'config-backup': ['config-restore'],
     // What it breaks on purpose is recovered by these.
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],
-    'namespace-restore': ['namespace-restore-existing'],
+    'namespace-restore': ['namespace-restore-existing', 'namespace-restore-kasten'],
   };
+  const known = rightsGroups();
   return [slug, ...(options[slug] ?? [])]
     .map((name) => `${groupPrefix}${name}`)
-    .filter((group) => rightsGroups().includes(group));
+    .filter((group) => known.includes(group));
 }
 
 /** Path of the kubeconfig of a worker of those groups; the context in it has the cluster's name. */

@@ -46,7 +46,8 @@ export function restoredDirectly({ end, cancelledIn }: Variant): Situation {
         ],
         remove: async () => {
           await port.remove(kinds.namespace, { name: namespace });
-          await port.remove(kinds.definition, definition.metadata);
+          // Velero would look for the kind for minutes, and call every backup until then partial.
+          if (!(await port.serves(veleroKinds.backup))) await port.remove(kinds.definition, definition.metadata);
         },
       };
     },
@@ -55,17 +56,20 @@ export function restoredDirectly({ end, cancelledIn }: Variant): Situation {
 
 /** Each object was created once, by the API server's own record, whoever died meanwhile. */
 function createdTwice({ context }: Sandbox, objects: readonly SeededObject[], since: number): string[] {
-  const made = auditSince(context, cluster, since).filter(
-    (entry) => isOurs(entry) && entry.verb === 'create' && entry.responseStatus?.code === 201,
-  );
+  const made = auditSince(context, cluster, since).filter((entry) => isOurs(entry) && entry.verb === 'create');
   return objects.flatMap(({ kind, object: { metadata } }) => {
-    const times = made.filter(
-      ({ objectRef }) =>
-        objectRef?.resource === kind.plural &&
-        objectRef.name === metadata.name &&
-        (!kind.namespaced || objectRef.namespace === metadata.namespace),
-    ).length;
-    return times === 1 ? [] : [`${kind.kind} ${metadata.name} was created ${times} times`];
+    const codes = made
+      .filter(
+        ({ objectRef }) =>
+          objectRef?.resource === kind.plural &&
+          objectRef.name === metadata.name &&
+          (!kind.namespaced || objectRef.namespace === metadata.namespace),
+      )
+      .map(({ responseStatus }) => responseStatus?.code);
+    const times = codes.filter((code) => code === 201).length;
+    // A write whose sender dies is logged as a timeout even where etcd has taken it; the repeat then finds the name taken.
+    const unanswered = times === 0 && codes.includes(504) && codes.includes(409);
+    return times === 1 || unanswered ? [] : [`${kind.kind} ${metadata.name} was created ${times} times`];
   });
 }
 

@@ -15,6 +15,8 @@ import {
   webNamespace,
 } from '../worlds/restore-world.ts';
 import { restoredDirectly } from './direct-restore.ts';
+import { fileSituations } from './file-restore.ts';
+import { kastenEntries, kastenSituations } from './kasten-restore.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
@@ -142,6 +144,8 @@ const modifiers = [
 ];
 
 const situations = {
+  ...fileSituations,
+  ...kastenSituations,
   'namespace-gone': situation({
     lose: async (port, namespace) => {
       await deleteNamespace(port, namespace);
@@ -192,16 +196,17 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   extras: ['velero'],
   situations,
+  storeLostIn: ['namespace-gone', 'by-velero', 'immutable'],
   entries: {
     readVeleroSettings: gone,
     readVeleroHealth: gone,
     findBackup: gone,
-    surveyRestore: gone,
+    surveyRestore: [...gone, { situation: 'tampered-repository', points: ['effect'] }],
     holdWebhooks: gone,
     putResourceModifiers: byVelero,
     createRestore: byVelero,
-    watchRestore: byVelero,
-    judgeRestored: gone,
+    watchRestore: [...byVelero, { situation: 'local-volume', points: ['effect'] }],
+    judgeRestored: [...gone, { situation: 'tampered-files', points: ['effect'] }],
     releaseWebhooks: gone,
     removeResourceModifiers: byVelero,
     waitRestoredReady: gone,
@@ -212,5 +217,6 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     removeReplaced: immutable,
     settleRestores: [{ situation: 'cancelled' }],
     putBackReplaced: [{ situation: 'cancelled-after-removal' }],
+    ...kastenEntries,
   },
 };

@@ -21,8 +21,14 @@ export interface OwnNamespace {
   close(): Promise<void>;
 }
 
-export async function openNamespace(sandbox: Sandbox, namespace: string): Promise<OwnNamespace> {
-  const home = await connectClient(loadSettings(readEnvironment({ ...sandbox.env, TEMPORAL_NAMESPACE: 'default' })));
+export async function openNamespace(
+  sandbox: Sandbox,
+  namespace: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<OwnNamespace> {
+  const home = await connectClient(
+    loadSettings(readEnvironment({ ...sandbox.env, ...variables, TEMPORAL_NAMESPACE: 'default' })),
+  );
   try {
     await home.connection.workflowService.registerNamespace({
       namespace,
@@ -31,13 +37,24 @@ export async function openNamespace(sandbox: Sandbox, namespace: string): Promis
   } finally {
     await home.close();
   }
+  return joinNamespace(sandbox, namespace, variables);
+}
+
+/** A namespace that exists; `variables` may name another server than the sandbox's. */
+export async function joinNamespace(
+  sandbox: Sandbox,
+  namespace: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<OwnNamespace> {
   // With the mark, what a run that is broken off has started goes away with its sandbox. The name is in the user agent of its AWS calls,
   // so that faults may strike them, and the journal tell them, apart from those of others on the same sandbox.
   const env = {
     ...sandbox.env,
     TEMPORAL_NAMESPACE: namespace,
+    REKINDLE_INSTALLATION: namespace,
     AWS_SDK_UA_APP_ID: namespace,
     [ownerVariable]: sandbox.dir,
+    ...variables,
   };
   const settings = loadSettings(readEnvironment(env));
   const temporal = await waitFor(`the namespace ${namespace}`, () => connected(settings), {

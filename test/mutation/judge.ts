@@ -18,6 +18,8 @@ export interface JudgeData {
   readonly testFiles: readonly string[];
   /** Of an earlier judge. */
   readonly coverage: ReadonlyMap<string, Coverage> | null;
+  /** Shared with the main thread: how many tests have begun, and the index of the current test file. */
+  readonly progress: Int32Array;
 }
 
 /** By which test file a mutant was noticed. */
@@ -30,13 +32,15 @@ const switches: {
   mutantCoverage: { static: Record<string, number>; perTest: Record<string, Record<string, number>> };
   hitCount: number;
   hitLimit: number;
-} = { mutantCoverage: { static: {}, perTest: {} }, hitCount: 0, hitLimit: 100_000 };
+} = { mutantCoverage: { static: {}, perTest: {} }, hitCount: 0, hitLimit: 5_000_000 };
 Object.assign(globalThis, { __stryker__: switches });
 
-const { code, testFiles, coverage: known } = workerData as JudgeData;
+const { code, testFiles, coverage: known, progress } = workerData as JudgeData;
 const load = await loaderOf(code);
 
 async function passes(test: LoadedTests['tests'][number]): Promise<boolean> {
+  Atomics.add(progress, 0, 1);
+  switches.hitCount = 0;
   try {
     await test.run();
     return true;
@@ -77,6 +81,7 @@ async function coverageOf(testFile: string): Promise<Coverage> {
 
 /** Every mutant gets modules of its own, so none sees what another one left behind. */
 async function notices(testFile: string, { loading, tests }: Coverage, mutant: string): Promise<boolean> {
+  Atomics.store(progress, 1, testFiles.indexOf(testFile));
   switches.activeMutant = mutant;
   switches.hitCount = 0;
   let loaded: LoadedTests | null = null;
@@ -107,8 +112,9 @@ async function judge(mutant: string): Promise<Verdict> {
   const loading = [...coverage].filter((one) => one[1].loading.has(mutant) && !runInto.includes(one));
   const covering = [...runInto, ...loading.slice(0, mostLoading)];
   if (covering.length === 0) return 'not covered';
-  // What noticed the neighbours of a mutant mostly notices it as well; else the quickest first.
-  covering.sort(([a, { ms }], [b, other]) => (kills.get(b) ?? 0) - (kills.get(a) ?? 0) || ms - other.ms);
+  // What noticed the neighbours of a mutant mostly notices it as well, and is asked first unless it takes much longer than others.
+  const promise = ([testFile, { ms }]: readonly [string, Coverage]) => ((kills.get(testFile) ?? 0) + 0.2) / ms;
+  covering.sort((one, other) => promise(other) - promise(one));
   for (const [testFile, covered] of covering) {
     if (!(await notices(testFile, covered, mutant))) continue;
     for (const [name, count] of kills) kills.set(name, count * 0.9);

@@ -5,22 +5,25 @@ import { readOptions } from '../read-options.ts';
 import { bundle } from './bundle.ts';
 import { compiling } from './compiling.ts';
 import { decisions } from './decisions.ts';
-import { type Mutant, mutantsOf } from './mutants.ts';
+import { type Mutant, mutantsOf, narrowedTo } from './mutants.ts';
+import { noticedBefore } from './remembered.ts';
 import { readScores, renderScore, renderScores, type Score } from './score.ts';
 import { verdicts } from './verdicts.ts';
 
-const usage = `npm run mutate [-- FILES] [--every N] [--tests PATH ...] [--no-write]
+const usage = `npm run mutate [-- FILES] [--survivors] [--every N] [--tests PATH ...] [--no-write]
 
 FILES     modules, or folders of them; by default all decisions (test/mutation/decisions.ts)
---every N   judges every Nth mutant, for an estimate within minutes; leaves docs/track-record.md as it is
---tests PATH  asks only the unit tests below it, for a lower bound within minutes; leaves it as it is, too
---no-write  leaves it as it is`;
+--survivors  skips what an earlier run noticed, while the module and that test file are unchanged
+--every N   judges one in N, drawn at random, for an estimate within minutes; leaves docs/track-record.md as it is
+--tests PATH  asks only the unit tests below it, which is much faster and gives a lower bound
+--no-write  leaves docs/track-record.md as it is`;
 
 const { values, positionals } = readOptions(
   {
     allowPositionals: true,
     allowNegative: true,
     options: {
+      survivors: { type: 'boolean', default: false },
       every: { type: 'string', default: '1' },
       tests: { type: 'string', multiple: true, default: ['test'] },
       write: { type: 'boolean', default: true },
@@ -54,25 +57,29 @@ if (!Number.isInteger(every) || every < 1) {
   process.exit(1);
 }
 
-const isWhole = every === 1 && values.tests.includes('test');
-
+const before = noticedBefore();
+before.pin(wanted);
 const made = await mutantsOf(wanted);
-const chosen = made.mutants.filter((_mutant, index) => index % every === 0);
-const mutants = compiling(chosen);
+// Drawn afresh each time: tests that were written for the survivors of one sample must not flatter the next.
+const chosen = made.mutants.filter(() => Math.random() * every < 1);
+const skipped = new Set(values.survivors ? chosen.filter(before.has) : []);
+const open = compiling(chosen.filter((mutant) => !skipped.has(mutant)));
+const mutants = [...skipped, ...open];
 console.log(`${chosen.length} mutants of ${wanted.length} modules, ${mutants.length} of them compile`);
 const unitTests = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((name) => `test/${name}`)
   .filter((name) => name.endsWith('.unit.test.ts') && !notAsked.test(name) && isBelow(values.tests)(name));
-const { code, imports } = await bundle(unitTests, made.modules);
+before.pin(unitTests);
+const { code, imports } = await bundle(unitTests, narrowedTo(open, made.modules));
 const loadedBy = (name: string) => imports.get(name)?.size ?? 0;
 const asked = unitTests
   .filter((name) => wanted.some((file) => imports.get(name)?.has(file)))
   .sort((left, right) => loadedBy(left) - loadedBy(right));
 
 const on = new Date().toISOString().slice(0, 10);
-const byId = new Map(mutants.map((mutant) => [mutant.id, mutant]));
-const noticed = new Set<string>();
-const judged = new Set<string>();
+const byId = new Map(open.map((mutant) => [mutant.id, mutant]));
+const noticed = new Set([...skipped].map(({ id }) => id));
+const judged = new Set(noticed);
 const measured: Score[] = [];
 
 /** Each module once it is judged: a measurement that is ended keeps what it has. */
@@ -82,10 +89,20 @@ function record(file: string): void {
   const score = { file, mutants: own.length, noticed: own.filter(({ id }) => noticed.has(id)).length, on };
   measured.push(score);
   console.log(renderScore(score));
-  if (!isWhole || !values.write) return;
+  if (every > 1 || !values.write) return;
   const document = readFileSync(trackRecord, 'utf8');
   const others = readScores(document).filter((other) => existsSync(other.file) && other.file !== file);
-  writeFileSync(trackRecord, replaceSection(document, title, renderScores(title, [...others, score])));
+  writeFileSync(
+    trackRecord,
+    replaceSection(
+      document,
+      title,
+      renderScores(
+        title,
+        [...others, score].filter(({ mutants }) => mutants > 0),
+      ),
+    ),
+  );
 }
 
 for (const file of wanted) record(file);
@@ -93,8 +110,10 @@ for await (const { mutant, verdict } of verdicts([...byId.keys()], code, asked))
   const known = byId.get(mutant);
   if (known === undefined) continue;
   judged.add(mutant);
-  if (typeof verdict === 'object') noticed.add(mutant);
-  else console.log(`${verdict}: ${shown(known)}`);
+  if (typeof verdict === 'object') {
+    noticed.add(mutant);
+    before.add(known, verdict.killedBy);
+  } else console.log(`${verdict}: ${shown(known)}`);
   record(known.file);
 }
 console.log(`\n${renderScores(title, measured)}`);

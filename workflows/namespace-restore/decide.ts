@@ -20,6 +20,7 @@ export function decide(
   if (refusal !== null) return refusal;
   const { velero, survey } = facts;
   if (survey === null) return refuse('backup-not-usable', 'the backup could not be looked at');
+  if (survey.fileObstacles !== undefined) return refuse('files-not-restorable', survey.fileObstacles.join('; '));
   const { counts } = survey;
   const changes = counts.create + counts.update + counts.recreate;
   const all = Object.values(counts).reduce((sum, one) => sum + one, 0);
@@ -119,7 +120,11 @@ function refusalOf({ cluster, backup, namespaces }: RestoringInput, { health, fo
       `backup ${chosen.name} is ${chosen.phase || 'New'}${chosen.failureReason === null ? '' : `: ${chosen.failureReason}`}`,
     );
   }
-  const ending = survey?.namespaces.find(({ state }) => state === 'terminating');
+  return stillTerminating(survey?.namespaces ?? []);
+}
+
+export function stillTerminating(namespaces: RestoreSurvey['namespaces']) {
+  const ending = namespaces.find(({ state }) => state === 'terminating');
   if (ending !== undefined) {
     return refuse(
       'namespace-terminating',
@@ -151,6 +156,6 @@ function fewOf({ samples }: RestoreSurvey): string {
   return [...samples.unserved, ...samples.conflict, ...samples.keep].slice(0, 3).join(', ');
 }
 
-function refuse(code: RefusalCode, message: string): Verdict<RestoreWork> & { kind: 'refuse' } {
+export function refuse(code: RefusalCode, message: string): Verdict<never> & { kind: 'refuse' } {
   return { kind: 'refuse', code, message };
 }

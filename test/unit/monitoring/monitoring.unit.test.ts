@@ -89,7 +89,10 @@ it('a scrape has each cluster looked at as often as the inventory says', async (
 it('every metric of ours that a rule or the dashboard asks for is served', async () => {
   const never = () => Promise.reject(new Error('away'));
   const standing = new Standing({
-    inventory: { clusters: {}, temporal: { address: '', namespace: '', taskQueue: 'rekindle' } },
+    inventory: {
+      clusters: { prod: { readinessEveryMinutes: 60 } },
+      temporal: { address: '', namespace: '', taskQueue: 'rekindle' },
+    },
     recoveries: { list: never, workers: never },
     schedules: { list: never },
     readiness: { ask: never },
@@ -101,6 +104,6 @@ it('every metric of ours that a rule or the dashboard asks for is served', async
   expect(asked.length).toBeGreaterThan(10);
   expect([...new Set(asked)].filter((name) => !served.includes(`# TYPE ${name} `))).toEqual([]);
   // What could not be asked is unknown, and nothing says that all is well.
-  expect(served.match(/^rekindle_unknown\{of="[\w ]+"\} 1$/gm)).toHaveLength(4);
+  expect(served.match(/^rekindle_unknown\{of="[\w ]+"\} 1$/gm)).toHaveLength(5);
   expect(served).not.toMatch(/^rekindle_workers/m);
 });
