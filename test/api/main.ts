@@ -1,5 +1,5 @@
 /**
- * `npm run conformance -- [cases]`: the HTTP API against `/openapi.json`, with so many generated cases a route and phase; default 270, which makes more than 10,000 in all. Server, worker and
+ * `npm run conformance -- [cases]`: the HTTP API against `/openapi.json`, with so many generated cases a route and phase; default 270. Server, worker and
  * Temporal are real; of the cluster and of AWS nothing answers, so a recovery that is started gets no further than its first look. Most calls about a
  * recovery name one whose plan waits for an approval, since nobody finds an id by chance.
  */

@@ -19,5 +19,7 @@ export async function othersIn(port: KubernetesPort, live: LiveKinds, namespace:
     );
     if (found !== undefined) return `it holds ${kind.kind} ${found.metadata.name}`;
   }
-  return null;
+  // The kinds of a group that does not answer are not among those above.
+  const [unknown] = live.silences();
+  return unknown === undefined ? null : `it may hold more: ${unknown}`;
 }

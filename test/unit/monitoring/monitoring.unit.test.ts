@@ -90,7 +90,7 @@ it('every metric of ours that a rule or the dashboard asks for is served', async
   const never = () => Promise.reject(new Error('away'));
   const standing = new Standing({
     inventory: {
-      clusters: { prod: { readinessEveryMinutes: 60 } },
+      clusters: { prod: { readinessEveryMinutes: 60 } as never },
       temporal: { address: '', namespace: '', taskQueue: 'rekindle' },
     },
     recoveries: { list: never, workers: never },
