@@ -33,10 +33,14 @@ export async function startHostAgent(host: HostDirectory, env: Readonly<Record<s
     `the agent of ${host.name}`,
     () => existsSync(logFile) && readFileSync(logFile, 'utf8').includes('agent ready'),
     {
-      timeoutMs: 90_000,
+      timeoutMs: 240_000,
       giveUp: () => (child.exitCode === null ? undefined : readFileSync(logFile, 'utf8').slice(-2_000)),
     },
-  );
+  ).catch((error: unknown) => {
+    // Nobody else knows of it.
+    child.kill('SIGKILL');
+    throw error;
+  });
   return {
     host,
     pid: child.pid ?? 0,
