@@ -46,3 +46,6 @@ export function backedUpVolume(tags: Tags): string | null {
 export function quiesceFailed(tags: Tags): boolean {
   return tags['aws:dlm:pre-script'] === 'FAILED';
 }
+
+/** How long a snapshot stays out of the archive tier: enough for the recovery, a weekend, and a second try. */
+export const unarchivedDays = 7;

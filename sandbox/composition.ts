@@ -40,6 +40,7 @@ function clusterParts({ name, workloads }: ClusterTopology): readonly ManagedPar
 const extras: Readonly<Record<string, readonly string[]>> = {
   velero: ['velero'],
   kasten: ['kasten'],
+  'snapshot-copies': ['snapshot-copies'],
   databases: ['databases'],
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],

@@ -1,4 +1,5 @@
 import { autoscalingInputs } from '../activities/autoscaling/input-schema.ts';
+import { stagingInputs } from '../activities/staging/input-schema.ts';
 import { backupStoreInputs } from '../activities/backup-stores/input-schema.ts';
 import { backupToolInputs } from '../activities/backup-tools/input-schema.ts';
 import { backupInputs } from '../activities/backups/input-schema.ts';
@@ -41,6 +42,7 @@ export const activityInputs = {
   configuration: configurationInputs,
   backupTools: backupToolInputs,
   kasten: kastenInputs,
+  staging: stagingInputs,
   kastenRestores: kastenRestoreInputs,
   backups: backupInputs,
   backupStores: backupStoreInputs,

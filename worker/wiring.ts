@@ -1,4 +1,5 @@
 import { tmpdir } from 'node:os';
+import { createStagingActivities } from '../activities/staging/activities.ts';
 import { Context } from '@temporalio/activity';
 import { createAutoscalingActivities } from '../activities/autoscaling/activities.ts';
 import { awsAutoScalingRegions } from '../activities/autoscaling/client.ts';
@@ -133,6 +134,13 @@ export function createAllActivities(
       keys,
     }),
     backupTools: createBackupToolActivities({ clusters }),
+    staging: createStagingActivities({
+      clusters,
+      settings(cluster) {
+        const { velero, drills } = ownValue(inventory.clusters, cluster) ?? {};
+        return { veleroNamespace: velero?.namespace ?? 'velero', image: drills?.probeImage ?? defaultProbeImage };
+      },
+    }),
     kasten: createKastenActivities({ clusters }),
     kastenRestores: createKastenRestoreActivities(restoring),
     backups: createBackupActivities({ clusters, files }),

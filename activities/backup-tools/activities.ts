@@ -6,7 +6,7 @@ import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../ku
 import { activityPace, type Pace } from '../pace.ts';
 import type { BackupToolActivities, InstalledTool } from './contract.ts';
 import { type CephCluster, type KastenPolicy, type SnapshotSchedule, toolKinds } from './kinds.ts';
-import { kastenK10, rookCeph, snapscheduler, volumeSnapshots } from './translate.ts';
+import { kastenK10, mirroredPool, rookCeph, snapscheduler, volumeSnapshots } from './translate.ts';
 
 export type { BackupToolActivities } from './contract.ts';
 
@@ -51,6 +51,9 @@ export function createBackupToolActivities({
   pace = activityPace,
 }: BackupToolDependencies): BackupToolActivities {
   return {
+    /** Safe to retry: reads only. */
+    findMirroredPools: async ({ cluster }) => (await clusters.cluster(cluster).list(toolKinds.cephBlockPool, {}, pace.signal())).flatMap(mirroredPool),
+
     /** Safe to retry: reads only. What this worker may not read is named, and hides nothing else. */
     async findBackupTools(input) {
       const cluster = clusters.cluster(input.cluster);

@@ -15,6 +15,15 @@ export interface FoundTools {
   readonly unread: readonly string[];
 }
 
+/** A block pool of Rook whose images can be mirrored to another Ceph. */
+export interface MirroredPool {
+  /** `rook-ceph/replicapool`: `clusterID` and `pool`, as storage classes name it. */
+  readonly pool: string;
+  readonly healthy: boolean;
+  readonly detail: string;
+}
+
 export interface BackupToolActivities {
+  findMirroredPools(input: { readonly cluster: string }): Promise<readonly MirroredPool[]>;
   findBackupTools(input: { readonly cluster: string }): Promise<FoundTools>;
 }

@@ -4,5 +4,6 @@ import { ofCluster } from '../input-fields.ts';
 import type { BackupToolActivities } from './contract.ts';
 
 export const backupToolInputs = inputsOf<BackupToolActivities>()({
+  findMirroredPools: z.strictObject(ofCluster),
   findBackupTools: z.strictObject(ofCluster),
 });

@@ -5,6 +5,7 @@ import type { KubernetesObject } from '../kubernetes/port.ts';
 export const toolKinds = {
   snapshotSchedule: kind('snapscheduler.backube/v1', 'SnapshotSchedule', 'snapshotschedules'),
   cephCluster: kind('ceph.rook.io/v1', 'CephCluster', 'cephclusters'),
+  cephBlockPool: kind('ceph.rook.io/v1', 'CephBlockPool', 'cephblockpools'),
   /** A definition of its own, which stays when K10 is away. */
   kastenPolicy: kind('config.kio.kasten.io/v1alpha1', 'Policy', 'policies'),
 } as const satisfies Record<string, Kind>;

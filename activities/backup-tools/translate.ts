@@ -1,6 +1,7 @@
 import { vendorWords } from '../../contracts/vendor-words.ts';
+import { fieldsOf } from '../../contracts/plain-objects.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
-import type { InstalledTool } from './contract.ts';
+import type { InstalledTool, MirroredPool } from './contract.ts';
 import type { CephCluster, KastenPolicy, SnapshotSchedule } from './kinds.ts';
 
 type SnapshotClass = KubernetesObject & { readonly driver?: string };
@@ -32,6 +33,18 @@ export function rookCeph({ metadata, status = {} }: CephCluster): InstalledTool 
     healthy: health === null ? null : health === 'HEALTH_OK',
     detail: `${metadata.namespace}/${metadata.name} is ${vendorWords(health ?? 'without a word on its health', 100)}${said}`,
   };
+}
+
+/** None for a pool without mirroring. */
+export function mirroredPool({ metadata, spec, status }: KubernetesObject): MirroredPool[] {
+  const { name = metadata.name, mirroring } = fieldsOf(spec);
+  const { enabled, mode = 'unknown' } = fieldsOf(mirroring);
+  if (enabled !== true) return [];
+  const { summary, lastChecked = 'never' } = fieldsOf(fieldsOf(status).mirroringStatus);
+  const { health = 'unknown', states } = fieldsOf(summary);
+  const images = Object.entries(fieldsOf(states)).map(([state, count]) => `${count} ${state}`).join(', ');
+  const detail = `mode ${mode}, health ${health}, images: ${images || 'none reported'}; last checked: ${lastChecked}`;
+  return [{ pool: `${metadata.namespace}/${name}`, healthy: health === 'OK', detail: vendorWords(detail) }];
 }
 
 /** `trouble`: what its own API server answered instead of restore points; null where it answered. */

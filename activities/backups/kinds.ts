@@ -1,4 +1,4 @@
-import type { Kind } from '../kubernetes/kinds.ts';
+import { type Kind, kind } from '../kubernetes/kinds.ts';
 import { ofVelero } from '../velero/kinds.ts';
 
 /** The kinds around backups beside those of `velero/kinds.ts`. */
@@ -7,4 +7,6 @@ export const backupKinds = {
   volumeLocation: ofVelero('VolumeSnapshotLocation', 'volumesnapshotlocations'),
   repository: ofVelero('BackupRepository', 'backuprepositories'),
   podVolumeBackup: ofVelero('PodVolumeBackup', 'podvolumebackups'),
+  dataUpload: kind('velero.io/v2alpha1', 'DataUpload', 'datauploads'),
+  dataDownload: kind('velero.io/v2alpha1', 'DataDownload', 'datadownloads'),
 } as const satisfies Record<string, Kind>;

@@ -1,15 +1,16 @@
 import { parseVolumeHandle } from '../../contracts/ebs-handle.ts';
+import { deleteCopies, startFetch, waitFetched } from './snapshot-fetch.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { activityPace, type Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
-import type { AwsVantage, Ec2Activities, VolumeFacts, VolumeInitialization, WaitVolumeInput } from './contract.ts';
+import type { AwsVantage, CreationRehearsal, Ec2Activities, VolumeFacts, VolumeInitialization, WaitVolumeInput } from './contract.ts';
 import { volumeRequest } from './creation-request.ts';
 import { deleteRecoveryVolume } from './deletion.ts';
 import type { Ec2Region, Ec2Regions, Ec2Volume } from './port.ts';
 import { type Settlement, settle } from './settlement.ts';
 import { newestFirst, snapshotCandidates, snapshotQueries } from './snapshot-search.ts';
 import { surveyed, surveyQueries } from './snapshot-survey.ts';
-import { madeForTags, recoveryTags } from './tags.ts';
+import { copyTags, madeForTags, recoveryTags } from './tags.ts';
 import { volumeCandidates, volumeQueries } from './volume-search.ts';
 
 export type { Ec2Activities } from './contract.ts';
@@ -122,15 +123,23 @@ export function createEc2Activities({ regions, pace = activityPace }: Ec2Depende
     },
 
     /** Safe to retry: asks EC2 for a dry run, which has no effect. */
-    async rehearseCreateVolume(input) {
-      try {
-        await regions.region(input.region).rehearseCreateVolume(volumeRequest(input));
-        return { outcome: 'accepted' };
-      } catch (error) {
-        if (!(error instanceof RekindleError) || error.retryable) throw error;
-        return { outcome: 'refused', code: error.code, message: error.message.slice(0, longestRefusal) };
-      }
-    },
+    rehearseCreateVolume: (input) => rehearsed(regions.region(input.region).rehearseCreateVolume(volumeRequest(input))),
+
+    /** Safe to retry: reads only. */
+    findFastRestores: ({ region, snapshotId }) => regions.region(region).fastRestoreZones(snapshotId, pace.signal()),
+
+    /** Safe to retry: a dry run. */
+    rehearseSnapshotFetch: ({ region, fetch, recoveryId, pvName }) =>
+      rehearsed(regions.region(region).fetchSnapshot(fetch, copyTags(recoveryId, pvName), true)),
+
+    /** Safe to retry: a copy is looked for by its tags, a restore from the archive by its status. */
+    startSnapshotFetch: (input) => startFetch(regions.region(input.region), input, pace),
+
+    /** Safe to retry: reads only. @throws RekindleError `snapshot-fetch-failed`; `not-yet` at the limit */
+    waitSnapshotFetched: ({ region, snapshotId, limitSeconds }) => waitFetched(regions.region(region), snapshotId, limitSeconds, pace),
+
+    /** Safe to retry: deletes only copies with this recovery's tags. */
+    deleteSnapshotCopies: (input) => deleteCopies(regions.region(input.region), input, pace),
 
     /**
      * Safe to retry: looks for the attempt's own tags first, and the client token makes EC2 answer a repeat with the same volume.
@@ -176,6 +185,16 @@ export function createEc2Activities({ regions, pace = activityPace }: Ec2Depende
     /** Safe to retry: deletes only what carries this recovery's tags; what is gone is done. */
     deleteRecoveryVolume: (input) => deleteRecoveryVolume(regions.region(input.region), input, pace),
   };
+}
+
+async function rehearsed(dryRun: Promise<unknown>): Promise<CreationRehearsal> {
+  try {
+    await dryRun;
+    return { outcome: 'accepted' };
+  } catch (error) {
+    if (!(error instanceof RekindleError) || error.retryable) throw error;
+    return { outcome: 'refused', code: error.code, message: error.message.slice(0, longestRefusal) };
+  }
 }
 
 async function settled(region: Ec2Region, input: WaitVolumeInput, pace: Pace): Promise<Exclude<Settlement, 'wait'>> {

@@ -1,5 +1,5 @@
 import {
-  CreateVolumeCommand,
+  CreateVolumeCommand, CopySnapshotCommand, DeleteSnapshotCommand, paginateDescribeFastSnapshotRestores, paginateDescribeSnapshotTierStatus, RestoreSnapshotTierCommand,
   type CreateVolumeCommandInput,
   DeleteVolumeCommand,
   DescribeVolumeStatusCommand,
@@ -11,12 +11,13 @@ import {
   paginateDescribeVolumes,
   type VolumeType,
 } from '@aws-sdk/client-ec2';
+import { unarchivedDays } from '../../contracts/snapshot-maker.ts';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { traced } from '../aws/client.ts';
 import { awsConnection } from '../aws/connection.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
 import { BatchedReads, SharedReads } from '../shared-reads.ts';
-import type { VolumeInitialization } from './contract.ts';
+import type { SnapshotFetch, VolumeInitialization } from './contract.ts';
 import type {
   Ec2Region,
   Ec2Regions,
@@ -26,7 +27,7 @@ import type {
   VolumeQuery,
   VolumeRequest,
 } from './port.ts';
-import { ec2ErrorCodes, initializationOf, literalFilterValue, snapshotOf, volumeOf } from './translate.ts';
+import { copyOf, ec2ErrorCodes, initializationOf, literalFilterValue, snapshotOf, volumeOf } from './translate.ts';
 
 const perPage = 500;
 /** Values that one filter of EC2 takes. */
@@ -159,6 +160,51 @@ class AwsEc2Region implements Ec2Region {
         if (read === query.mostPages) break;
       }
       return found;
+    });
+  }
+
+  fastRestoreZones(snapshotId: string, signal?: AbortSignal): Promise<readonly string[]> {
+    return this.#call('EC2 DescribeFastSnapshotRestores', snapshotId, false, async () => {
+      const Filters = filtersOf({ 'snapshot-id': [snapshotId], state: ['enabled'] });
+      const zones: string[] = [];
+      for await (const page of paginateDescribeFastSnapshotRestores({ client: this.#ec2 }, { Filters }, during(signal)))
+        zones.push(...(page.FastSnapshotRestores ?? []).flatMap((one) => one.AvailabilityZone ?? []));
+      return zones;
+    });
+  }
+
+  tieringStatus(snapshotId: string, signal?: AbortSignal): Promise<string | null> {
+    return this.#call('EC2 DescribeSnapshotTierStatus', snapshotId, false, async () => {
+      const Filters = filtersOf({ 'snapshot-id': [snapshotId] });
+      for await (const page of paginateDescribeSnapshotTierStatus({ client: this.#ec2 }, { Filters }, during(signal))) {
+        const status = page.SnapshotTierStatuses?.[0]?.LastTieringOperationStatus;
+        if (status !== undefined) return status;
+      }
+      return null;
+    });
+  }
+
+  fetchSnapshot(fetch: SnapshotFetch, tags: Readonly<Record<string, string>>, DryRun: boolean): Promise<string> {
+    const { kind, snapshotId } = fetch;
+    return this.#call(kind === 'copy' ? 'EC2 CopySnapshot' : 'EC2 RestoreSnapshotTier', snapshotId, !DryRun, async () => {
+      try {
+        if (kind === 'copy')
+          return (await this.#ec2.send(new CopySnapshotCommand({ ...copyOf(fetch, tags), DryRun }))).SnapshotId ?? '';
+        await this.#ec2.send(new RestoreSnapshotTierCommand({ SnapshotId: snapshotId, TemporaryRestoreDays: unarchivedDays, DryRun }));
+      } catch (error) {
+        if (awsErrorName(error) !== 'DryRunOperation') throw error;
+      }
+      return snapshotId;
+    });
+  }
+
+  deleteSnapshot(snapshotId: string): Promise<void> {
+    return this.#call('EC2 DeleteSnapshot', snapshotId, true, async () => {
+      try {
+        await this.#ec2.send(new DeleteSnapshotCommand({ SnapshotId: snapshotId }));
+      } catch (error) {
+        if (awsErrorName(error) !== 'InvalidSnapshot.NotFound') throw error;
+      }
     });
   }
 

@@ -268,6 +268,27 @@ export interface DeletedVolumes {
   readonly alreadyGone: readonly string[];
 }
 
+/** What must happen to a snapshot before a volume can be made of it. */
+export type SnapshotFetch =
+  | { readonly kind: 'unarchive'; readonly snapshotId: string }
+  | {
+      readonly kind: 'copy';
+      readonly snapshotId: string;
+      readonly fromRegion: string;
+      readonly encrypted: boolean;
+      /** Null: the default key of the account. */
+      readonly kmsKeyId: string | null;
+    };
+
+export interface FetchInput extends Pick<CreateVolumeInput, 'region' | 'recoveryId' | 'workflowId' | 'pvName'> {
+  readonly fetch: SnapshotFetch;
+}
+
+export interface SnapshotName {
+  readonly region: string;
+  readonly snapshotId: string;
+}
+
 /** Names here are Temporal activity types. */
 export interface Ec2Activities {
   /** A missing volume is an answer (`state: 'missing'`), not an error. Also used to verify a recovered volume. */
@@ -279,6 +300,14 @@ export interface Ec2Activities {
   surveySnapshots(input: SnapshotSurveyInput): Promise<SnapshotSurvey>;
   /** What EC2 would answer to the creation (permission, zone, type, snapshot), without making anything. */
   rehearseCreateVolume(input: CreateVolumeInput): Promise<CreationRehearsal>;
+  /** Zones in which Fast Snapshot Restore is enabled for it. */
+  findFastRestores(input: SnapshotName): Promise<readonly string[]>;
+  rehearseSnapshotFetch(input: FetchInput): Promise<CreationRehearsal>;
+  /** Returns the snapshot to wait for: the copy, or the same one. */
+  startSnapshotFetch(input: FetchInput): Promise<string>;
+  waitSnapshotFetched(input: SnapshotName & { readonly limitSeconds: number }): Promise<void>;
+  /** Returns those that were deleted. */
+  deleteSnapshotCopies(input: Omit<FetchInput, 'fetch'>): Promise<readonly string[]>;
   createVolumeFromSnapshot(input: CreateVolumeInput): Promise<CreatedVolume>;
   waitVolumeAvailable(input: WaitVolumeInput): Promise<VolumeSettled>;
   deleteRecoveryVolume(input: DeleteRecoveryVolumeInput): Promise<DeletedVolumes>;

@@ -37,6 +37,14 @@ const createVolume = z.strictObject({
   tags: z.exactOptional(labels),
 });
 
+const madeFor = z.strictObject({ region, ...identity, pvName: objectName });
+const fetchSnapshot = madeFor.extend({
+  fetch: z.discriminatedUnion('kind', [
+    z.strictObject({ kind: z.literal('unarchive'), snapshotId: awsId }),
+    z.strictObject({ kind: z.literal('copy'), snapshotId: awsId, fromRegion: region, encrypted: z.boolean(), kmsKeyId: text.nullable() }),
+  ]),
+});
+
 export const ec2Inputs = inputsOf<Ec2Activities>()({
   readVolume: z.strictObject({ region, volumeId: awsId }),
   findVolumes: z.strictObject({ region, claim: claimName, pvNames: texts, volumeIds: texts, volumeId: id }),
@@ -55,6 +63,11 @@ export const ec2Inputs = inputsOf<Ec2Activities>()({
     snapshotIds: texts,
     namespaces: z.array(name).max(1_000),
   }),
+  findFastRestores: z.strictObject({ region, snapshotId: awsId }),
+  rehearseSnapshotFetch: fetchSnapshot,
+  startSnapshotFetch: fetchSnapshot,
+  waitSnapshotFetched: z.strictObject({ region, snapshotId: awsId, limitSeconds: seconds }),
+  deleteSnapshotCopies: madeFor,
   rehearseCreateVolume: createVolume,
   createVolumeFromSnapshot: createVolume,
   waitVolumeAvailable: z.strictObject({ region, volumeId: awsId, limitSeconds: seconds }),

@@ -1,4 +1,4 @@
-import type { SnapshotFacts, VolumeFacts, VolumeInitialization, VolumeShape } from './contract.ts';
+import type { SnapshotFacts, SnapshotFetch, VolumeFacts, VolumeInitialization, VolumeShape } from './contract.ts';
 
 /** A volume as EC2 describes it. */
 export interface Ec2Volume
@@ -53,6 +53,13 @@ export interface Ec2Region {
   initialization(volumeId: string, signal?: AbortSignal): Promise<VolumeInitialization>;
   /** In no particular order. */
   snapshots(query: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]>;
+  fastRestoreZones(snapshotId: string, signal?: AbortSignal): Promise<readonly string[]>;
+  /** EC2's word on the last move between tiers, such as `temporary-restore-in-progress`; null where there was none. */
+  tieringStatus(snapshotId: string, signal?: AbortSignal): Promise<string | null>;
+  /** Returns the snapshot to wait for. Not repeatable: EC2 takes no client token here. `tags` are for a copy. */
+  fetchSnapshot(fetch: SnapshotFetch, tags: Readonly<Record<string, string>>, dryRun: boolean): Promise<string>;
+  /** One that is gone is done. */
+  deleteSnapshot(snapshotId: string): Promise<void>;
   /** Repeatable under one client token. */
   createVolume(request: VolumeRequest): Promise<Ec2Volume>;
   /** What EC2 would say to the same call, without its effect. Throws what the call would throw. */

@@ -31,6 +31,11 @@ export function madeForTags(recoveryId: string, pvName: string, attempt?: number
   };
 }
 
+/** Of a copied snapshot. The tag that allows its deletion is on no volume, so that no backup of a recovered volume inherits it. */
+export function copyTags(recoveryId: string, pvName: string): Record<string, string> {
+  return { ...madeForTags(recoveryId, pvName), 'rekindle.io/copy': 'true' };
+}
+
 /**
  * Old tags that a new volume may carry. Left out: EC2's reserved ones, marks of a recovery or backup that are true only for the
  * resource they were on, and the CSI driver's own volume name, by which it would take the volume for one that it is creating.

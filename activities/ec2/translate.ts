@@ -1,7 +1,7 @@
-import type { Snapshot, Tag, Volume, VolumeStatusItem } from '@aws-sdk/client-ec2';
+import type { CopySnapshotRequest, Snapshot, Tag, Volume, VolumeStatusItem } from '@aws-sdk/client-ec2';
 import { attachmentStates, snapshotStates, volumeStates } from '../../contracts/aws-states.ts';
 import type { Code } from '../../errors/codes.ts';
-import type { SnapshotState, VolumeAttachment, VolumeInitialization, VolumeState } from './contract.ts';
+import type { SnapshotFetch, SnapshotState, VolumeAttachment, VolumeInitialization, VolumeState } from './contract.ts';
 import type { Ec2Snapshot, Ec2Volume } from './port.ts';
 
 /** Names of errors that only EC2 knows, beside `activities/aws/error-codes.ts`. */
@@ -72,6 +72,19 @@ export function snapshotOf(snapshot: Snapshot): Ec2Snapshot {
     tags: tagsOf(snapshot.Tags),
     // A snapshot that was never archived may come without a tier.
     storageTier: snapshot.StorageTier === undefined ? 'standard' : tierOf(snapshot.StorageTier),
+  };
+}
+
+export function copyOf(
+  { snapshotId, fromRegion, encrypted, kmsKeyId }: Extract<SnapshotFetch, { kind: 'copy' }>,
+  tags: Readonly<Record<string, string>>,
+): CopySnapshotRequest {
+  return {
+    SourceSnapshotId: snapshotId,
+    SourceRegion: fromRegion,
+    Description: `Copy of ${snapshotId} in ${fromRegion}`,
+    ...(encrypted && { Encrypted: true, ...(kmsKeyId !== null && { KmsKeyId: kmsKeyId }) }),
+    TagSpecifications: [{ ResourceType: 'snapshot', Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) }],
   };
 }
 

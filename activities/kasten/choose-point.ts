@@ -15,7 +15,7 @@ const mostLooks = 10;
 export interface Search {
   readonly cluster: KubernetesPort;
   readonly signal: AbortSignal;
-  readonly input: KastenSurveyInput;
+  readonly input: Pick<KastenSurveyInput, 'backup' | 'profile' | 'namespaceMapping'>;
   /** What is wanted of a point; throws a refusal where that is nothing. */
   select(artifacts: readonly Artifact[]): readonly Artifact[];
 }

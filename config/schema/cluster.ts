@@ -109,7 +109,7 @@ const every = {
     })
     .optional()
     .describe(
-      'Where else copies of EBS snapshots are looked for. Nothing is restored from them before you have copied them back.',
+      'Where else copies of EBS snapshots are looked for. volume-rebind copies one back after an approval.',
     ),
   configBackup: z
     .strictObject({

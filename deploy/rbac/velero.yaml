@@ -134,3 +134,34 @@ subjects:
   - apiGroup: rbac.authorization.k8s.io
     kind: Group
     name: rekindle:cross-cluster-restore
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rekindle-velero-staging
+  namespace: velero
+rules:
+  - apiGroups: [velero.io]
+    resources: [backups, backupstoragelocations, backuprepositories, podvolumebackups, datauploads]
+    verbs: [get, list]
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [get, list]
+  # The data of one claim, without a Restore.
+  - apiGroups: [velero.io]
+    resources: [podvolumerestores, datadownloads]
+    verbs: [get, create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rekindle-velero-staging
+  namespace: velero
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rekindle-velero-staging
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: rekindle:claim-staging

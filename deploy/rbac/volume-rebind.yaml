@@ -67,6 +67,10 @@ rules:
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotclasses]
     verbs: [list]
+  # Whether another Ceph may have newer data.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephblockpools]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

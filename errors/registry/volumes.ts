@@ -33,7 +33,7 @@ export const volumeCodes = {
   'no-snapshot': refusal('Name a snapshot with `snapshotId`, or restore from a backup with namespace-restore.'),
   'snapshot-unknown': refusal('Name a snapshot that is there in the region and account of the cluster.'),
   'snapshot-ambiguous': refusal('Look at the named snapshots and start again with the right one as `snapshotId`.'),
-  'snapshot-foreign-account': refusal('Copy the snapshot into the account of the cluster, then name the copy.'),
+  'snapshot-foreign-account': refusal('Add the account to `snapshotCopies.accounts` of the inventory, or copy the snapshot yourself and name the copy.'),
   'snapshot-foreign-cluster': refusal('If it is the right one all the same, name it with `snapshotId`.'),
   'snapshot-not-completed': refusal('Wait until the snapshot is completed, or name another with `snapshotId`.'),
   'snapshot-archived': refusal('Restore the snapshot from the archive tier, which takes hours, or name another.'),
@@ -48,6 +48,13 @@ export const volumeCodes = {
   'volume-creation-failed': permanent(
     'Read why EC2 gave the volume up (often its KMS key), fix it, then decide `retry`.',
   ),
+  'snapshot-fetch-failed': permanent(
+    'Read why EC2 gave up (often a KMS key that is not shared with this account), fix it, then decide `retry`.',
+  ),
+  'copy-not-restorable': refusal(
+    'No claim or workload was touched. Fix the named cause, or start again with another `backup`; `rekindle backups` lists them.',
+  ),
+  'staging-stalled': permanent('Look at the pod and the claim in the named namespace; `retry` resumes the wait.'),
   'snapshot-import-failed': permanent('Read what the snapshot controller says, fix it, then decide `retry`.'),
   'hold-record-damaged': permanent(
     'Read the annotation by hand, put replicas and policies back as it says, take it off, then decide `retry`.',

@@ -57,7 +57,9 @@ export function groupsOf(slug: string): readonly string[] {
     'config-backup': ['config-restore'],
     // What it breaks on purpose is recovered by these.
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],
-    'namespace-restore': ['namespace-restore-existing', 'namespace-restore-kasten'],
+    'namespace-restore': ['namespace-restore-existing', 'namespace-restore-kasten', 'claim-staging'],
+    'volume-rebind': ['claim-staging'],
+    'cluster-backup': ['claim-staging', 'cluster-backup-kasten'],
   };
   const known = rightsGroups();
   return [slug, ...(options[slug] ?? [])]

@@ -1,4 +1,4 @@
-import type { VolumeInitialization, VolumeState } from '../../activities/ec2/contract.ts';
+import type { SnapshotFetch, VolumeInitialization, VolumeState } from '../../activities/ec2/contract.ts';
 import type {
   Ec2Region,
   Ec2Regions,
@@ -28,6 +28,7 @@ export class FakeEc2Region implements Ec2Region {
   readonly zones: readonly string[] = ['us-east-1a', 'us-east-1b', 'us-east-1c'];
   readonly volumes = new Map<string, Ec2Volume>();
   readonly known = new Map<string, Ec2Snapshot>();
+  readonly tiering = new Map<string, string>();
   /** Effects in order: `create vol-...`, `delete vol-...`. */
   readonly effects: string[] = [];
   readonly behaviour: Ec2Behaviour = {};
@@ -74,6 +75,26 @@ export class FakeEc2Region implements Ec2Region {
           filtered(snapshot, name).some((value) => values.includes(value)),
         ),
     );
+  }
+
+  async fastRestoreZones(): Promise<readonly string[]> {
+    return [];
+  }
+
+  async tieringStatus(snapshotId: string): Promise<string | null> {
+    return this.tiering.get(snapshotId) ?? null;
+  }
+
+  async fetchSnapshot({ kind, snapshotId }: SnapshotFetch, tags: Ec2Snapshot['tags'], dryRun: boolean): Promise<string> {
+    if (dryRun) return snapshotId;
+    this.effects.push(`${kind} ${snapshotId}`);
+    if (kind === 'copy') return this.addSnapshot({ tags, state: 'pending' }).snapshotId;
+    this.tiering.set(snapshotId, 'temporary-restore-in-progress');
+    return snapshotId;
+  }
+
+  async deleteSnapshot(snapshotId: string): Promise<void> {
+    this.known.delete(snapshotId);
   }
 
   async createVolume(request: VolumeRequest): Promise<Ec2Volume> {

@@ -1,9 +1,8 @@
-import { isCancellation, patched } from '@temporalio/workflow';
-import type { CreationRehearsal, SnapshotSearchResult } from '../../activities/ec2/contract.ts';
+import { patched } from '@temporalio/workflow';
+import type { SnapshotSearchResult } from '../../activities/ec2/contract.ts';
 import type { ReadDefinitionsResult } from '../../activities/s3/contract.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import { unrelatedVolume } from '../../contracts/snapshot-maker.ts';
-import { failureFacts } from '../recovery/failure.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import {
   dryRunChanges,
@@ -13,7 +12,6 @@ import {
   readClaimFacts,
   readDefinitions,
   readVolume,
-  rehearseCreateVolume,
 } from '../volumes/proxies.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { decide } from './decide.ts';
@@ -21,30 +19,21 @@ import { everyVolume } from './ebs/every-volume.ts';
 import { dryRunInput } from './effects.ts';
 import type { RebindFacts } from './facts.ts';
 import { believed, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
-import type { DataSource } from './work.ts';
+import { orWithout, trySource, withOtherSources } from './sources/assess.ts';
 
 /**
  * Reads everything that `decide` looks at; changes nothing. What the facts lead to is tried as a dry run in EC2 and in the cluster, so
  * that a missing permission, a zone without EBS, a policy or a quota shows in the plan, before anybody approves it.
  */
 export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
-  const facts = await look(admitted);
+  const facts = await withOtherSources(admitted, await look(admitted));
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;
   const { work } = verdict;
-  const tried =
-    work.source.kind === 'ebs-snapshot' ? { rehearsal: await tryCreation(work.source, admitted, context) } : {};
+  const tried = await trySource(work, facts, context);
   // Runs that began before the cluster was asked go on without it.
   if (!patched('volume-rebind-dry-run')) return { ...facts, ...tried };
   return { ...facts, ...tried, dryRun: await dryRunChanges(dryRunInput(work, context)) };
-}
-
-function tryCreation(
-  { volume }: Extract<DataSource, { kind: 'ebs-snapshot' }>,
-  { settings }: Admitted<VolumeRebindInput>,
-  { recoveryId, workflowId }: ScenarioContext,
-): Promise<CreationRehearsal> {
-  return rehearseCreateVolume({ ...volume, region: settings.region, recoveryId, workflowId, attempt: 1 });
 }
 
 async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts> {
@@ -112,7 +101,7 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
   const copies: SnapshotSearchResult[] = [];
   for (const other of regions.filter((one) => one !== region)) {
     const nothing = { vantage: { ...ec2Snapshots.vantage, region: other }, candidates: [], missing: [] };
-    const ask = () => findMoreSnapshots({ region: other, ...search });
+    const ask = () => findMoreSnapshots({ region: other, ...search, snapshotId: input.snapshotId ?? null });
     copies.push(await orWithout(`snapshots in ${other}`, ask, nothing, unread));
   }
   // A snapshot remembers its volume, also when every object that named it is gone. Copies carry an id that means nothing.
@@ -136,19 +125,3 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
   return { ...facts, ...(await everyVolume(admitted, facts)) };
 }
 
-/** One of several sources: when it does not answer after all retries, the recovery goes on without it, and the plan says so. */
-async function orWithout<Answer>(
-  what: string,
-  ask: () => Promise<Answer>,
-  without: Answer,
-  unread: string[],
-): Promise<Answer> {
-  try {
-    return await ask();
-  } catch (error) {
-    if (isCancellation(error)) throw error;
-    // The code alone: texts of errors differ from one look to the next, and a plan must not.
-    unread.push(`${what} (${failureFacts(error).code})`);
-    return without;
-  }
-}

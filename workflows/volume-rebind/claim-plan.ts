@@ -73,3 +73,9 @@ export function databaseOf({ cluster }: RebindFacts): RebindWork['database'] {
   const found = cluster.consumers.find(({ database }) => database !== null)?.database ?? null;
   return found === null ? null : { kind: found.kind, container: found.container };
 }
+
+export function oldVolumeOf({ volume }: ClaimFacts): RebindWork['oldVolume'] {
+  if (volume === null) return null;
+  const { name, uid, reclaimPolicy, definition } = volume;
+  return { name, uid, reclaimPolicy, definition: definition as unknown as PersistentVolume };
+}

@@ -9,6 +9,10 @@ export interface VolumeRebindInput extends RecoveryInput {
   readonly snapshotId?: string;
   /** Living EBS volume that the claim is bound to, instead of one made from a snapshot. */
   readonly volumeId?: string;
+  /** Velero backup or K10 restore point whose copy of the claim is restored. */
+  readonly backup?: string;
+  /** Default: the newest data that is usable within the recovery time target. */
+  readonly prefer?: 'newest' | 'fastest';
   /** Availability zone of the new volume; default: the old one where the pods can run there. */
   readonly zone?: string;
   /** Paid initialization rate of EBS, MiB/s, 100-300; default: none, blocks are fetched when they are first read. */

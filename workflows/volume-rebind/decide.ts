@@ -1,4 +1,6 @@
 import type { PersistentVolume } from '../../activities/kubernetes/objects.ts';
+import { chooseAmongSources } from './sources/choose.ts';
+import { withMirror } from './sources/mirror.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { Verdict } from '../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
@@ -14,7 +16,7 @@ import type { RebindWork } from './work.ts';
 /** Whether and how the claim gets its data back. Pure: equal facts give an equal plan. */
 export function decide(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Verdict<RebindWork> {
   const { namespace, pvc, cluster, force = false } = admitted.input;
-  const { cluster: seen, saved } = facts;
+  const { cluster: seen } = facts;
   if (!seen.namespaceFound) return refuse('namespace-unknown', `namespace ${namespace} is not in cluster ${cluster}`);
   const standing = standingOf(seen.claim);
   if (standing === 'gone' && nothingKnown(facts)) {
@@ -32,7 +34,14 @@ export function decide(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts
     const message = `claim ${namespace}/${pvc} names PersistentVolume ${seen.volume?.name}, which belongs to claim ${owner}`;
     return refuse('claim-names-foreign-volume', message);
   }
-  const route = storageRoute(seen, saved);
+  const direct = bySnapshot(admitted, facts, now);
+  return facts.tools === undefined ? direct : withMirror(chooseAmongSources(admitted, facts, direct, now), facts);
+}
+
+/** From the volume itself, or from a snapshot that can be used as it is. */
+function bySnapshot(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Verdict<RebindWork> {
+  const { namespace, pvc } = admitted.input;
+  const route = storageRoute(facts.cluster, facts.saved);
   switch (route.kind) {
     case 'unsupported':
       return refuse(
@@ -60,7 +69,7 @@ function otherOwner({ claim, volume }: RebindFacts['cluster'], namespace: string
 }
 
 /** No claim, no PersistentVolume, no saved definition, no workload that asks for it, no snapshot or volume that names it. */
-function nothingKnown({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes }: RebindFacts): boolean {
+function nothingKnown({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes, tools }: RebindFacts): boolean {
   const candidates = [...(ec2Snapshots?.candidates ?? []), ...(volumes?.candidates ?? [])];
   const named = candidates.some(({ matches }) => matches.some((match) => match !== 'named'));
   return (
@@ -68,6 +77,7 @@ function nothingKnown({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes 
     saved.length === 0 &&
     cluster.consumers.length === 0 &&
     clusterSnapshots.snapshots.length === 0 &&
+    !tools?.copies.length &&
     !named
   );
 }

@@ -26,6 +26,8 @@ export interface DraftParts {
   readonly driver: { readonly name: string; readonly installed: boolean } | null;
   /** Absent where no volume is made in EC2. */
   readonly rehearsal?: CreationRehearsal | undefined;
+  /** Whether the rehearsal is that of a fetch: the creation cannot be tried before it. */
+  readonly fetches?: boolean;
   readonly dryRun: DryRunOutcome | undefined;
   /** What the plan deletes of what is there; null where it stays, or is gone already. */
   readonly deleted: { readonly volume: VolumeState | null; readonly claim: ClaimState | null };
@@ -113,7 +115,7 @@ function preconditionsOf(parts: DraftParts): Precondition[] {
       ? []
       : [
           {
-            name: 'EC2 would make the volume',
+            name: parts.fetches ? 'EC2 would fetch the snapshot' : 'EC2 would make the volume',
             blocking: true,
             met: rehearsal.outcome === 'accepted',
             detail:

@@ -1,4 +1,6 @@
 import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../activities/claims/contract.ts';
+import type { ClaimCopies } from '../../activities/staging/contract.ts';
+import type { MirroredPool } from '../../activities/backup-tools/contract.ts';
 import type {
   CreationRehearsal,
   SnapshotSearchResult,
@@ -30,6 +32,16 @@ export interface RebindFacts {
   /** Copies in other regions, one answer a region; absent where the inventory names none. */
   readonly copies?: readonly SnapshotSearchResult[];
   readonly clusterSnapshots: ClusterSnapshots;
+  /** What backup tools hold of the claim; absent in runs that began before sources were compared. */
+  readonly tools?: ClaimCopies;
+  /** Set by the decision itself, to plan with snapshots as they would be once fetched. */
+  readonly fetched?: SnapshotSearchResult;
+  /** Zones with Fast Snapshot Restore for the chosen snapshot; absent where that is not known. */
+  readonly fastZones?: readonly string[];
+  /** What the worker lacks to restore the chosen copy of a tool. */
+  readonly missingRights?: readonly string[];
+  /** Absent unless the claim lies on Ceph RBD. */
+  readonly mirrors?: readonly MirroredPool[];
   /** What could not be read and was left out, one line each. */
   readonly unread?: readonly string[];
   /** What EC2 would say to the creation that the other facts lead to; absent where they lead to none. */

@@ -1,7 +1,7 @@
 import type { ClaimBinding, WorkloadReadiness } from '../../activities/claims/contract.ts';
 import type { VolumeFacts } from '../../activities/ec2/contract.ts';
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
-import type { DataSource, RebindMemory } from './work.ts';
+import type { DataSource, EbsWork, RebindMemory } from './work.ts';
 
 /** What an answer proves. Without a positive answer nothing is proved. */
 type Found = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
@@ -9,7 +9,7 @@ type Found = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 const notCompared = 'what is on it was not compared';
 
 /** EC2 knows the volume, it was made from the chosen snapshot, and it is what the plan said. Pure. */
-export function restoredByEc2(from: Exclude<DataSource, { kind: 'csi-snapshot' }>, volume: VolumeFacts): Found {
+export function restoredByEc2(from: EbsWork['source'], volume: VolumeFacts, fetchedId?: string): Found {
   const { state, shape, zone, sourceSnapshotId, initialization } = volume;
   const there = state === 'available' || state === 'in-use';
   const seen = `${state}, ${shape?.type ?? '?'}, ${shape?.sizeGiB ?? '?'} GiB in ${zone}`;
@@ -18,7 +18,7 @@ export function restoredByEc2(from: Exclude<DataSource, { kind: 'csi-snapshot' }
   }
   const origin = `from ${sourceSnapshotId}; blocks ${initialization.state}; ${notCompared}`;
   const differs = there ? differences(from.volume, volume) : [];
-  const right = there && sourceSnapshotId === from.volume.snapshotId && differs.length === 0;
+  const right = there && sourceSnapshotId === (fetchedId ?? from.volume.snapshotId) && differs.length === 0;
   const detail = `${seen}, ${origin}${differs.length === 0 ? '' : `; not as planned: ${differs.join(', ')}`}`;
   return { outcome: right ? 'proved' : 'disproved', detail };
 }
@@ -66,12 +66,19 @@ export function restoredByDriver(
   return { outcome: 'unknown', detail };
 }
 
+/** The tool has completed, and the claim is bound to the very volume that it filled. Pure. */
+export function restoredByTool(label: string, { staged }: RebindMemory, binding: ClaimBinding | null): Found {
+  if (staged?.outcome === 'filled' && binding?.phase === 'Bound' && binding.volumeName === staged.volumeName)
+    return { outcome: 'proved', detail: `${staged.volumeName} was filled from ${label}: ${staged.detail}` };
+  return { outcome: 'disproved', detail: `the claim is not bound to a volume that was filled from ${label}` };
+}
+
 /** The claim is bound to the volume of the recovery and to no other. `recreated`: the claim is not the one that was there before. Pure. */
 export function boundTo(binding: ClaimBinding | null, volumeId: string | null, recreated: boolean): Found {
   if (binding === null) return { outcome: 'disproved', detail: 'the claim is gone' };
   const { phase, volumeName, volumePhase, handle, claimUid } = binding;
-  const right = phase === 'Bound' && volumePhase === 'Bound' && sameVolume(handle, volumeId);
-  const seen = `claim ${claimUid} is ${phase} to ${volumeName} (${volumePhase}), volume ${handle}`;
+  const right = phase === 'Bound' && volumePhase === 'Bound' && sameVolume(handle ?? volumeName, volumeId);
+  const seen = `claim ${claimUid} is ${phase} to ${volumeName} (${volumePhase}), volume ${handle ?? 'without a handle'}`;
   const detail = recreated ? `${seen}; created again, and what refers to its old uid was not looked for` : seen;
   return { outcome: right ? 'proved' : 'disproved', detail };
 }

@@ -70,12 +70,12 @@ export function waitBound(work: RebindWork, memory: RebindMemory): Step {
     skippable: false,
     undo: null,
     run: async () => {
-      const volumeName = volumeObject?.name ?? null;
+      const volumeName = volumeObject?.name ?? memory.staged?.volumeName ?? null;
       const binding = await waitClaimBound({ cluster, namespace, claim, volumeName, limitSeconds: limits.bound });
       memory.claimUid = binding.claimUid;
       memory.volumeName = binding.volumeName;
-      memory.volumeId ??= binding.handle;
-      return `Bound to ${binding.volumeName}, volume ${binding.handle}`;
+      memory.volumeId ??= binding.handle ?? binding.volumeName;
+      return `Bound to ${binding.volumeName}, volume ${binding.handle ?? 'without a handle'}`;
     },
   };
 }

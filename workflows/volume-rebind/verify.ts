@@ -2,7 +2,7 @@ import { checkRecovered } from '../consistency/check-recovered.ts';
 import type { Check, ScenarioContext } from '../recovery/scenario.ts';
 import { limits, readClaimUse, readVolume } from '../volumes/proxies.ts';
 import { claimTarget } from './identity.ts';
-import { boundTo, readyWith, restoredByDriver, restoredByEc2 } from './judge-evidence.ts';
+import { boundTo, readyWith, restoredByDriver, restoredByEc2, restoredByTool } from './judge-evidence.ts';
 import { readyInput } from './steps-workload.ts';
 import type { RebindMemory, RebindWork } from './work.ts';
 
@@ -35,8 +35,9 @@ function restored({ source, region }: RebindWork, memory: RebindMemory, look: Lo
   return {
     ...about,
     run: async () => {
+      if (source.kind === 'tool-copy') return { ...about, ...restoredByTool(source.label, memory, (await look()).binding), source: objects };
       if (source.kind !== 'csi-snapshot') {
-        const found = restoredByEc2(source, await readVolume({ region, volumeId }));
+        const found = restoredByEc2(source, await readVolume({ region, volumeId }), memory.fetchedId);
         return { ...about, ...found, source: 'EC2 DescribeVolumes' };
       }
       return { ...about, ...restoredByDriver(source, memory, (await look()).binding), source: objects };

@@ -1,4 +1,5 @@
-import type { CreateVolumeInput } from '../../activities/ec2/contract.ts';
+import type { CreateVolumeInput, SnapshotFetch } from '../../activities/ec2/contract.ts';
+import type { Staging, StagingState } from '../../activities/staging/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../activities/kubernetes/objects.ts';
 import type { KubernetesDefinition } from '../../activities/s3/contract.ts';
 import type { ImportSnapshotInput } from '../../activities/snapshots/contract.ts';
@@ -19,6 +20,8 @@ export type DataSource =
   | {
       readonly kind: 'ebs-snapshot';
       readonly volume: Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
+      /** Absent where the snapshot can be used as it is. */
+      readonly fetch?: SnapshotFetch;
     }
   /** The volume is there; only its claim or its PersistentVolume is gone. */
   | { readonly kind: 'ebs-volume'; readonly volumeId: string }
@@ -27,14 +30,15 @@ export type DataSource =
       readonly snapshot: Pick<ImportSnapshotInput, 'driver' | 'snapshotHandle' | 'sourceVolumeMode' | 'snapshotClass'>;
       /** With `WaitForFirstConsumer` the claim is bound only once a pod asks for it. */
       readonly boundBeforeStart: boolean;
-    };
+    }
+  | { readonly kind: 'tool-copy'; readonly label: string; readonly staging: Staging; readonly seconds: number };
 
 export interface DatabasePlan {
   readonly kind: string;
   readonly container: string;
 }
 
-/** What both routes need. */
+/** What all routes need. */
 interface CommonWork {
   readonly cluster: string;
   readonly region: string;
@@ -79,18 +83,31 @@ export interface SnapshotWork extends CommonWork {
   readonly source: Extract<DataSource, { kind: 'csi-snapshot' }>;
 }
 
-/** All that the steps need, by the route; JSON, and stable while the plan waits for its approval. `volumeObject` distinguishes the routes. */
-export type RebindWork = EbsWork | SnapshotWork;
+/** Through a backup tool: it fills a volume in a scratch namespace, which a new claim takes over. */
+export interface CopyWork extends Omit<SnapshotWork, 'source'> {
+  readonly source: Extract<DataSource, { kind: 'tool-copy' }>;
+}
+
+export function isCopyWork(work: RebindWork): work is CopyWork {
+  return work.source.kind === 'tool-copy';
+}
+
+/** All that the steps need, by the route; JSON, and stable while the plan waits for its approval. */
+export type RebindWork = EbsWork | SnapshotWork | CopyWork;
 
 /** What the steps learn. */
 export interface RebindMemory {
   /** Counts up when EC2 gave a volume up: its client token is burnt. */
   attempt: number;
-  /** EBS id or CSI handle of the volume that the claim is bound to in the end. */
+  /** EBS id or CSI handle of the volume that the claim is bound to in the end; of a local volume, the name of its PersistentVolume. */
   volumeId: string | null;
   /** Claim that was created, or the surviving one. */
   claimUid: string | null;
   volumeName: string | null;
   snapshotName: string | null;
   definitionsUri: string | null;
+  /** The snapshot that was fetched: the copy, where one was made. */
+  fetchedId?: string;
+  /** How the restore by a tool ended. */
+  staged?: StagingState;
 }

@@ -1,4 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
+import type { StagingActivities } from '../../activities/staging/contract.ts';
+import type { BackupToolActivities } from '../../activities/backup-tools/contract.ts';
 import type { ClaimActivities } from '../../activities/claims/contract.ts';
 import type { CoordinationActivities } from '../../activities/coordination/contract.ts';
 import type { Ec2Activities } from '../../activities/ec2/contract.ts';
@@ -19,6 +21,12 @@ export const limits = {
   /** A driver may copy the snapshot. */
   snapshot: 900,
   database: 180,
+  /** AWS allows itself 72 hours for a restore from the archive tier. */
+  fetch: 73 * 3_600,
+  /** One look at a restore into a scratch namespace; after it the run says how far that is. */
+  stagingLook: 60,
+  /** Velero's own limit for getting a data mover started. */
+  stagingStall: 1_800,
 } as const;
 
 /** After so long in a workload that others hold their runs are looked at: one that was terminated never lets go by itself. */
@@ -30,14 +38,14 @@ const wait = (seconds: number) => waiting(seconds + margin);
 
 export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges } =
   proxyActivities<ClaimActivities>(reading);
-export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume } = proxyActivities<Ec2Activities>(reading);
+export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } = proxyActivities<Ec2Activities>(reading);
 /** For what a recovery can do without. */
-export const { findSnapshots: findMoreSnapshots } = proxyActivities<Ec2Activities>(soon);
+export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(soon);
 export const { readDefinitions } = proxyActivities<S3Activities>(reading);
 export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);
 
 export const { saveDefinitions } = proxyActivities<S3Activities>(changing);
-export const { createVolumeFromSnapshot, deleteRecoveryVolume: deleteFailedVolume } =
+export const { createVolumeFromSnapshot, startSnapshotFetch, deleteRecoveryVolume: deleteFailedVolume } =
   proxyActivities<Ec2Activities>(changing);
 export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload } =
   proxyActivities<ClaimActivities>(changing);
@@ -48,6 +56,7 @@ export const { waitWorkloadQuiet } = proxyActivities<ClaimActivities>(wait(limit
 export const { waitClaimBound } = proxyActivities<ClaimActivities>(wait(limits.bound));
 export const { waitWorkloadReady } = proxyActivities<ClaimActivities>(wait(limits.ready));
 export const { waitVolumeAvailable } = proxyActivities<Ec2Activities>(wait(limits.volume));
+export const { waitSnapshotFetched } = proxyActivities<Ec2Activities>(wait(limits.fetch));
 export const { waitClusterSnapshotReady } = proxyActivities<SnapshotActivities>(wait(limits.snapshot));
 
 export const {
@@ -56,5 +65,11 @@ export const {
   restoreClaim,
   releaseWorkload: putWorkloadBack,
 } = proxyActivities<ClaimActivities>(undoing);
-export const { deleteRecoveryVolume } = proxyActivities<Ec2Activities>(undoing);
+export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec2Activities>(undoing);
 export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);
+
+export const { findClaimCopies, findMissingStagingRights } = proxyActivities<StagingActivities>(soon);
+export const { findMirroredPools } = proxyActivities<BackupToolActivities>(soon);
+export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
+export const { watchStaging } = proxyActivities<StagingActivities>(waiting(5 * limits.stagingLook));
+export const { removeStaging } = proxyActivities<StagingActivities>(undoing);

@@ -43,11 +43,15 @@ export function snapshotObstacle(snapshot: Judged, { accountId, region }: AwsVan
 const copiedMiBps = 500;
 const stepMinutes = 15;
 
+/** The shortest time that EC2 promises for a copy, seconds. Pure. */
+export function copySeconds(sizeGiB: number): number {
+  return Math.max(1, Math.ceil((sizeGiB * 1024) / copiedMiBps / 60 / stepMinutes)) * stepMinutes * 60;
+}
+
 /** The command that copies a snapshot to where the cluster is, and how long that takes. Pure. */
 export function copyAdvice({ snapshotId, sizeGiB }: Pick<Judged, 'snapshotId' | 'sizeGiB'>, from: string, to: string) {
-  const steps = Math.max(1, Math.ceil((sizeGiB * 1024) / copiedMiBps / 60 / stepMinutes));
   return (
     `Copy it, then name the copy as snapshotId: aws ec2 copy-snapshot --region ${to} --source-region ${from} --source-snapshot-id ${snapshotId}. ` +
-    `That may take hours; --completion-duration-minutes ${steps * stepMinutes} is the shortest time that EC2 promises, for a fee.`
+    `That may take hours; --completion-duration-minutes ${copySeconds(sizeGiB) / 60} is the shortest time that EC2 promises, for a fee.`
   );
 }

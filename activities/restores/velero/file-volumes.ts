@@ -73,7 +73,7 @@ export function separated(volumes: readonly FileVolume[]): string[] {
 /** What would leave the pods waiting for their files. `location` is null for another cluster's backup, whose repositories are not known here yet. */
 export async function missingMovers(
   live: Pick<LiveKinds, 'list'>,
-  volumes: readonly FileVolume[],
+  volumes: readonly Pick<FileVolume, 'from' | 'uploader'>[],
   namespace: string,
   location: string | null,
 ): Promise<string[]> {

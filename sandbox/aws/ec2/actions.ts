@@ -1,4 +1,5 @@
 import type { Actions } from '../front/action.ts';
+import { snapshotTierActions } from './snapshot-tiers.ts';
 import { attachmentActions } from './attachment-actions.ts';
 import { instanceActions } from './instance-actions.ts';
 import { instanceDescribes } from './instance-describes.ts';
@@ -13,6 +14,7 @@ export const ec2Actions: Actions = {
   ...volumeDescribes,
   ...attachmentActions,
   ...snapshotActions,
+  ...snapshotTierActions,
   ...instanceActions,
   ...instanceDescribes,
   ...tagActions,

@@ -6,7 +6,7 @@ import { page } from '../wire/pages.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { type Filterable, filterTest, readFilters } from './filters.ts';
 import { checkedId, requestedIds, requestedPage, requestedTags, stopDryRun } from './request.ts';
-import { mayUse, type Snapshot, SnapshotState, snapshotProgress, snapshotState, snapshotXml } from './snapshot.ts';
+import { liesIn, tierOf, mayUse, type Snapshot, SnapshotState, snapshotProgress, snapshotState, snapshotXml } from './snapshot.ts';
 import { tagSet, VolumeState, volumeState } from './volume.ts';
 import { requiredVolume } from './volume-actions.ts';
 
@@ -17,13 +17,13 @@ function snapshotNotFound(id: string): AwsFailure {
   return new AwsFailure('InvalidSnapshot.NotFound', `The snapshot '${id}' does not exist.`);
 }
 
-function usableSnapshot(world: World, id: string): Snapshot {
+function usableSnapshot(world: World, id: string, region?: string): Snapshot {
   const snapshot = world.snapshots.get(checkedId(id, 'snap', 'snapshotId'));
-  if (!snapshot || !mayUse(snapshot)) throw snapshotNotFound(id);
+  if (!snapshot || !mayUse(snapshot) || !liesIn(snapshot, region)) throw snapshotNotFound(id);
   return snapshot;
 }
 
-function ownSnapshot(world: World, id: string): Snapshot {
+export function ownSnapshot(world: World, id: string): Snapshot {
   const snapshot = usableSnapshot(world, id);
   if (snapshot.ownerId !== accountId) {
     throw new AwsFailure('AuthFailure', `Not authorized for images: [${id}]`, 403);
@@ -85,8 +85,7 @@ function snapshotOf(
 }
 
 const copySnapshot: Action = async (world, parameters) => {
-  parameters.required('SourceRegion');
-  const source = usableSnapshot(world, parameters.required('SourceSnapshotId'));
+  const source = usableSnapshot(world, parameters.required('SourceSnapshotId'), parameters.required('SourceRegion'));
   const state = snapshotState(source, world.now());
   if (state !== SnapshotState.completed)
     throw new AwsFailure('IncorrectState', `Snapshot is in invalid state - ${state}`);
@@ -138,7 +137,7 @@ function filterable(snapshot: Snapshot, now: number): Filterable {
       'snapshot-id': () => [snapshot.id],
       'start-time': () => [new Date(snapshot.startTime).toISOString()],
       status: () => [snapshotState(snapshot, now)],
-      'storage-tier': () => [snapshot.storageTier ?? 'standard'],
+      'storage-tier': () => [tierOf(snapshot, now)],
       'volume-id': () => [snapshot.volumeId],
       'volume-size': () => [snapshot.volumeSize],
     },
@@ -156,17 +155,17 @@ function ownerTest(parameters: QueryParameters): (snapshot: Snapshot) => boolean
       restorableBy.some((user) => (user === 'all' ? snapshot.public : mayUse(snapshot, user))));
 }
 
-const describeSnapshots: Action = (world, parameters) => {
+export const describeSnapshotsIn = (region?: string): Action => (world, parameters) => {
   const ids = requestedIds(parameters, 'SnapshotId', 'snap', 'snapshotId');
   const asked = requestedPage(parameters, { least: 5, most: 1_000, idsGiven: ids.length > 0 });
   const test = filterTest(readFilters(parameters), snapshotFilters);
   stopDryRun(parameters);
-  for (const id of ids) usableSnapshot(world, id);
+  for (const id of ids) usableSnapshot(world, id, region);
   const now = world.now();
   const owned = ownerTest(parameters);
   const wanted = new Set(ids);
   const found = [...world.snapshots.values()].filter(
-    (snapshot) => (wanted.size === 0 || wanted.has(snapshot.id)) && owned(snapshot) && test(filterable(snapshot, now)),
+    (snapshot) => (wanted.size === 0 || wanted.has(snapshot.id)) && owned(snapshot) && liesIn(snapshot, region) && test(filterable(snapshot, now)),
   );
   const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
   return { snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now)), nextToken: shown.nextToken };
@@ -210,7 +209,7 @@ export const snapshotActions: Actions = {
   CreateSnapshot: createSnapshot,
   CopySnapshot: copySnapshot,
   DeleteSnapshot: deleteSnapshot,
-  DescribeSnapshots: describeSnapshots,
+  DescribeSnapshots: describeSnapshotsIn(),
   DescribeSnapshotAttribute: describeSnapshotAttribute,
   ModifySnapshotAttribute: modifySnapshotAttribute,
 };

@@ -1,4 +1,4 @@
-import { accountId } from '../account.ts';
+import { accountId, homeRegion } from '../account.ts';
 import type { XmlValue } from '../wire/xml.ts';
 import { tagSet } from './volume.ts';
 
@@ -22,6 +22,11 @@ export interface Snapshot {
   readonly public: boolean;
   /** Absent: the standard tier. */
   readonly storageTier?: 'archive';
+  /** When its restore from the archive ends; absent: none was asked for. */
+  readonly unarchivedAt?: number;
+  /** Absent: the home region. */
+  readonly region?: string;
+  readonly fastRestoreZones?: readonly string[];
   /** Accounts that may make volumes from it, besides the owner. */
   readonly sharedWith: readonly string[];
 }
@@ -39,6 +44,14 @@ export function snapshotProgress(snapshot: Snapshot, now: number): string {
   if (snapshotState(snapshot, now) === SnapshotState.completed) return '100%';
   const whole = Math.max(1, snapshot.completesAt - snapshot.startTime);
   return `${Math.min(99, Math.max(0, Math.floor(((now - snapshot.startTime) / whole) * 100)))}%`;
+}
+
+export function tierOf({ storageTier, unarchivedAt = Infinity }: Snapshot, now: number): 'archive' | 'standard' {
+  return storageTier === 'archive' && now < unarchivedAt ? 'archive' : 'standard';
+}
+
+export function liesIn(snapshot: Snapshot, region: string = homeRegion): boolean {
+  return (snapshot.region ?? homeRegion) === region;
 }
 
 /** Whether an account may describe it and make volumes from it. */
@@ -63,6 +76,6 @@ export function snapshotXml(snapshot: Snapshot, now: number): Readonly<Record<st
     kmsKeyId: snapshot.kmsKeyId,
     // Tags belong to the account that set them: those of a foreign snapshot are not shown.
     tagSet: snapshot.ownerId === accountId ? tagSet(snapshot.tags) : [],
-    storageTier: snapshot.storageTier ?? 'standard',
+    storageTier: tierOf(snapshot, now),
   };
 }

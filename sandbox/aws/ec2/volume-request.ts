@@ -2,7 +2,7 @@
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { requestedTags } from './request.ts';
-import { mayUse, type Snapshot, SnapshotState, snapshotState } from './snapshot.ts';
+import { liesIn, tierOf, mayUse, type Snapshot, SnapshotState, snapshotState } from './snapshot.ts';
 import type { Volume } from './volume.ts';
 
 interface TypeLimits {
@@ -115,12 +115,13 @@ function readSnapshot(
     throw wrong(`Value (${id}) for parameter snapshotId is invalid. Expected: 'snap-...'.`);
   }
   const snapshot = facts.snapshot(id);
-  if (!snapshot || !mayUse(snapshot)) {
+  if (!snapshot || !mayUse(snapshot) || !liesIn(snapshot)) {
     throw new AwsFailure('InvalidSnapshot.NotFound', `The snapshot '${id}' does not exist.`);
   }
   const state = snapshotState(snapshot, facts.now);
   if (state !== SnapshotState.completed)
     throw new AwsFailure('IncorrectState', `Snapshot is in invalid state - ${state}`);
+  if (tierOf(snapshot, facts.now) === 'archive') throw new AwsFailure('IncorrectState', 'Snapshot is archived');
   return snapshot;
 }
 

@@ -14,10 +14,7 @@ import type { Timing } from './timing.ts';
 import { newId, type World } from './world.ts';
 
 /** What Data Lifecycle Manager and AWS Backup do with a snapshot: they alone write tags that begin with `aws:`. */
-export interface ServiceMarks {
-  readonly tags?: Readonly<Record<string, string>>;
-  readonly storageTier?: 'archive';
-}
+export type ServiceMarks = Partial<Pick<Snapshot, 'tags' | 'storageTier' | 'region' | 'volumeId' | 'ownerId' | 'sharedWith' | 'fastRestoreZones'>>;
 
 /** A snapshot of another account, as a test wants it. */
 export interface ForeignSnapshot {
@@ -83,12 +80,12 @@ const routes: Readonly<Record<string, Route>> = {
     world.setStandingFaults({ failingSnapshots: { ...failingSnapshots, [id]: (body as { count: number }).count } });
   },
   'PUT /snapshots/:id': ({ world, id, body }) => {
-    const { tags = {}, storageTier } = body as ServiceMarks;
+    const { tags = {}, ...rest } = body as ServiceMarks;
     const snapshot = required(id, world.snapshots.get(id));
     const marked = {
       ...snapshot,
       tags: { ...snapshot.tags, ...tags },
-      ...(storageTier !== undefined && { storageTier }),
+      ...rest,
     };
     world.snapshots.put(id, marked);
   },

@@ -42,7 +42,8 @@ export function identityOf(caller: Caller): Identity | undefined {
 /** One policy for each cluster, as somebody has it whose worker serves several; and that of chaos drills, where they may happen. */
 function policiesOf(role: Role): readonly (readonly Statement[])[] {
   const own = allClusters.map((cluster) => filledIn(role, cluster));
-  return role === 'orchestrator' ? [...own, filledIn('chaos-drills', drCluster)] : own;
+  const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
+  return role === 'orchestrator' ? [...own, ...fetching, filledIn('chaos-drills', drCluster)] : own;
 }
 
 function filledIn(file: string, { name, veleroBucket }: ClusterTopology): readonly Statement[] {

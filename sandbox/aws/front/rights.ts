@@ -88,7 +88,21 @@ function ofEc2(known: Known, action: string, parameters: QueryParameters): reado
     resource: `arn:aws:ec2:${homeRegion}:${accountId}:${type}/${id}`,
     context,
   });
+  const onSnapshot = (id = '*', region = homeRegion): PolicyRequest => ({
+    action: name,
+    resource: `arn:aws:ec2:${region}::snapshot/${id}`,
+    context: resourceTags(known.snapshots.get(id)?.tags),
+  });
   switch (action) {
+    case 'RestoreSnapshotTier':
+    case 'DeleteSnapshot':
+      return [onSnapshot(parameters.get('SnapshotId'))];
+    case 'CopySnapshot':
+      return [
+        onSnapshot(parameters.get('SourceSnapshotId'), parameters.get('SourceRegion')),
+        onSnapshot(),
+        { ...onSnapshot(), action: 'ec2:CreateTags', context: { 'ec2:CreateAction': action } },
+      ];
     case 'StopInstances':
     case 'StartInstances':
       return parameters.list('InstanceId').map((id) => on('instance', id, resourceTags(known.instances.get(id)?.tags)));

@@ -8,6 +8,7 @@
  * 6. the call is written into the journal.
  */
 import { randomUUID } from 'node:crypto';
+import { describeSnapshotsIn } from '../ec2/snapshot-actions.ts';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { homeRegion } from '../account.ts';
 import { autoScalingActions } from '../autoscaling/actions.ts';
@@ -223,7 +224,7 @@ async function carryOut(
 
 function ownAction(call: Call): Action | undefined {
   const { service, region } = call.caller;
-  if (region !== homeRegion) return undefined;
+  if (region !== homeRegion) return call.action === 'DescribeSnapshots' ? describeSnapshotsIn(region) : undefined;
   if (service === 'ec2') return ec2Actions[call.action];
   if (service !== 'autoscaling') return undefined;
   return autoScalingActions[call.action];

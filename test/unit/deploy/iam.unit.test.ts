@@ -21,8 +21,10 @@ const roles = Object.keys(systemsOf) as Role[];
 
 /** Of drills that break something on purpose: an orchestrator has it for clusters that are there for drills alone. */
 const chaos = 'chaos-drills';
+/** Optional, for snapshots that are archived or elsewhere. */
+const fetching = 'snapshot-fetch';
 
-function statementsOf(role: Role | typeof chaos): readonly Statement[] {
+function statementsOf(role: Role | typeof chaos | typeof fetching): readonly Statement[] {
   return JSON.parse(readFileSync(new URL(`deploy/iam/${role}.json`, root), 'utf8')).Statement;
 }
 
@@ -74,13 +76,13 @@ function actionsOf(systems: readonly string[]): ReadonlySet<string> {
   return new Set([...calls].flatMap((call) => actionsOfCall[call] ?? [call]));
 }
 
-function allowedTo(role: Role | typeof chaos): ReadonlySet<string> {
+function allowedTo(role: Role | typeof chaos | typeof fetching): ReadonlySet<string> {
   return new Set(statementsOf(role).flatMap((statement) => list(statement.Action)));
 }
 
 describe('the IAM policies together', () => {
   it('allow every call that the adapters make', () => {
-    const allowed = new Set(([...roles, chaos] as const).flatMap((role) => [...allowedTo(role)]));
+    const allowed = new Set(([...roles, chaos, fetching] as const).flatMap((role) => [...allowedTo(role)]));
     const needed = actionsOf(Object.values(systemsOf).flat());
     expect(needed.size).toBeGreaterThan(6);
     expect([...needed].filter((action) => !allowed.has(action))).toEqual([]);

@@ -105,6 +105,7 @@ export class LookedAt implements AnsweringActivities {
         volume: { ...volume, source: { ...volume.source, handle: volumeIdOf(0) } },
       }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
+      findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
       readVolumeUsers: async () => ({ objects: [], nodes: [], nodesWithoutInstance: [] }),
       dryRunChanges: async () => ({ asked: 5, refused: [], unanswered: [] }),
       readVeleroHealth: async () => health,

@@ -11,6 +11,7 @@ import { cluster, lost, searched, snapshot, vantage } from './rebind-facts.ts';
 it('a recovery goes on where nobody says what other accounts share: its own snapshot is there', async () => {
   const answers: Readonly<Record<string, unknown>> = {
     ...{ readClaimFacts: cluster, listClusterSnapshots: { supported: true, snapshots: [] }, readVolume: lost },
+    ...{ findClaimCopies: { copies: [], unusable: [], unread: [] }, findFastRestores: [] },
     ...{ findVolumes: searched().volumes, readVolumeUsers: searched().volumeUsers },
     ...{ rehearseCreateVolume: { outcome: 'accepted' }, dryRunChanges: { asked: 1, refused: [], unanswered: [] } },
   };

@@ -48,6 +48,8 @@ async function planned(answers: Answers): Promise<Report> {
       admitRecovery: async (asked: { input: object }) =>
         admitRecovery({ input: { rungs: ['any'], ...asked.input } as never }),
       saveReport,
+      findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
+      findFastRestores: async () => [],
       ...usual,
       ...answers,
     },

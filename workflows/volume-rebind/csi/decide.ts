@@ -1,9 +1,8 @@
-import type { PersistentVolume } from '../../../activities/kubernetes/objects.ts';
 import { gibibytes, quantityBytes } from '../../../contracts/quantity.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../volumes/claim-object.ts';
-import { claimDefinition, databaseOf, definitionsToSave, ownersLeftOut, standingOf } from '../claim-plan.ts';
+import { claimDefinition, databaseOf, definitionsToSave, oldVolumeOf, ownersLeftOut, standingOf } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
 import type { RebindFacts } from '../facts.ts';
@@ -70,15 +69,7 @@ export function decideCsi(
     newClaim: { desired, replaceUid: claim?.uid ?? null },
     undoClaim:
       standing === 'bound' && volume !== null ? claimToCreate(found.definition, { volumeName: volume.name }) : null,
-    oldVolume:
-      volume === null
-        ? null
-        : {
-            name: volume.name,
-            uid: volume.uid,
-            reclaimPolicy: volume.reclaimPolicy,
-            definition: volume.definition as unknown as PersistentVolume,
-          },
+    oldVolume: oldVolumeOf(seen),
     volumeObject: null,
     source: {
       kind: 'csi-snapshot',

@@ -55,6 +55,7 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
           snapshot,
           volumeName: name,
           old: ec2Volume,
+          fastRestore: facts.fastZones?.includes(zone) ?? false,
           storageClass,
           claim: wantedClaim,
           requestBytes,

@@ -1,10 +1,9 @@
-import type { PersistentVolume } from '../../../activities/kubernetes/objects.ts';
 import { subdomain } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { dataTime } from '../../../contracts/snapshot-maker.ts';
 import { claimToCreate } from '../../volumes/claim-object.ts';
-import { claimDefinition, databaseOf, definitionsToSave, ownersLeftOut, standingOf } from '../claim-plan.ts';
+import { claimDefinition, databaseOf, definitionsToSave, oldVolumeOf, ownersLeftOut, standingOf } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
 import type { RebindFacts } from '../facts.ts';
@@ -87,15 +86,7 @@ export function decideEbs(
           replaceUid: claim?.uid ?? null,
         },
     undoClaim: null,
-    oldVolume:
-      volume === null
-        ? null
-        : {
-            name: volume.name,
-            uid: volume.uid,
-            reclaimPolicy: volume.reclaimPolicy,
-            definition: volume.definition as unknown as PersistentVolume,
-          },
+    oldVolume: oldVolumeOf(seen),
     volumeObject,
     source,
     workloads: stop.workloads,
@@ -116,6 +107,7 @@ export function decideEbs(
     consumers,
     driver: { name: driver, installed: seen.csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,
+    fetches: facts.fetched !== undefined,
     dryRun: facts.dryRun,
     deleted: { volume, claim: keeps ? null : claim },
     formerPolicy: volume?.reclaimPolicy ?? null,

@@ -24,6 +24,8 @@ export interface NewVolumeFacts {
   readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
   readonly requestBytes: number | null;
   readonly capacityBytes: number | null;
+  /** Whether Fast Snapshot Restore is enabled for the snapshot in the zone. */
+  readonly fastRestore?: boolean;
   readonly initializationRateMiBps: number | null;
 }
 
@@ -66,7 +68,7 @@ export function newVolume(facts: NewVolumeFacts): NewVolume {
       ...warnings,
       ...classWarnings(storageClass, made),
       ...attachable.warnings,
-      ...(rate === null
+      ...(rate === null && !facts.fastRestore
         ? ['first reads of the new volume are slow until its blocks are fetched from the snapshot']
         : []),
     ],

@@ -75,7 +75,7 @@ function choose(
   if (ec2Snapshots === null) {
     return { kind: 'refused', code: 'no-snapshot', message: 'EC2 was not asked for snapshots' };
   }
-  return chooseSnapshot(ec2Snapshots, {
+  return chooseSnapshot(facts.fetched ?? ec2Snapshots, {
     claim: `${input.namespace}/${input.pvc}`,
     snapshotId: input.snapshotId ?? null,
     clusterNames,

@@ -39,7 +39,7 @@ export function createVolume(
       },
     },
     run: async () => {
-      const made = await makeVolume({ ...volume, ...ours }, memory, context);
+      const made = await makeVolume({ ...volume, ...ours, snapshotId: memory.fetchedId ?? volume.snapshotId }, memory, context);
       memory.volumeId = made.volumeId;
       return made.told;
     },

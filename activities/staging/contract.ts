@@ -1,0 +1,102 @@
+/**
+ * The copy of one claim, restored by its own tool into a scratch namespace where no application runs. It has then been read in full, and its
+ * volume can be handed to the real claim or thrown away.
+ */
+import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import type { ClaimName } from '../claims/contract.ts';
+import type { ChosenPoint } from '../kasten/contract.ts';
+import type { WorkloadRef } from '../workloads/contract.ts';
+
+/** In a kopia repository of Velero: `files` by a file-system backup, `moved` by the data mover from a CSI snapshot. */
+export interface KopiaCopy {
+  readonly kind: 'files' | 'moved';
+  /** Each namespace has its own repository. */
+  readonly namespace: string;
+  readonly location: string;
+  /** kopia's id, which pins the content. */
+  readonly snapshotId: string;
+  readonly sizeBytes: number;
+}
+
+export interface KastenCopy extends Pick<ChosenPoint, 'content' | 'digest' | 'profile'> {
+  readonly kind: 'kasten';
+}
+
+export interface DriverCopy {
+  readonly kind: 'snapshot';
+  readonly driver: string;
+  readonly snapshotHandle: string;
+}
+
+export interface ClaimCopy {
+  /** Of the Velero backup or K10 restore point. */
+  readonly name: string;
+  readonly takenAt: string;
+  /** Of the claim that was saved; null where the tool does not say. */
+  readonly claimUid: string | null;
+  readonly from: KopiaCopy | KastenCopy;
+}
+
+export interface UnusableCopy {
+  readonly name: string;
+  readonly takenAt: string | null;
+  readonly why: string;
+}
+
+export interface ClaimCopies {
+  /** The newest few of each tool. */
+  readonly copies: readonly ClaimCopy[];
+  readonly unusable: readonly UnusableCopy[];
+  /** Tools that could not be asked, each with the reason. */
+  readonly unread: readonly string[];
+}
+
+export interface FindCopiesInput extends ClaimName {
+  /** Only the backup or restore point of this name; null: any. */
+  readonly backup: string | null;
+}
+
+/** A recovery has one scratch namespace at a time. */
+export interface StagingPlace extends RecoveryIdentity {
+  readonly cluster: string;
+}
+
+export interface Staging {
+  readonly claim: string;
+  readonly from: KopiaCopy | KastenCopy | DriverCopy;
+  /** Null: files go into an emptyDir, only to be read. K10 creates the claim as it saved it. */
+  readonly volume: {
+    readonly storage: string;
+    readonly accessModes: readonly string[];
+    readonly storageClassName?: string;
+  } | null;
+  /** The volume is placed where the pods of this workload can run; null: anywhere. */
+  readonly like: WorkloadRef | null;
+  /** Empty: any. */
+  readonly zones: readonly string[];
+}
+
+export type StagingInput = StagingPlace & Staging;
+
+export interface StagingState {
+  readonly outcome: 'running' | 'filled' | 'failed';
+  readonly detail: string;
+  /** Null while the claim is not bound, and for an emptyDir. */
+  readonly volumeName: string | null;
+}
+
+export interface MoveVolumeInput extends StagingPlace, ClaimName {
+  readonly volumeName: string;
+  readonly to: 'claim' | 'staging';
+}
+
+export interface StagingActivities {
+  findClaimCopies(input: FindCopiesInput): Promise<ClaimCopies>;
+  /** The rights that the worker lacks for it. */
+  findMissingStagingRights(input: { readonly cluster: string; readonly kind: Staging['from']['kind'] }): Promise<readonly string[]>;
+  startStaging(input: StagingInput): Promise<void>;
+  watchStaging(input: StagingInput & { readonly limitSeconds: number }): Promise<StagingState>;
+  moveStagedVolume(input: MoveVolumeInput): Promise<string>;
+  /** Returns the PersistentVolumes that keep restored data, because no provisioner made them for this. */
+  removeStaging(input: StagingPlace): Promise<readonly string[]>;
+}
