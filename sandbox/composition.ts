@@ -40,7 +40,6 @@ function clusterParts({ name, workloads }: ClusterTopology): readonly ManagedPar
 const extras: Readonly<Record<string, readonly string[]>> = {
   velero: ['velero'],
   kasten: ['kasten'],
-  'snapshot-copies': ['snapshot-copies'],
   databases: ['databases'],
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],
@@ -56,7 +55,7 @@ export function partsOf(context: SandboxContext): readonly ManagedPart[] {
     ...commonParts,
     ...clusters.flatMap(clusterParts),
     ...(extra('velero') ? clusters.map(({ name }) => veleroPart(name)) : []),
-    ...(extra('kasten') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => kastenPart(name)) : []),
+    ...(extra('kasten') ? clusters.map(({ name }) => kastenPart(name)) : []),
     ...(extra('databases') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => serversPart(name)) : []),
     ...(extra('ledger') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => ledgerPart(name)) : []),
   ];

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { stringify } from 'yaml';
 import type { InventoryFile } from '../config/schema.ts';
 import { ageIdentityPath, ageRecipient } from './age-identity.ts';
-import { buckets, copyRegion, sharingAccountId } from './aws/account.ts';
+import { buckets } from './aws/account.ts';
 import { workerKubeconfig } from './cluster/worker-rights.ts';
 import type { SandboxContext } from './context.ts';
 import { type ClusterTopology, clusterHosts, clustersOf, hostInstanceFact } from './topology.ts';
@@ -49,7 +49,6 @@ function clusterEntry(
     velero: { namespace: veleroNamespace, readCredential: { secret: readerSecretName(cluster.name) } },
     buckets: { artefacts: buckets.artefacts.name, etcd: buckets.etcd.name, velero: cluster.veleroBucket },
     ...(cluster.workloads ? { policies } : {}),
-    ...(context.state.read().extras?.includes('snapshot-copies') && { snapshotCopies: { regions: [copyRegion], accounts: [sharingAccountId] } }),
     consistencyChecks: context.state.read().extras?.includes('databases') && cluster.workloads ? shopChecks : [],
     criticalNamespaces: cluster.workloads ? [{ name: 'production', priority: 1 }] : [],
     targets: { recoveryTimeMinutes: 15, recoveryPointMinutes: 1440 },

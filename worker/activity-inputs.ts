@@ -1,5 +1,4 @@
 import { autoscalingInputs } from '../activities/autoscaling/input-schema.ts';
-import { stagingInputs } from '../activities/staging/input-schema.ts';
 import { backupStoreInputs } from '../activities/backup-stores/input-schema.ts';
 import { backupToolInputs } from '../activities/backup-tools/input-schema.ts';
 import { backupInputs } from '../activities/backups/input-schema.ts';
@@ -21,6 +20,7 @@ import { restoreInputs } from '../activities/restores/input-schema.ts';
 import { runbookInputs } from '../activities/runbooks/input-schema.ts';
 import { s3Inputs } from '../activities/s3/input-schema.ts';
 import { snapshotInputs } from '../activities/snapshots/input-schema.ts';
+import { stagingInputs } from '../activities/staging/input-schema.ts';
 import { veleroInputs } from '../activities/velero/input-schema.ts';
 
 /** What each activity of a worker takes, by system. */

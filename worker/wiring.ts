@@ -1,5 +1,4 @@
 import { tmpdir } from 'node:os';
-import { createStagingActivities } from '../activities/staging/activities.ts';
 import { Context } from '@temporalio/activity';
 import { createAutoscalingActivities } from '../activities/autoscaling/activities.ts';
 import { awsAutoScalingRegions } from '../activities/autoscaling/client.ts';
@@ -33,6 +32,7 @@ import { createRunbookActivities } from '../activities/runbooks/activities.ts';
 import { createS3Activities } from '../activities/s3/activities.ts';
 import { awsS3Regions } from '../activities/s3/client.ts';
 import { createSnapshotActivities } from '../activities/snapshots/activities.ts';
+import { createStagingActivities } from '../activities/staging/activities.ts';
 import { createVeleroActivities } from '../activities/velero/activities.ts';
 import { httpSignedFiles } from '../activities/velero/client.ts';
 import { bucketOwners } from '../config/bucket-owners.ts';

@@ -52,7 +52,8 @@ export function createBackupToolActivities({
 }: BackupToolDependencies): BackupToolActivities {
   return {
     /** Safe to retry: reads only. */
-    findMirroredPools: async ({ cluster }) => (await clusters.cluster(cluster).list(toolKinds.cephBlockPool, {}, pace.signal())).flatMap(mirroredPool),
+    findMirroredPools: async ({ cluster }) =>
+      (await clusters.cluster(cluster).list(toolKinds.cephBlockPool, {}, pace.signal())).flatMap(mirroredPool),
 
     /** Safe to retry: reads only. What this worker may not read is named, and hides nothing else. */
     async findBackupTools(input) {

@@ -1,5 +1,5 @@
-import { vendorWords } from '../../contracts/vendor-words.ts';
 import { fieldsOf } from '../../contracts/plain-objects.ts';
+import { vendorWords } from '../../contracts/vendor-words.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
 import type { InstalledTool, MirroredPool } from './contract.ts';
 import type { CephCluster, KastenPolicy, SnapshotSchedule } from './kinds.ts';
@@ -42,7 +42,9 @@ export function mirroredPool({ metadata, spec, status }: KubernetesObject): Mirr
   if (enabled !== true) return [];
   const { summary, lastChecked = 'never' } = fieldsOf(fieldsOf(status).mirroringStatus);
   const { health = 'unknown', states } = fieldsOf(summary);
-  const images = Object.entries(fieldsOf(states)).map(([state, count]) => `${count} ${state}`).join(', ');
+  const images = Object.entries(fieldsOf(states))
+    .map(([state, count]) => `${count} ${state}`)
+    .join(', ');
   const detail = `mode ${mode}, health ${health}, images: ${images || 'none reported'}; last checked: ${lastChecked}`;
   return [{ pool: `${metadata.namespace}/${name}`, healthy: health === 'OK', detail: vendorWords(detail) }];
 }

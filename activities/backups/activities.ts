@@ -14,7 +14,9 @@ import { ensureObject } from './ensure-object.ts';
 import { fileCopies } from './file-copies.ts';
 import { readInstallation } from './installation.ts';
 import { backupKinds } from './kinds.ts';
+import { keepLastCopies } from './last-copies.ts';
 import type { PodVolumeBackupObject } from './objects.ts';
+import { readTests, recordTest } from './restore-tests.ts';
 import { parseSavedVolumes } from './saved-volumes.ts';
 import { readStanding } from './standing.ts';
 
@@ -63,6 +65,17 @@ export function createBackupActivities({ clusters, files, pace = activityPace }:
      * @throws RekindleError `velero-silent`, `velero-file-damaged`
      */
     readSavedVolumes: ({ backup, ...place }) => savedVolumes({ ...place, name: backup }),
+
+    /** Safe to retry: writes the same time again. */
+    keepLastCopies: (input) =>
+      keepLastCopies(clusters.cluster(input.cluster), input, (name) => savedVolumes({ ...input, name })),
+
+    /** Safe to retry: reads only. */
+    readRestoreTests: ({ cluster, veleroNamespace }) =>
+      readTests(clusters.cluster(cluster), veleroNamespace, pace.signal()),
+
+    /** Safe to retry: replaces the entry of the claim. */
+    recordRestoreTest: (input) => recordTest(clusters.cluster(input.cluster), input),
 
     /** Safe to retry: a ConfigMap that says what is wanted is left as it is. */
     ensureVolumePolicy: async ({ text, veleroNamespace: namespace, cluster, name, policy, ...holder }) => {

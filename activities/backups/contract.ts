@@ -138,7 +138,33 @@ export interface ScheduleInput extends VeleroPlace, RecoveryIdentity {
 
 export type Ensured = 'created' | 'changed' | 'as it was' | 'removed';
 
+/** What the newest backup of a policy lacks. */
+export interface KeepCopiesInput extends VeleroPlace, RecoveryIdentity {
+  readonly policy: string;
+  /** Whether it failed as a whole. */
+  readonly whole: boolean;
+  /** `shop/data` */
+  readonly claims: readonly string[];
+  /** Its own name. */
+  readonly newest: string;
+  readonly until: string;
+}
+
+/** The last restore test of a claim. */
+export interface RestoreTest {
+  /** `shop/data` */
+  readonly claim: string;
+  readonly backup: string;
+  readonly at: string;
+  readonly outcome: 'proved' | 'disproved' | 'unknown';
+  readonly detail: string;
+}
+
 export interface BackupActivities {
+  /** Returns the backups that now last until then at least. */
+  keepLastCopies(input: KeepCopiesInput): Promise<readonly string[]>;
+  readRestoreTests(input: VeleroPlace): Promise<readonly RestoreTest[]>;
+  recordRestoreTest(input: VeleroPlace & RecoveryIdentity & { readonly test: RestoreTest }): Promise<void>;
   readVeleroInstallation(input: VeleroPlace): Promise<VeleroInstallation>;
   readBackupStanding(input: StandingInput): Promise<BackupStanding>;
   listFileCopies(input: VeleroPlace): Promise<FileCopies>;

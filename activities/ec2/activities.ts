@@ -1,13 +1,20 @@
 import { parseVolumeHandle } from '../../contracts/ebs-handle.ts';
-import { deleteCopies, startFetch, waitFetched } from './snapshot-fetch.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { activityPace, type Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
-import type { AwsVantage, CreationRehearsal, Ec2Activities, VolumeFacts, VolumeInitialization, WaitVolumeInput } from './contract.ts';
+import type {
+  AwsVantage,
+  CreationRehearsal,
+  Ec2Activities,
+  VolumeFacts,
+  VolumeInitialization,
+  WaitVolumeInput,
+} from './contract.ts';
 import { volumeRequest } from './creation-request.ts';
 import { deleteRecoveryVolume } from './deletion.ts';
 import type { Ec2Region, Ec2Regions, Ec2Volume } from './port.ts';
 import { type Settlement, settle } from './settlement.ts';
+import { deleteCopies, startFetch, waitFetched } from './snapshot-fetch.ts';
 import { newestFirst, snapshotCandidates, snapshotQueries } from './snapshot-search.ts';
 import { surveyed, surveyQueries } from './snapshot-survey.ts';
 import { copyTags, madeForTags, recoveryTags } from './tags.ts';
@@ -136,7 +143,8 @@ export function createEc2Activities({ regions, pace = activityPace }: Ec2Depende
     startSnapshotFetch: (input) => startFetch(regions.region(input.region), input, pace),
 
     /** Safe to retry: reads only. @throws RekindleError `snapshot-fetch-failed`; `not-yet` at the limit */
-    waitSnapshotFetched: ({ region, snapshotId, limitSeconds }) => waitFetched(regions.region(region), snapshotId, limitSeconds, pace),
+    waitSnapshotFetched: ({ region, snapshotId, limitSeconds }) =>
+      waitFetched(regions.region(region), snapshotId, limitSeconds, pace),
 
     /** Safe to retry: deletes only copies with this recovery's tags. */
     deleteSnapshotCopies: (input) => deleteCopies(regions.region(input.region), input, pace),

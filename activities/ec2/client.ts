@@ -1,18 +1,23 @@
 import {
-  CreateVolumeCommand, CopySnapshotCommand, DeleteSnapshotCommand, paginateDescribeFastSnapshotRestores, paginateDescribeSnapshotTierStatus, RestoreSnapshotTierCommand,
+  CopySnapshotCommand,
+  CreateVolumeCommand,
   type CreateVolumeCommandInput,
+  DeleteSnapshotCommand,
   DeleteVolumeCommand,
   DescribeVolumeStatusCommand,
   DescribeVolumesCommand,
   DetachVolumeCommand,
   EC2Client,
   type Filter,
+  paginateDescribeFastSnapshotRestores,
   paginateDescribeSnapshots,
+  paginateDescribeSnapshotTierStatus,
   paginateDescribeVolumes,
+  RestoreSnapshotTierCommand,
   type VolumeType,
 } from '@aws-sdk/client-ec2';
-import { unarchivedDays } from '../../contracts/snapshot-maker.ts';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
+import { unarchivedDays } from '../../contracts/snapshot-maker.ts';
 import { traced } from '../aws/client.ts';
 import { awsConnection } from '../aws/connection.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
@@ -186,16 +191,23 @@ class AwsEc2Region implements Ec2Region {
 
   fetchSnapshot(fetch: SnapshotFetch, tags: Readonly<Record<string, string>>, DryRun: boolean): Promise<string> {
     const { kind, snapshotId } = fetch;
-    return this.#call(kind === 'copy' ? 'EC2 CopySnapshot' : 'EC2 RestoreSnapshotTier', snapshotId, !DryRun, async () => {
-      try {
-        if (kind === 'copy')
-          return (await this.#ec2.send(new CopySnapshotCommand({ ...copyOf(fetch, tags), DryRun }))).SnapshotId ?? '';
-        await this.#ec2.send(new RestoreSnapshotTierCommand({ SnapshotId: snapshotId, TemporaryRestoreDays: unarchivedDays, DryRun }));
-      } catch (error) {
-        if (awsErrorName(error) !== 'DryRunOperation') throw error;
-      }
-      return snapshotId;
-    });
+    return this.#call(
+      kind === 'copy' ? 'EC2 CopySnapshot' : 'EC2 RestoreSnapshotTier',
+      snapshotId,
+      !DryRun,
+      async () => {
+        try {
+          if (kind === 'copy')
+            return (await this.#ec2.send(new CopySnapshotCommand({ ...copyOf(fetch, tags), DryRun }))).SnapshotId ?? '';
+          await this.#ec2.send(
+            new RestoreSnapshotTierCommand({ SnapshotId: snapshotId, TemporaryRestoreDays: unarchivedDays, DryRun }),
+          );
+        } catch (error) {
+          if (awsErrorName(error) !== 'DryRunOperation') throw error;
+        }
+        return snapshotId;
+      },
+    );
   }
 
   deleteSnapshot(snapshotId: string): Promise<void> {

@@ -41,7 +41,13 @@ const madeFor = z.strictObject({ region, ...identity, pvName: objectName });
 const fetchSnapshot = madeFor.extend({
   fetch: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('unarchive'), snapshotId: awsId }),
-    z.strictObject({ kind: z.literal('copy'), snapshotId: awsId, fromRegion: region, encrypted: z.boolean(), kmsKeyId: text.nullable() }),
+    z.strictObject({
+      kind: z.literal('copy'),
+      snapshotId: awsId,
+      fromRegion: region,
+      encrypted: z.boolean(),
+      kmsKeyId: text.nullable(),
+    }),
   ]),
 });
 

@@ -48,7 +48,9 @@ export async function deleteCopies(region: Ec2Region, input: Omit<FetchInput, 'f
 
 /** Newest first. */
 async function copiesOf(region: Ec2Region, { recoveryId, pvName }: Omit<FetchInput, 'fetch'>, pace: Pace) {
-  const filters = Object.fromEntries(Object.entries(copyTags(recoveryId, pvName)).map(([key, value]) => [`tag:${key}`, [value]]));
+  const filters = Object.fromEntries(
+    Object.entries(copyTags(recoveryId, pvName)).map(([key, value]) => [`tag:${key}`, [value]]),
+  );
   return (await region.snapshots({ owner: 'self', filters }, pace.signal())).toSorted(newestFirst);
 }
 

@@ -84,7 +84,9 @@ export function copyOf(
     SourceRegion: fromRegion,
     Description: `Copy of ${snapshotId} in ${fromRegion}`,
     ...(encrypted && { Encrypted: true, ...(kmsKeyId !== null && { KmsKeyId: kmsKeyId }) }),
-    TagSpecifications: [{ ResourceType: 'snapshot', Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) }],
+    TagSpecifications: [
+      { ResourceType: 'snapshot', Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) },
+    ],
   };
 }
 

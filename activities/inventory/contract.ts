@@ -39,6 +39,16 @@ export interface BackupPolicyFacts {
   /** Values of the label app.kubernetes.io/component that are left out. */
   readonly excludedComponents: readonly string[];
   readonly fileSystemVolumes: boolean;
+  /** These four are absent in runs that began before policies had them. */
+  readonly moveSnapshotData?: boolean;
+  readonly keepLastGood?: boolean;
+  readonly restoreTest?: boolean;
+  readonly require?: readonly ('other-region' | 'object-lock')[];
+  /** Policies of K10 that are run instead of a Velero backup: that of the cluster, then that of the one which imports. */
+  readonly kasten?: {
+    readonly policy: string;
+    readonly importInto: { readonly cluster: string; readonly policy: string } | null;
+  };
 }
 
 export interface BackupStoreFacts {

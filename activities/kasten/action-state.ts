@@ -1,4 +1,4 @@
-/** How a RestoreAction stands. K10 offers no watch, so it is polled. */
+/** How an action stands. K10 offers no watch, so it is polled. */
 import { fieldsOf } from '../../contracts/plain-objects.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
@@ -52,17 +52,21 @@ function causesOf(error: unknown, depth = 0): string[] {
 }
 
 /** Waits for the end; at the limit, answers with the last state that was seen, `Unreachable` where none was. */
-export async function watchAction({ clusters, pace }: PlanDependencies, input: ActionInput): Promise<ActionState> {
+export async function watchAction(
+  { clusters, pace }: Omit<PlanDependencies, 'regions'>,
+  input: ActionInput,
+  of = actionKinds.restore,
+): Promise<ActionState> {
   const cluster = clusters.cluster(input.cluster);
   let last: ActionState = { state: 'Unreachable', ended: false, percent: null, problems: [] };
   try {
     return await poll(pace, input.limitSeconds, 'not-yet', async () => {
-      const action = await cluster.read(actionKinds.restore, input, pace.signal());
+      const action = await cluster.read(of, input, pace.signal());
       last = actionState(action);
       if (!last.ended) return { missing: `${input.name} is ${last.state}` };
       if (last.state !== 'Failed') return { done: last };
       return {
-        done: actionState((await cluster.read(withDetails(actionKinds.restore), input, pace.signal())) ?? action),
+        done: actionState((await cluster.read(withDetails(of), input, pace.signal())) ?? action),
       };
     });
   } catch (error) {

@@ -1,9 +1,11 @@
+import { toolKinds } from '../backup-tools/kinds.ts';
 import type { KubernetesClusters, KubernetesObject } from '../kubernetes/port.ts';
 import { activityPace, type Pace } from '../pace.ts';
 import type { S3Regions } from '../s3/port.ts';
 import { cancelAction, watchAction } from './action-state.ts';
 import type { KastenActivities, KastenRestoreActivities } from './contract.ts';
-import { kastenKinds } from './kinds.ts';
+import { actionKinds, kastenKinds, profileKind } from './kinds.ts';
+import { policyFacts, startRun } from './policies.ts';
 import { findRestored, startRestore } from './restore-action.ts';
 import { surveyRestore } from './survey.ts';
 import { kastenPoints } from './translate.ts';
@@ -20,12 +22,19 @@ export function createKastenActivities({ clusters, pace = activityPace }: Kasten
     /** Safe to retry: reads only. */
     async listKastenPoints(input) {
       const cluster = clusters.cluster(input.cluster);
-      const [points, contents] = await Promise.all([
+      const [points, contents, profiles, policies] = await Promise.all([
         cluster.list<KubernetesObject>(kastenKinds.restorePoint, {}, pace.signal()),
         cluster.list<KubernetesObject>(kastenKinds.restorePointContent, {}, pace.signal()),
+        cluster.list(profileKind, {}, pace.signal()),
+        cluster.list(toolKinds.kastenPolicy, {}, pace.signal()),
       ]);
-      return kastenPoints(points, contents);
+      const found = kastenPoints(points, contents, profiles);
+      return { ...found, policies: policies.map((one) => policyFacts(one, found.points, pace.now())) };
     },
+    /** Safe to retry: the action is looked for by its name first. */
+    startKastenRun: (input) => startRun(clusters.cluster(input.cluster), input, pace),
+    /** Safe to retry: reads only. */
+    watchKastenRun: (input) => watchAction({ clusters, pace }, input, actionKinds.run),
   };
 }
 

@@ -1,12 +1,12 @@
 import { ownValue } from '../../contracts/own-value.ts';
-import { fieldsOf } from '../../contracts/plain-objects.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { isRefusal } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
+import type { KubernetesPort } from '../kubernetes/port.ts';
 import { type Artifact, readHoldings } from './artifacts.ts';
 import type { ChosenPoint, KastenPoint, KastenSurveyInput, PassedPoint } from './contract.ts';
 import { kastenKinds, profileKind } from './kinds.ts';
+import { usableProfile } from './profiles.ts';
 import { everyPoint, labels } from './translate.ts';
 
 /** Five backups, each as a snapshot and as an export. */
@@ -78,19 +78,6 @@ function mustBeOwn(marks: Readonly<Record<string, string>>): void {
     throw new RekindleError('nothing-selected', 'it was imported from another cluster');
   if ((marks[labels.appType] ?? 'namespace') !== 'namespace')
     throw new RekindleError('nothing-selected', 'it is not of the whole namespace');
-}
-
-function usableProfile(wanted: string | undefined, profiles: readonly KubernetesObject[]): ChosenPoint['profile'] {
-  const unusable = (why: string) => new RekindleError('kasten-profile-unusable', vendorWords(why));
-  if (!wanted) throw unusable('the export does not name its profile');
-  const fullName = ({ metadata }: KubernetesObject) => `${metadata.namespace}/${metadata.name}`;
-  const [found, another] = profiles.filter((one) => [one.metadata.name, fullName(one)].includes(wanted));
-  if (found === undefined)
-    throw unusable(`profile ${wanted} does not exist; there is: ${profiles.map(fullName).join(', ') || 'none'}`);
-  if (another !== undefined) throw unusable(`profile ${wanted} may be ${fullName(found)} or ${fullName(another)}`);
-  const { validation = 'not done' } = fieldsOf(found.status);
-  if (validation !== 'Success') throw unusable(`the validation of profile ${fullName(found)} is ${validation}`);
-  return { namespace: found.metadata.namespace ?? '', name: found.metadata.name };
 }
 
 async function open(

@@ -16,18 +16,51 @@ export interface KastenPoint {
   readonly exported: boolean;
   readonly takenAt: string | null;
   readonly sizeBytes: number | null;
+  /** `namespace/name` of the policy that made it; absent for none. */
+  readonly policy?: string;
+  /** Whether it came from another cluster. */
+  readonly imported?: true;
+  /** Why the profile of an export cannot be used; absent where it can, and for a snapshot. */
+  readonly obstacle?: string;
+}
+
+/** Never its spec, which holds the key to its exports. */
+export interface KastenPolicyFacts {
+  /** `namespace/name` */
+  readonly name: string;
+  /** SHA-256 of its uid and spec. */
+  readonly digest: string;
+  /** `backup`, `export`, `import`, `restore` */
+  readonly actions: readonly string[];
+  readonly valid: boolean;
+  /** Between two runs; null where it is paused, or runs only on demand. */
+  readonly intervalSeconds: number | null;
+  /** Since when it owes a restore point; null where it is on time, or takes no backups by itself. */
+  readonly overdueSince: string | null;
+}
+
+export interface KastenRunInput extends RecoveryIdentity, Omit<ActionInput, 'limitSeconds'> {
+  /** Name of the policy, which lies in the namespace of the action. */
+  readonly policy: string;
+  readonly digest: string;
+  readonly ttlHours: number;
 }
 
 export interface KastenPoints {
   /** The newest of each namespace, exported and not; newest first. None where K10 is not installed. */
   readonly points: readonly KastenPoint[];
   readonly omitted: number;
+  /** Absent from older workers. */
+  readonly policies?: readonly KastenPolicyFacts[];
   /** Objects that could not be read, each with its reason. */
   readonly skipped: readonly string[];
 }
 
 export interface KastenActivities {
   listKastenPoints(input: { readonly cluster: string }): Promise<KastenPoints>;
+  /** Returns when the RunAction was created, by the clock of the cluster. */
+  startKastenRun(input: KastenRunInput): Promise<string>;
+  watchKastenRun(input: ActionInput): Promise<ActionState>;
 }
 
 /** A change that K10 makes to objects on their way. */

@@ -1,15 +1,38 @@
 import { z } from 'zod';
 import { kastenTransforms } from '../../contracts/kasten-schemas.ts';
 import { inputsOf } from '../checked-inputs.ts';
-import { identity, labels, name, objectName, ofCluster, seconds, sha256, store, text, texts } from '../input-fields.ts';
+import {
+  count,
+  identity,
+  labels,
+  name,
+  objectName,
+  ofCluster,
+  seconds,
+  sha256,
+  store,
+  text,
+  texts,
+} from '../input-fields.ts';
 import { storedList } from '../restores/input-schema.ts';
 import type { KastenActivities, KastenRestoreActivities } from './contract.ts';
 
+const action = { ...ofCluster, namespace: name, name: objectName, limitSeconds: seconds } as const;
+
 export const kastenInputs = inputsOf<KastenActivities>()({
   listKastenPoints: z.strictObject(ofCluster),
+  startKastenRun: z.strictObject({
+    ...ofCluster,
+    ...identity,
+    namespace: name,
+    name: objectName,
+    policy: objectName,
+    digest: sha256,
+    ttlHours: count.max(87_600),
+  }),
+  watchKastenRun: z.strictObject(action),
 });
 
-const action = { ...ofCluster, namespace: name, name: objectName, limitSeconds: seconds } as const;
 const listed = { ...ofCluster, ...identity, lists: z.object(store), list: storedList } as const;
 const point = z.object({
   ...{ from: name, target: name, name: objectName, content: objectName, digest: sha256, takenAt: text },

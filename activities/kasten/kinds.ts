@@ -13,6 +13,7 @@ const acting = 'actions.kio.kasten.io/v1alpha1';
 /** Served by K10 itself as well. Creating one starts it; none is ever changed. */
 export const actionKinds = {
   restore: kind(acting, 'RestoreAction', 'restoreactions'),
+  run: kind(acting, 'RunAction', 'runactions'),
   cancel: kind(acting, 'CancelAction', 'cancelactions'),
 } as const satisfies Record<string, Kind>;
 

@@ -4,6 +4,7 @@ import type { KubernetesObject } from '../kubernetes/port.ts';
 import { newestOfEach } from '../newest-of-each.ts';
 import { readableMembers } from '../readable-members.ts';
 import type { KastenPoint, KastenPoints } from './contract.ts';
+import { profileObstacle } from './profiles.ts';
 
 /** Of each namespace, exported and not. */
 const mostOfNamespace = 5;
@@ -11,6 +12,8 @@ const mostOfNamespace = 5;
 /** What K10 writes on contents. */
 export const labels = {
   namespace: 'k10.kasten.io/appNamespace',
+  policy: 'k10.kasten.io/policyName',
+  policyNamespace: 'k10.kasten.io/policyNamespace',
   appType: 'k10.kasten.io/appType',
   exportType: 'k10.kasten.io/exportType',
   exportProfile: 'k10.kasten.io/exportProfile',
@@ -60,13 +63,29 @@ export function everyPoint(
   return { points: [...listed, ...alone], skipped: [...read.skipped, ...behind.skipped] };
 }
 
-/** The newest of them. Pure. */
-export function kastenPoints(points: readonly KubernetesObject[], contents: readonly KubernetesObject[]): KastenPoints {
-  const { points: all, skipped } = everyPoint(points, contents);
+/** The newest of them, each with where it came from and whether its profile can be used. Pure. */
+export function kastenPoints(
+  points: readonly KubernetesObject[],
+  contents: readonly KubernetesObject[],
+  profiles: readonly KubernetesObject[],
+): KastenPoints {
+  const { points: bare, skipped } = everyPoint(points, contents);
+  const marksOf = new Map(contents.map(({ metadata }) => [metadata?.name, metadata?.labels]));
+  const all = bare.map((point): KastenPoint => {
+    const marks = marksOf.get(point.content ?? '') ?? {};
+    const profile = marks[labels.importProfile] ?? marks[labels.exportProfile];
+    const obstacle = point.exported || profile !== undefined ? profileObstacle(profile, profiles) : null;
+    return {
+      ...point,
+      ...(labels.policy in marks && { policy: `${marks[labels.policyNamespace]}/${marks[labels.policy]}` }),
+      ...(labels.importProfile in marks && { imported: true }),
+      ...(obstacle !== null && { obstacle }),
+    };
+  });
   const { kept, omitted } = newestOfEach(all, {
-    groupOf: ({ namespace, exported }) => `${namespace} ${exported}`,
+    groupOf: ({ namespace, exported, imported, policy }) => `${namespace} ${exported} ${imported} ${policy}`,
     takenAt: ({ takenAt }) => takenAt,
-    isGood: ({ content }) => content !== null,
+    isGood: ({ content, obstacle }) => content !== null && obstacle === undefined,
     most: mostOfNamespace,
   });
   return { points: kept, omitted, skipped };

@@ -1,7 +1,7 @@
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
-import type { BackupStore, BackupSummary, RestoreSummary, VeleroPlace } from '../velero/contract.ts';
+import type { BackupStore, BackupSummary, KopiaCopy, RestoreSummary, VeleroPlace } from '../velero/contract.ts';
 import type { LabelSelector } from './objects/label-selector.ts';
 
 /**
@@ -116,6 +116,8 @@ export interface SurveyInput extends VeleroPlace, RecoveryIdentity, RestoreSelec
   readonly veleroVersion?: string;
   /** Whether this recovery makes volumes from their snapshots by itself; default no. */
   readonly ownVolumes?: boolean;
+  /** Whether the answer names the file-system backups. */
+  readonly listFiles?: boolean;
   /** `server`: each creation is tried as a dry run. */
   readonly validate?: 'server';
 }
@@ -222,6 +224,8 @@ export interface RestoreSurvey {
   readonly claimsWithData: number;
   /** Why the files of a file-system backup would not come back, or would do harm; at most 20, absent for none. */
   readonly fileObstacles?: readonly string[];
+  /** With `listFiles`: the file-system backups that would be restored. */
+  readonly files?: readonly { readonly claim: string; readonly from: KopiaCopy }[];
   /** Claims and workloads that are to be there afterwards, and can be asked how they are. */
   readonly expected: { readonly claims: number; readonly workloads: number };
   /** Absent where Velero restores everything unasked. */

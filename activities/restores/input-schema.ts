@@ -42,6 +42,7 @@ export const selection = {
   engine: z.exactOptional(z.enum(['auto', 'direct', 'velero'])),
   onlyVelero: z.exactOptional(text),
   ownVolumes: z.exactOptional(z.boolean()),
+  listFiles: z.exactOptional(z.boolean()),
   veleroVersion: z.exactOptional(text),
 } as const;
 

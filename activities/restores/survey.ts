@@ -23,7 +23,7 @@ import { type RestoredVolumes, restoredVolumes } from './prepared/volumes.ts';
 import { expectedOf } from './readiness.ts';
 import { openSaved, type SavedBackup } from './saved/open-saved.ts';
 import { storeList } from './stored-list.ts';
-import { fileVolumes, missingMovers, separated } from './velero/file-volumes.ts';
+import { fileVolumes, kopiaCopies, missingMovers, movedVolumes, separated } from './velero/file-volumes.ts';
 import { demandUploader } from './velero/restic.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
 import { parseNativeSnapshots, parseVolumeInfos } from './velero/volume-infos.ts';
@@ -86,7 +86,8 @@ export async function surveySaved(
   const list = await storeList(regions, input.lists, input, 'plan', objects);
   await pause();
   const files = fileVolumes(objects, infos, input.backup);
-  const obstacles = [...separated(files), ...(await missingMovers(live, files, input.veleroNamespace, location))];
+  const uploaded = [...files, ...movedVolumes(objects, infos, input.backup)];
+  const obstacles = [...separated(files), ...(await missingMovers(live, uploaded, input.veleroNamespace, location))];
   const { errors } = parseResults(results, `BackupResults of ${input.backup}`);
   return {
     backup: backupSummary(backup),
@@ -111,6 +112,7 @@ export async function surveySaved(
     claims: findings.slice(0, mostFindings),
     claimsWithData: withData,
     ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, mostErrors) }),
+    ...(input.listFiles && { files: kopiaCopies(files, backupSummary(backup).storageLocation) }),
     expected: expectedOf(objects),
     ...(share !== undefined && { engines: share }),
     ...(input.ownVolumes && volumesToMake(objects, selected, infos, input.backup)),

@@ -35,6 +35,9 @@ export function createS3Activities({
   pace = activityPace,
 }: S3Dependencies): S3Activities {
   return {
+    /** Safe to retry: reads only. */
+    readBucketProtection: ({ region, bucket }) => regions.region(region).protection(bucket, pace.signal()),
+
     /**
      * Safe to retry: the key is made from the recovery and the content, and is written only where nothing is.
      * @throws RekindleError `secret-refused` for a Secret

@@ -72,6 +72,10 @@ export interface SavedReport {
 
 /** Names here are Temporal activity types. */
 export interface S3Activities {
+  readBucketProtection(input: {
+    readonly region: string;
+    readonly bucket: string;
+  }): Promise<{ readonly objectLock: boolean }>;
   saveDefinitions(input: SaveDefinitionsInput): Promise<SavedDefinitions>;
   readDefinitions(input: ReadDefinitionsInput): Promise<ReadDefinitionsResult>;
   saveReport(input: SaveReportInput): Promise<SavedReport>;

@@ -6,6 +6,7 @@ import type { KubernetesDefinition, S3Activities } from './contract.ts';
 const ofClaim = { ...store, ...ofCluster, claim: claimName } as const;
 
 export const s3Inputs = inputsOf<S3Activities>()({
+  readBucketProtection: z.strictObject(store),
   saveDefinitions: z.strictObject({ ...ofClaim, ...identity, objects: z.array(definition<KubernetesDefinition>()) }),
   readDefinitions: z.strictObject({
     ...ofClaim,

@@ -1,4 +1,5 @@
 import { kinds } from '../kubernetes/kinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
 import type { KubernetesClusters } from '../kubernetes/port.ts';
 import { missingRights } from '../kubernetes/rights.ts';
 import { activityPace, type Pace } from '../pace.ts';
@@ -15,18 +16,41 @@ export interface StagingDependencies {
   readonly pace?: Pace;
 }
 
-export function createStagingActivities({ clusters, settings, pace = activityPace }: StagingDependencies): StagingActivities {
-  const siteOf = ({ cluster }: { readonly cluster: string }): Site => ({ port: clusters.cluster(cluster), pace, ...settings(cluster) });
+export function createStagingActivities({
+  clusters,
+  settings,
+  pace = activityPace,
+}: StagingDependencies): StagingActivities {
+  const siteOf = ({ cluster }: { readonly cluster: string }): Site => ({
+    port: clusters.cluster(cluster),
+    pace,
+    ...settings(cluster),
+  });
   return {
     /** Safe to retry: reads only. */
     findClaimCopies: (input) => findCopies(siteOf(input), input),
+    /** Safe to retry: reads only. */
+    async readClaimShape({ cluster, namespace, claim: name }) {
+      const port = clusters.cluster(cluster);
+      const claim = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name }, pace.signal());
+      if (!claim?.spec.volumeName || claim.spec.volumeMode === 'Block') return null;
+      const volume = await port.read<PersistentVolume>(kinds.volume, { name: claim.spec.volumeName }, pace.signal());
+      const { csi, capacity, storageClassName, accessModes = [] } = volume?.spec ?? {};
+      if (csi === undefined || !storageClassName || capacity?.storage === undefined) return null;
+      return { driver: csi.driver, volume: { storage: capacity.storage, accessModes, storageClassName } };
+    },
     /** Safe to retry: asks only. */
     findMissingStagingRights(input) {
       const { port, veleroNamespace: namespace } = siteOf(input);
       const { apiVersion, plural: resource } = requestKinds[input.kind];
       const [group = ''] = apiVersion.split('/');
-      const own = [kinds.namespace, kinds.pod].flatMap(({ plural }) => ['create', 'delete'].map((verb) => ({ verb, group: '', resource: plural })));
-      return missingRights(port, [...own, { verb: 'create', group, resource, ...(group === 'velero.io' && { namespace }) }]);
+      const own = [kinds.namespace, kinds.pod].flatMap(({ plural }) =>
+        ['create', 'delete'].map((verb) => ({ verb, group: '', resource: plural })),
+      );
+      return missingRights(port, [
+        ...own,
+        { verb: 'create', group, resource, ...(group === 'velero.io' && { namespace }) },
+      ]);
     },
     /** Safe to retry: each object is looked for by its name first. */
     startStaging: (input) => startStaging(siteOf(input), input),

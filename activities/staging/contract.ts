@@ -5,18 +5,8 @@
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { ClaimName } from '../claims/contract.ts';
 import type { ChosenPoint } from '../kasten/contract.ts';
+import type { KopiaCopy } from '../velero/contract.ts';
 import type { WorkloadRef } from '../workloads/contract.ts';
-
-/** In a kopia repository of Velero: `files` by a file-system backup, `moved` by the data mover from a CSI snapshot. */
-export interface KopiaCopy {
-  readonly kind: 'files' | 'moved';
-  /** Each namespace has its own repository. */
-  readonly namespace: string;
-  readonly location: string;
-  /** kopia's id, which pins the content. */
-  readonly snapshotId: string;
-  readonly sizeBytes: number;
-}
 
 export interface KastenCopy extends Pick<ChosenPoint, 'content' | 'digest' | 'profile'> {
   readonly kind: 'kasten';
@@ -92,8 +82,13 @@ export interface MoveVolumeInput extends StagingPlace, ClaimName {
 
 export interface StagingActivities {
   findClaimCopies(input: FindCopiesInput): Promise<ClaimCopies>;
+  /** What a scratch claim asks for to get a volume like that of this one; null unless a CSI driver provisions it with a file system. */
+  readClaimShape(input: ClaimName): Promise<{ readonly driver: string; readonly volume: Staging['volume'] } | null>;
   /** The rights that the worker lacks for it. */
-  findMissingStagingRights(input: { readonly cluster: string; readonly kind: Staging['from']['kind'] }): Promise<readonly string[]>;
+  findMissingStagingRights(input: {
+    readonly cluster: string;
+    readonly kind: Staging['from']['kind'];
+  }): Promise<readonly string[]>;
   startStaging(input: StagingInput): Promise<void>;
   watchStaging(input: StagingInput & { readonly limitSeconds: number }): Promise<StagingState>;
   moveStagedVolume(input: MoveVolumeInput): Promise<string>;

@@ -11,10 +11,11 @@ import { kastenKinds } from '../kasten/kinds.ts';
 import { brokenAlone } from '../kubernetes/discovery.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
 import { missingMovers } from '../restores/velero/file-volumes.ts';
+import type { KopiaCopy } from '../velero/contract.ts';
 import { veleroKinds } from '../velero/kinds.ts';
 import type { BackupObject, StorageLocationObject } from '../velero/objects.ts';
 import { backupSummary } from '../velero/translate.ts';
-import type { ClaimCopies, ClaimCopy, FindCopiesInput, KopiaCopy, UnusableCopy } from './contract.ts';
+import type { ClaimCopies, ClaimCopy, FindCopiesInput, UnusableCopy } from './contract.ts';
 import type { Site } from './site.ts';
 
 type Found = ClaimCopy | UnusableCopy;
@@ -25,7 +26,10 @@ const mostOfVelero = 5;
 export async function findCopies(site: Site, input: FindCopiesInput): Promise<ClaimCopies> {
   const found: Found[] = [];
   const unread: string[] = [];
-  for (const [tool, find] of [['Velero', ofVelero], ['Kasten K10', ofKasten]] as const) {
+  for (const [tool, find] of [
+    ['Velero', ofVelero],
+    ['Kasten K10', ofKasten],
+  ] as const) {
     try {
       found.push(...(await find(site, input)));
     } catch (error) {
@@ -38,7 +42,10 @@ export async function findCopies(site: Site, input: FindCopiesInput): Promise<Cl
   return { copies: found.filter((one) => 'from' in one), unusable: found.filter((one) => 'why' in one), unread };
 }
 
-async function ofKasten({ port: cluster, pace }: Site, { namespace, claim, backup }: FindCopiesInput): Promise<Found[]> {
+async function ofKasten(
+  { port: cluster, pace }: Site,
+  { namespace, claim, backup }: FindCopiesInput,
+): Promise<Found[]> {
   const signal = pace.signal();
   if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) return [];
   const select = (all: readonly Artifact[]) => {
@@ -55,8 +62,15 @@ async function ofKasten({ port: cluster, pace }: Site, { namespace, claim, backu
 
 /** A PodVolumeBackup or DataUpload that has completed. */
 const upload = z.object({
-  metadata: z.object({ labels: z.record(z.string(), z.string()), ownerReferences: z.tuple([z.object({ name: objectName })]) }),
-  spec: z.object({ backupStorageLocation: objectName, uploaderType: z.string().optional(), datamover: z.string().optional() }),
+  metadata: z.object({
+    labels: z.record(z.string(), z.string()),
+    ownerReferences: z.tuple([z.object({ name: objectName })]),
+  }),
+  spec: z.object({
+    backupStorageLocation: objectName,
+    uploaderType: z.string().optional(),
+    datamover: z.string().optional(),
+  }),
   status: z.object({
     phase: z.literal('Completed'),
     snapshotID: z.string().regex(/^\w{1,128}$/),
@@ -70,14 +84,22 @@ type Upload = z.output<typeof upload> & Pick<KopiaCopy, 'kind'>;
 async function ofVelero(site: Site, { namespace, claim, backup }: FindCopiesInput): Promise<Found[]> {
   const { port, pace, veleroNamespace } = site;
   const isOfClaim = ({ metadata, spec }: KubernetesObject) => {
-    const { pod, sourceNamespace = fieldsOf(pod).namespace, sourcePVC = metadata.annotations?.['velero.io/pvc-name'] } = fieldsOf(spec);
+    const {
+      pod,
+      sourceNamespace = fieldsOf(pod).namespace,
+      sourcePVC = metadata.annotations?.['velero.io/pvc-name'],
+    } = fieldsOf(spec);
     return sourceNamespace === namespace && sourcePVC === claim;
   };
   const uploads: Upload[] = [];
-  for (const [kind, of] of [['files', backupKinds.podVolumeBackup], ['moved', backupKinds.dataUpload]] as const) {
+  for (const [kind, of] of [
+    ['files', backupKinds.podVolumeBackup],
+    ['moved', backupKinds.dataUpload],
+  ] as const) {
     for (const object of (await port.list(of, { namespace: veleroNamespace }, pace.signal())).filter(isOfClaim)) {
       const { data } = upload.safeParse(object);
-      if (data && (backup === null || data.metadata.ownerReferences[0].name === backup)) uploads.push({ ...data, kind });
+      if (data && (backup === null || data.metadata.ownerReferences[0].name === backup))
+        uploads.push({ ...data, kind });
     }
   }
   uploads.sort((one, other) => other.status.startTimestamp.localeCompare(one.status.startTimestamp));
@@ -89,7 +111,11 @@ async function judged(site: Site, from: string, { kind, metadata, spec, status }
   const [{ name }] = metadata.ownerReferences;
   const { backupStorageLocation: location } = spec;
   const backup = await port.read<BackupObject>(veleroKinds.backup, { namespace, name }, pace.signal());
-  const store = await port.read<StorageLocationObject>(veleroKinds.storageLocation, { namespace, name: location }, pace.signal());
+  const store = await port.read<StorageLocationObject>(
+    veleroKinds.storageLocation,
+    { namespace, name: location },
+    pace.signal(),
+  );
   const { phase = 'gone', startedAt = null } = backup === null ? {} : backupSummary(backup);
   const uploader = spec.uploaderType || spec.datamover || 'kopia';
   const [why] = [
@@ -104,6 +130,12 @@ async function judged(site: Site, from: string, { kind, metadata, spec, status }
   if (why !== undefined) return { name, takenAt, why: vendorWords(why) };
   return {
     ...{ name, takenAt, claimUid: metadata.labels['velero.io/pvc-uid'] ?? null },
-    from: { kind, namespace: from, location, snapshotId: status.snapshotID, sizeBytes: status.progress?.totalBytes ?? 0 },
+    from: {
+      kind,
+      namespace: from,
+      location,
+      snapshotId: status.snapshotID,
+      sizeBytes: status.progress?.totalBytes ?? 0,
+    },
   };
 }

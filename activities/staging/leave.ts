@@ -25,7 +25,11 @@ export async function moveVolume({ port, pace }: Site, input: MoveVolumeInput): 
   const target = `claim ${namespace}/${name}`;
   if (to === 'claim') {
     await port.remove(kinds.pod, pod);
-    await waitWorkloadQuiet(port, { ...input, namespace: from, volumeName: null, completedPodsCount: false, limitSeconds }, pace);
+    await waitWorkloadQuiet(
+      port,
+      { ...input, namespace: from, volumeName: null, completedPodsCount: false, limitSeconds },
+      pace,
+    );
   }
   const claim = await port.read(kinds.claim, { namespace, name }, pace.signal());
   if (claim === null || (to === 'claim' && madeBy(claim) !== input.recoveryId))
@@ -39,7 +43,10 @@ export async function moveVolume({ port, pace }: Site, input: MoveVolumeInput): 
     const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
     await change(port, volume, {
       ...retainPatch(input, former),
-      spec: { persistentVolumeReclaimPolicy: to === 'claim' ? 'Retain' : former, claimRef: { namespace, uid, resourceVersion: null } },
+      spec: {
+        persistentVolumeReclaimPolicy: to === 'claim' ? 'Retain' : former,
+        claimRef: { namespace, uid, resourceVersion: null },
+      },
     });
   }
   await port.patch(kinds.claim, claim.metadata, markPatch(input.recoveryId), { uid });
@@ -51,7 +58,8 @@ export async function removeStaging({ port, pace }: Site, input: StagingPlace): 
   await poll(pace, limitSeconds, 'not-yet', async () => {
     const found = await port.read(kinds.namespace, { name }, pace.signal());
     if (found === null) return { done: true };
-    if (madeBy(found) !== input.recoveryId) throw new RekindleError('drifted', `namespace ${name} was created by somebody else`);
+    if (madeBy(found) !== input.recoveryId)
+      throw new RekindleError('drifted', `namespace ${name} was created by somebody else`);
     const { uid = '', deletionTimestamp } = found.metadata;
     if (deletionTimestamp === undefined) await port.remove(kinds.namespace, { name }, { uid });
     return { missing: `namespace ${name} is being deleted` };
@@ -60,7 +68,8 @@ export async function removeStaging({ port, pace }: Site, input: StagingPlace): 
   for (const volume of await port.list<PersistentVolume>(kinds.volume, {}, pace.signal())) {
     const { claimRef, persistentVolumeReclaimPolicy: policy } = volume.spec;
     if (claimRef?.namespace !== name || policy === 'Delete') continue;
-    if (volume.metadata.name === `pvc-${claimRef.uid}`) await change(port, volume, { spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+    if (volume.metadata.name === `pvc-${claimRef.uid}`)
+      await change(port, volume, { spec: { persistentVolumeReclaimPolicy: 'Delete' } });
     else kept.push(volume.metadata.name);
   }
   return kept;

@@ -32,7 +32,12 @@ export function stagingPod({ claim, from, volume, zones }: Staging, { image, wor
     volumeMounts: [{ name: podVolume, mountPath: `/restores/${podVolume}` }],
   };
   // The node agent writes only while an init container of this name runs.
-  const helper = { name: 'restore-wait', image: agent?.containers?.[0]?.image, command: ['/velero-restore-helper'], args: [ownerUid] };
+  const helper = {
+    name: 'restore-wait',
+    image: agent?.containers?.[0]?.image,
+    command: ['/velero-restore-helper'],
+    args: [ownerUid],
+  };
   return {
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 1,
@@ -41,7 +46,9 @@ export function stagingPod({ claim, from, volume, zones }: Staging, { image, wor
     affinity: affinityOf(workload, zones),
     initContainers: agent === null ? [] : [{ ...container, ...helper }],
     containers: [{ ...container, name: 'mount', image, command: ['sleep', '2147483647'] }],
-    volumes: [{ name: podVolume, ...(volume === null ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: claim } }) }],
+    volumes: [
+      { name: podVolume, ...(volume === null ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: claim } }) },
+    ],
   };
 }
 
@@ -49,6 +56,9 @@ function affinityOf(workload: PodSpec | null, zones: readonly string[]): PodSpec
   const own = workload?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   if (own === undefined && zones.length === 0) return {};
   const inZones = zones.length === 0 ? [] : [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: zones }];
-  const nodeSelectorTerms = (own ?? [{}]).map((term) => ({ ...term, matchExpressions: [...(term.matchExpressions ?? []), ...inZones] }));
+  const nodeSelectorTerms = (own ?? [{}]).map((term) => ({
+    ...term,
+    matchExpressions: [...(term.matchExpressions ?? []), ...inZones],
+  }));
   return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
 }

@@ -7,9 +7,10 @@ import { madeBy, recoveryMarks } from '../kubernetes/marks.ts';
 import type { PodSpec, Workload } from '../kubernetes/objects.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
 import { importedPair } from '../snapshots/objects.ts';
+import type { KopiaCopy } from '../velero/contract.ts';
 import { holdMethodOf } from '../workloads/hold-methods.ts';
 import { templateOf } from '../workloads/workload-reference.ts';
-import type { DriverCopy, KastenCopy, KopiaCopy, StagingInput } from './contract.ts';
+import type { DriverCopy, KastenCopy, StagingInput } from './contract.ts';
 import { podVolume, stagingPod } from './pod.ts';
 import { requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
 
@@ -18,7 +19,12 @@ const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');
 interface Scratch extends Site {
   readonly input: StagingInput;
   /** The scratch namespace: what lies outside of it and names it as its owner is collected with it. */
-  readonly owner: { readonly apiVersion: 'v1'; readonly kind: 'Namespace'; readonly name: string; readonly uid: string };
+  readonly owner: {
+    readonly apiVersion: 'v1';
+    readonly kind: 'Namespace';
+    readonly name: string;
+    readonly uid: string;
+  };
 }
 
 export async function startStaging(site: Site, input: StagingInput): Promise<void> {
@@ -41,7 +47,11 @@ async function byVelero(scratch: Scratch, from: KopiaCopy): Promise<void> {
   await ensureClaim(scratch, from.kind === 'moved' ? { selector } : {});
   const pod = { kind: 'Pod', ...stagingRef(input), uid: await ensurePod(scratch) };
   await ensure(scratch, requestKinds[from.kind], {
-    metadata: { ...veleroRequestRef(scratch, owner.uid), ownerReferences: [owner], labels: { 'velero.io/pod-uid': pod.uid } },
+    metadata: {
+      ...veleroRequestRef(scratch, owner.uid),
+      ownerReferences: [owner],
+      labels: { 'velero.io/pod-uid': pod.uid },
+    },
     spec: {
       ...{ backupStorageLocation: from.location, sourceNamespace: from.namespace, snapshotID: from.snapshotId },
       ...(from.kind === 'files'
@@ -71,10 +81,18 @@ async function byKasten(scratch: Scratch, { content, digest, profile }: KastenCo
 
 async function byDriver(scratch: Scratch, { driver, snapshotHandle }: DriverCopy): Promise<void> {
   const { input, owner } = scratch;
-  const { content, snapshot } = importedPair({ ...input, namespace: owner.name, driver, snapshotHandle, sourceVolumeMode: 'Filesystem' }, null);
-  await ensure(scratch, kinds.volumeSnapshotContent, { ...content, metadata: { ...content.metadata, ownerReferences: [owner] } });
+  const { content, snapshot } = importedPair(
+    { ...input, namespace: owner.name, driver, snapshotHandle, sourceVolumeMode: 'Filesystem' },
+    null,
+  );
+  await ensure(scratch, kinds.volumeSnapshotContent, {
+    ...content,
+    metadata: { ...content.metadata, ownerReferences: [owner] },
+  });
   await ensure(scratch, kinds.volumeSnapshot, snapshot);
-  await ensureClaim(scratch, { dataSource: { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: snapshot.metadata.name } });
+  await ensureClaim(scratch, {
+    dataSource: { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: snapshot.metadata.name },
+  });
   await ensurePod(scratch);
 }
 
@@ -87,11 +105,14 @@ async function ensureClaim(scratch: Scratch, source: object): Promise<void> {
 }
 
 /** Returns its uid. */
-export async function ensurePod(scratch: Omit<Scratch, 'owner'> & { readonly owner: { readonly uid: string } }): Promise<string> {
+export async function ensurePod(
+  scratch: Omit<Scratch, 'owner'> & { readonly owner: { readonly uid: string } },
+): Promise<string> {
   const { input, image, owner, veleroNamespace: namespace } = scratch;
   const { like, from } = input;
   const workload = like === null ? null : await podSpecOf(scratch, holdMethodOf(like.kind).kind, like);
-  const agent = from.kind === 'files' ? await podSpecOf(scratch, kinds.daemonSet, { namespace, name: 'node-agent' }) : null;
+  const agent =
+    from.kind === 'files' ? await podSpecOf(scratch, kinds.daemonSet, { namespace, name: 'node-agent' }) : null;
   const spec = stagingPod(input, { image, workload, agent, ownerUid: owner.uid });
   return ensure(scratch, kinds.pod, { metadata: stagingRef(input), spec });
 }
@@ -104,12 +125,17 @@ async function podSpecOf({ port, pace }: Site, of: Kind, ref: ObjectRef): Promis
 }
 
 /** Returns its uid. */
-async function ensure({ port, pace, input }: Omit<Scratch, 'owner'>, of: Kind, object: KubernetesObject): Promise<string> {
+async function ensure(
+  { port, pace, input }: Omit<Scratch, 'owner'>,
+  of: Kind,
+  object: KubernetesObject,
+): Promise<string> {
   const metadata = { ...object.metadata, annotations: recoveryMarks(input) };
   const found = (await port.read(of, metadata, pace.signal())) ?? (await port.create(of, { ...object, metadata }));
   // K10 keeps its objects by itself, and is not known to keep their annotations.
   if (madeBy(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
     throw new RekindleError('drifted', `${of.kind} ${metadata.name} was created by somebody else`);
-  if (found.metadata.deletionTimestamp !== undefined) throw new RekindleError('not-yet', `${of.kind} ${metadata.name} is being deleted`);
+  if (found.metadata.deletionTimestamp !== undefined)
+    throw new RekindleError('not-yet', `${of.kind} ${metadata.name} is being deleted`);
   return found.metadata.uid ?? '';
 }

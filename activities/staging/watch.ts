@@ -13,7 +13,10 @@ import { requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts
 import { ensurePod } from './start.ts';
 
 /** Waits for the end; at the limit, answers with the last state that was seen. */
-export async function watchStaging(site: Site, input: StagingInput & { readonly limitSeconds: number }): Promise<StagingState> {
+export async function watchStaging(
+  site: Site,
+  input: StagingInput & { readonly limitSeconds: number },
+): Promise<StagingState> {
   let last: StagingState = { outcome: 'running', detail: 'the API does not answer', volumeName: null };
   try {
     return await poll(site.pace, input.limitSeconds, 'not-yet', async () => {
@@ -48,7 +51,8 @@ async function look(site: Site, input: StagingInput): Promise<StagingState> {
     throw new RekindleError('drifted', `the claim was bound to ${volumeName}, which was not made from the snapshot`);
   }
   const unplaced = pod?.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
-  const state = unplaced === undefined ? (pod?.status?.phase ?? 'not created') : vendorWords(unplaced.message ?? 'not scheduled');
+  const state =
+    unplaced === undefined ? (pod?.status?.phase ?? 'not created') : vendorWords(unplaced.message ?? 'not scheduled');
   return { outcome: 'running', detail: `${tool.detail}; pod ${namespace}/${ref.name}: ${state}`, volumeName };
 }
 
@@ -63,15 +67,22 @@ async function toolState(site: Site, input: StagingInput, uid: string): Promise<
   }
   if (input.from.kind === 'snapshot') {
     const name = importedName(input.recoveryId, { ...ref, name: input.claim });
-    const { readyToUse = false, error } = (await port.read<VolumeSnapshot>(of, { ...ref, name }, pace.signal()))?.status ?? {};
+    const { readyToUse = false, error } =
+      (await port.read<VolumeSnapshot>(of, { ...ref, name }, pace.signal()))?.status ?? {};
     // The snapshot controller retries after an error.
-    return { outcome: outcomeOf(readyToUse, false), detail: `VolumeSnapshot: ${readyToUse ? 'ready' : vendorWords(error?.message ?? 'not ready')}` };
+    return {
+      outcome: outcomeOf(readyToUse, false),
+      detail: `VolumeSnapshot: ${readyToUse ? 'ready' : vendorWords(error?.message ?? 'not ready')}`,
+    };
   }
   const request = await port.read(of, veleroRequestRef(site, uid), pace.signal());
   if (request === null) throw new RekindleError('drifted', `the ${of.kind} for namespace ${ref.namespace} was deleted`);
   const { phase = 'New', message, progress } = fieldsOf(request.status);
   const detail = `${of.kind} is ${phase} after ${fieldsOf(progress).bytesDone ?? 0} bytes${message ? `: ${message}` : ''}`;
-  return { outcome: outcomeOf(phase === 'Completed', phase === 'Failed' || phase === 'Canceled'), detail: vendorWords(detail, 900) };
+  return {
+    outcome: outcomeOf(phase === 'Completed', phase === 'Failed' || phase === 'Canceled'),
+    detail: vendorWords(detail, 900),
+  };
 }
 
 function outcomeOf(succeeded: boolean, ended: boolean): StagingState['outcome'] {

@@ -14,6 +14,17 @@ export interface BackupStore {
   readonly prefix?: string;
 }
 
+/** In a kopia repository of Velero: `files` by a file-system backup, `moved` by the data mover from a CSI snapshot. */
+export interface KopiaCopy {
+  readonly kind: 'files' | 'moved';
+  /** Each namespace has its own repository. */
+  readonly namespace: string;
+  readonly location: string;
+  /** kopia's id, which pins the content. */
+  readonly snapshotId: string;
+  readonly sizeBytes: number;
+}
+
 /** `ended` alone is terminal; `unknown` is a phase that this version does not know, and is waited out like `running`. */
 export type RunStanding = 'running' | 'ended' | 'unknown';
 

@@ -108,9 +108,7 @@ const every = {
         .describe('Accounts that share their snapshots with the account of the cluster.'),
     })
     .optional()
-    .describe(
-      'Where else copies of EBS snapshots are looked for. volume-rebind copies one back after an approval.',
-    ),
+    .describe('Where else copies of EBS snapshots are looked for. volume-rebind copies one back after an approval.'),
   configBackup: z
     .strictObject({
       recipients: z

@@ -12,5 +12,7 @@ export const drillsSchema = z.strictObject({
     ),
   probeImage: text
     .optional()
-    .describe('Image with a shell and `nc`, for drills in this cluster and for pods that mount a restored copy; default: busybox of Docker Hub.'),
+    .describe(
+      'Image with a shell and `nc`, for drills in this cluster and for pods that mount a restored copy; default: busybox of Docker Hub.',
+    ),
 });

@@ -16,7 +16,7 @@ rules:
   # Its volume is deleted with it, even where the class says Retain.
   - apiGroups: [""]
     resources: [persistentvolumes]
-    verbs: [list, patch]
+    verbs: [get, list, patch]
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots, volumesnapshotcontents]
     verbs: [get, create]

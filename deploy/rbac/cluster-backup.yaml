@@ -18,7 +18,7 @@ rules:
     resources: [cephclusters]
     verbs: [list]
   - apiGroups: [config.kio.kasten.io]
-    resources: [policies]
+    resources: [policies, profiles]
     verbs: [list]
   - apiGroups: [apps.kio.kasten.io]
     resources: [restorepoints, restorepointcontents]

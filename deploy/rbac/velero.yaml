@@ -48,13 +48,14 @@ metadata:
   name: rekindle-velero-backup
   namespace: velero
 rules:
+  # `patch` postpones the expiry of a last good copy.
   - apiGroups: [velero.io]
     resources: [backups]
-    verbs: [create]
+    verbs: [create, patch]
   - apiGroups: [velero.io]
     resources: [schedules]
     verbs: [create, patch, delete]
-  # Policies of volumes.
+  # Policies of volumes, and the results of restore tests.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, create, patch, delete]

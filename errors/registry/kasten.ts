@@ -1,6 +1,6 @@
 import { type CodeEntry, permanent, refusal } from '../code-entry.ts';
 
-/** Codes of restores by Kasten K10. */
+/** Codes of backups and restores by Kasten K10. */
 export const kastenCodes = {
   'kasten-not-installed': refusal('Install K10 and recover its catalogue, or restore from Velero with `tool: velero`.'),
   'kasten-down': refusal(
@@ -11,6 +11,9 @@ export const kastenCodes = {
   ),
   'kasten-profile-unusable': refusal(
     'Create or repair the location profile until K10 validates it, or name one that reaches the same export with `profile`.',
+  ),
+  'kasten-policy-unusable': refusal(
+    'Create or repair the policy in K10, or correct `policies.kasten` of the inventory.',
   ),
   'option-not-supported': refusal(
     'Leave out the named option, or restore with the tool that has it; nothing was changed.',

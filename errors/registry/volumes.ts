@@ -33,7 +33,9 @@ export const volumeCodes = {
   'no-snapshot': refusal('Name a snapshot with `snapshotId`, or restore from a backup with namespace-restore.'),
   'snapshot-unknown': refusal('Name a snapshot that is there in the region and account of the cluster.'),
   'snapshot-ambiguous': refusal('Look at the named snapshots and start again with the right one as `snapshotId`.'),
-  'snapshot-foreign-account': refusal('Add the account to `snapshotCopies.accounts` of the inventory, or copy the snapshot yourself and name the copy.'),
+  'snapshot-foreign-account': refusal(
+    'Add the account to `snapshotCopies.accounts` of the inventory, or copy the snapshot yourself and name the copy.',
+  ),
   'snapshot-foreign-cluster': refusal('If it is the right one all the same, name it with `snapshotId`.'),
   'snapshot-not-completed': refusal('Wait until the snapshot is completed, or name another with `snapshotId`.'),
   'snapshot-archived': refusal('Restore the snapshot from the archive tier, which takes hours, or name another.'),

@@ -5,10 +5,6 @@ export const otherAccountId = '999988887777';
 /** The region whose calls get AWS's semantics; calls for another region go to moto as they are, except DescribeSnapshots. */
 export const homeRegion = 'us-east-1';
 
-/** Where the inventory looks for snapshots with `up --with snapshot-copies`. */
-export const copyRegion = 'eu-west-1';
-export const sharingAccountId = '444455556666';
-
 /** Those of Rekindle; each cluster's Velero has one of its own. */
 export const buckets = {
   artefacts: { name: 'rekindle-artefacts', objectLock: true },

@@ -54,6 +54,11 @@ const withoutClaim: MatchExpression = {
   operator: 'DoesNotExist',
 };
 
+const withoutFiles: MatchExpression = {
+  key: '.spec.initContainers.[]? | select(.name == "restore-wait") | .name',
+  operator: 'DoesNotExist',
+};
+
 const nodeConditions = `{{ $now := Now }}
 conditions:
 {{ range NodeConditions }}
@@ -190,6 +195,7 @@ export function kwokConfiguration(workDir: string): object[] {
       [
         alive,
         ...simple,
+        withoutFiles,
         withoutClaim,
         { key: '.status.phase', operator: 'In', values: ['Pending'] },
         { key: readyStatus, operator: 'NotIn', values: ['True'] },

@@ -32,18 +32,23 @@ const savedKinds = (['configMaps', 'secrets', 'services', 'claims', 'statefulSet
   (name) => resources[name],
 );
 
-export async function runAction(acting: Acting, entry: Entry): Promise<void> {
+export async function runAction(
+  acting: Acting,
+  entry: Entry,
+  act = entry.object.kind === served.backups.kind ? backUp : restore,
+): Promise<void> {
   const { object } = entry;
   object.status = { state: 'Running', progress: 0 };
   try {
-    await (object.kind === served.backups.kind ? backUp : restore)(acting, entry);
+    await act(acting, entry);
     object.status = { state: entry.cancelled ? 'Cancelled' : 'Complete', progress: 100 };
   } catch (error) {
     const cause = JSON.stringify({ message: 'Failure in planned phase', cause: { message: (error as Error).message } });
     object.status = { state: 'Failed', progress: 100, error: { message: 'Job failed to be executed', cause } };
-    entry.details = {
-      actionDetails: { phases: [{ name: 'Restoring Application Components', attempt: 3, state: 'failed' }] },
-    };
+    if (act === restore)
+      entry.details = {
+        actionDetails: { phases: [{ name: 'Restoring Application Components', attempt: 3, state: 'failed' }] },
+      };
   }
   acting.catalogue.save();
 }

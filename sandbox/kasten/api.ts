@@ -3,6 +3,7 @@ import { KubernetesError } from '../controllers/kubernetes/kubernetes-error.ts';
 import type { Resource } from '../controllers/kubernetes/resource.ts';
 import { type Acting, runAction } from './actions.ts';
 import { type KastenObject, served } from './catalogue.ts';
+import { runPolicy } from './policies.ts';
 
 const route = /^\/apis\/([^/]+\/v1alpha1)(?:\/namespaces\/([^/]+))?(?:\/([^/]+))?(?:\/([^/]+))?(\/details)?$/;
 
@@ -60,6 +61,6 @@ function create(acting: Acting, of: Resource, given: KastenObject): object {
     throw new KubernetesError(422, 'Invalid', 'the namespace of the action must be its targetNamespace');
   }
   const entry = catalogue.add(of, { ...given, status: { state: 'Pending' } });
-  setImmediate(() => void runAction(acting, entry));
+  setImmediate(() => void runAction(acting, entry, of === served.runs ? runPolicy : undefined));
   return entry.object;
 }

@@ -15,6 +15,9 @@ export const served = {
   contents: resource(apps, 'RestorePointContent', 'restorepointcontents', false),
   backups: resource(actions, 'BackupAction', 'backupactions'),
   restores: resource(actions, 'RestoreAction', 'restoreactions'),
+  runs: resource(actions, 'RunAction', 'runactions'),
+  exports: resource(actions, 'ExportAction', 'exportactions'),
+  imports: resource(actions, 'ImportAction', 'importactions'),
   cancels: resource(actions, 'CancelAction', 'cancelactions'),
 } as const;
 

@@ -75,6 +75,7 @@ export function kastenPart(cluster: string): ManagedPart {
 
     async wipe(context) {
       rmSync(context.path('kasten', `${cluster}.json`), { force: true });
+      rmSync(context.path('kasten', 'exports'), { recursive: true, force: true });
     },
   };
 }

@@ -16,7 +16,12 @@ export async function runNodeAgent(access: ClusterAccess, node: string): Promise
   const metadata = { namespace, name };
   await api.ensure(resources.configMaps, {
     metadata,
-    data: { config: JSON.stringify({ podAnnotations: annotations }) },
+    data: {
+      config: JSON.stringify({
+        podAnnotations: annotations,
+        loadAffinity: [{ nodeSelector: { matchLabels: withAgent } }],
+      }),
+    },
   });
   await api.ensure(resources.daemonSets, daemonSet(access));
   await api.patch(resources.nodes, { name: node }, { metadata: { labels: withAgent } });

@@ -85,7 +85,11 @@ export class FakeEc2Region implements Ec2Region {
     return this.tiering.get(snapshotId) ?? null;
   }
 
-  async fetchSnapshot({ kind, snapshotId }: SnapshotFetch, tags: Ec2Snapshot['tags'], dryRun: boolean): Promise<string> {
+  async fetchSnapshot(
+    { kind, snapshotId }: SnapshotFetch,
+    tags: Ec2Snapshot['tags'],
+    dryRun: boolean,
+  ): Promise<string> {
     if (dryRun) return snapshotId;
     this.effects.push(`${kind} ${snapshotId}`);
     if (kind === 'copy') return this.addSnapshot({ tags, state: 'pending' }).snapshotId;

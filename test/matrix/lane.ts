@@ -12,6 +12,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { replay } from '../replay/replay.ts';
 import { recordIfAsked } from '../replay/stored-histories.ts';
 import { plainHistory } from '../worlds/decoded-histories.ts';
+import { withAdditions } from '../worlds/own-inventory.ts';
 import { describeCase, type MatrixCase } from './matrix-case.ts';
 import type { BrokenWorld, Ground, Situation } from './scenario-matrix.ts';
 import { startWorkerProcess, type WorkerProcess } from './worker-process.ts';
@@ -104,7 +105,8 @@ function start(
   const [slug] = slugs;
   // At the border of two scenarios it needs what both need.
   const rights = slugs.size === 1 && slug !== undefined ? lane.rights.get(slug) : {};
-  const env = { ...lane.temporal.env, ...rights };
+  const additions = [planned, finishing].flatMap((one) => one?.situation.inventory?.(one.name) ?? []);
+  const env = withAdditions({ ...lane.temporal.env, ...rights }, additions);
   if (planned === undefined) return startWorkerProcess(env, logFile);
   const { activity, point, call, write } = planned.planned;
   const workflowId = struck(planned);

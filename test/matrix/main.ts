@@ -67,12 +67,11 @@ async function main(): Promise<number> {
     for (const problem of problems) console.log(`    ${problem.replaceAll('\n', '\n    ')}`);
   };
   const outcomes: CaseOutcome[] = [];
-  const grounds = new Set([
-    ...[...cases, ...losses].map(({ matrix }) => matrix.hosts),
-    ...(storms.length > 0 ? [stormHosts] : []),
-  ]);
-  for (const hosts of grounds) {
-    const here = ({ matrix }: StoreLoss) => matrix.hosts === hosts;
+  const groundOf = ({ matrix }: StoreLoss) => (matrix.apart ? matrix : matrix.hosts);
+  const grounds = new Set([...[...cases, ...losses].map(groundOf), ...(storms.length > 0 ? [stormHosts] : [])]);
+  for (const ground of grounds) {
+    const hosts = typeof ground === 'object' ? ground.hosts : ground;
+    const here = (one: StoreLoss) => groundOf(one) === ground;
     outcomes.push(...(await onGround(cases.filter(here), losses.filter(here), hosts, storms, done)));
   }
   const failed = outcomes.filter(({ problems }) => problems.length > 0).length;

@@ -207,6 +207,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     createRestore: byVelero,
     watchRestore: [...byVelero, { situation: 'local-volume', points: ['effect'] }],
     judgeRestored: [...gone, { situation: 'tampered-files', points: ['effect'] }],
+    watchStaging: [{ situation: 'tampered-verified-files', points: ['effect'] }],
+    removeStaging: [{ situation: 'verified-files', points: ['effect'] }],
     releaseWebhooks: gone,
     removeResourceModifiers: byVelero,
     waitRestoredReady: gone,

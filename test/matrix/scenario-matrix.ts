@@ -1,3 +1,4 @@
+import type { InventoryFile } from '../../config/schema.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
@@ -31,6 +32,8 @@ export interface Situation {
   readonly cancelledIn?: string;
   /** What the sandbox must have beyond the usual, where that is other than for the rest of the matrix. */
   readonly extras?: readonly string[];
+  /** What the inventory says of `prod` beyond the usual, for the world of that name. */
+  inventory?(name: string): Pick<InventoryFile['clusters'][string], 'policies' | 'snapshotCopies'>;
   /** Makes the world and breaks it. `name` is unique and fit for a namespace. */
   prepare(ground: Ground, name: string): Promise<BrokenWorld>;
 }
@@ -54,6 +57,8 @@ export interface ScenarioMatrix<SituationName extends string = string> {
    * sandbox that all share.
    */
   readonly hosts?: number;
+  /** These cases share their sandbox with no others: they set a part of it up differently. */
+  readonly apart?: true;
   /** What the sandbox must have beyond the usual, such as `dr`. Default nothing. */
   readonly extras?: readonly string[];
   readonly situations: Readonly<Record<SituationName, Situation>>;

@@ -1,6 +1,9 @@
 import { slugs } from '../../contracts/catalogue.ts';
+import { matrix as backupPolicies } from './backup-policies.ts';
 import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
+import { matrix as movedData } from './moved-data.ts';
+import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 
@@ -10,6 +13,9 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   chaosDrills,
   etcdWhole,
   runbook,
+  rebindSources,
+  backupPolicies,
+  movedData,
 ];
 
 async function load(slug: string): Promise<ScenarioMatrix> {

@@ -171,6 +171,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     runCheck: [{ situation: 'with-database' }],
     releaseScopes: everyTime,
     saveReport: everyTime,
+    findMirroredPools: withDriverSnapshot,
     importClusterSnapshot: withDriverSnapshot,
     waitClusterSnapshotReady: withDriverSnapshot,
     removeImportedSnapshot: withDriverSnapshot,

@@ -11,6 +11,7 @@ import { holdAnnotation, recoveryAnnotation } from '../../activities/kubernetes/
 import type { Snapshot } from '../../sandbox/controllers/csi/snapshot-objects.ts';
 import { volumeSource } from '../../sandbox/controllers/csi/volume-source.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
+import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { readMark } from '../../sandbox/seed/light-workloads.ts';
 import { readOrders } from '../../sandbox/seed/orders-table.ts';
@@ -124,4 +125,18 @@ async function leftBehind({ api }: ClusterAccess, world: ClaimWorld, bound: stri
 
 function isHeld(object: KubernetesObject): boolean {
   return object.metadata?.annotations?.[holdAnnotation] !== undefined;
+}
+
+/** The scratch namespace is gone, and its volumes and snapshot objects follow it. */
+export async function stagingProblems({ api }: ClusterAccess, recoveryId: string): Promise<string[]> {
+  const name = `rekindle-staging-${recoveryId}`;
+  if (await api.find(resources.namespaces, { name })) return [`namespace ${name} is left`];
+  const gone = async () => {
+    const lists = await Promise.all([api.list(resources.volumes), api.list(resources.snapshotContents)]);
+    return !JSON.stringify(lists).includes(`"namespace":"${name}"`);
+  };
+  return waitFor(`the end of the volumes of ${name}`, gone, { timeoutMs: 150_000, intervalMs: 1_000 }).then(
+    () => [],
+    (error) => [String(error)],
+  );
 }

@@ -7,6 +7,7 @@ import {
   mishapAnnotation,
   served,
 } from '../../sandbox/kasten/catalogue.ts';
+import type { Policy } from '../../sandbox/kasten/policies.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 
@@ -32,4 +33,21 @@ export async function validProfile({ api }: ClusterAccess, name: string) {
 /** The states of the RestoreActions of a namespace, oldest first. */
 export async function restoreStates({ api }: ClusterAccess, namespace: string): Promise<unknown[]> {
   return (await api.list<KastenObject>(served.restores, { namespace })).items.map(({ status }) => status?.state);
+}
+
+/** A daily policy named after the namespace, which saves and exports it or imports it. */
+export async function kastenPolicy(access: ClusterAccess, namespace: string, does: 'export' | 'import'): Promise<void> {
+  const transfer = { profile: await validProfile(access, namespace), receiveString: `key-of-${namespace}` };
+  const spec =
+    does === 'import'
+      ? { actions: [{ action: does, importParameters: transfer }] }
+      : {
+          selector: { matchLabels: { 'k10.kasten.io/appNamespace': namespace } },
+          actions: [{ action: 'backup' }, { action: does, exportParameters: transfer }],
+        };
+  await access.api.create<Policy>(configured.policies, {
+    metadata: { namespace: kastenNamespace, name: namespace },
+    spec: { frequency: '@daily', ...spec },
+    status: { validation: 'Success' },
+  });
 }

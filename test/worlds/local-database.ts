@@ -11,19 +11,20 @@ import { credentialsSecret, databaseStatefulSet } from '../../sandbox/seed/datab
 import { writeOrders } from '../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../sandbox/seed/pod-database.ts';
 import { readyPods } from '../../sandbox/seed/wait-for-workload.ts';
-import { removeNodeAgents, runNodeAgent } from '../../sandbox/velero/node-agent.ts';
+import { useNodeAgent } from './kopia-world.ts';
 import { nodeWorld, worldKey } from './node-world.ts';
 import { deleteNamespace, openPort, takeBackup } from './restore-world.ts';
 
-/** They share the DaemonSet, which other tests must not meet. */
-let worlds = 0;
-
 /** Backup, storage class and group of nodes are named after the namespace. */
-export async function lostLocalDatabase(sandbox: Sandbox, access: ClusterAccess, namespace: string) {
+export async function lostLocalDatabase(
+  sandbox: Sandbox,
+  access: ClusterAccess,
+  namespace: string,
+  lost: 'namespace' | 'node' = 'namespace',
+) {
   const { api, context, cluster } = access;
   const port = openPort(sandbox);
   const pod = { cluster, namespace, name: 'db-0' };
-  worlds += 1;
   const nodes = await nodeWorld(sandbox, access, namespace);
   const [first = '', second = ''] = nodes.instances.map(nodes.nodeOf);
   await api.create<V1StorageClass>(resources.storageClasses, {
@@ -48,19 +49,17 @@ export async function lostLocalDatabase(sandbox: Sandbox, access: ClusterAccess,
   if (backup.phase !== 'Completed') throw new Error(`the file-system backup ended ${JSON.stringify(backup)}`);
 
   await access.front.endInstance(nodes.instances[0] ?? '', 'terminated');
-  await api.delete(resources.statefulSets, { namespace, name: 'db' });
+  if (lost === 'namespace') await api.delete(resources.statefulSets, { namespace, name: 'db' });
   await api.delete(resources.pods, pod, { gracePeriodSeconds: 0 });
-  await deleteNamespace(port, namespace);
-  await lostDisk.remove();
+  if (lost === 'namespace') await deleteNamespace(port, namespace);
   const newDisk = await addDisk(access, namespace, second);
+  await lostDisk.remove();
   return {
     ...{ table, pod, survivor: second },
     async remove() {
       await deleteNamespace(port, namespace);
       await newDisk.remove();
       await api.delete(resources.storageClasses, { name: namespace });
-      worlds -= 1;
-      if (worlds === 0) await removeNodeAgents(access);
       await nodes.remove();
     },
   };
@@ -70,7 +69,7 @@ async function addDisk(access: ClusterAccess, storageClassName: string, node: st
   const name = `${storageClassName}-${node}`;
   const path = join(volumeRoots(access.context).local, name);
   mkdirSync(path, { recursive: true });
-  await runNodeAgent(access, node);
+  const releaseAgent = await useNodeAgent(access, node);
   const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }];
   await access.api.create<V1PersistentVolume>(resources.volumes, {
     metadata: { name },
@@ -83,6 +82,7 @@ async function addDisk(access: ClusterAccess, storageClassName: string, node: st
     async remove() {
       await access.api.delete(resources.volumes, { name });
       rmSync(path, { recursive: true, force: true, maxRetries: 5 });
+      await releaseAgent();
     },
   };
 }

@@ -4,6 +4,7 @@ import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
 import { claimsWithData, exposedClaims, silentSources } from './exposed-claims.ts';
 import type { PointFacts } from './facts.ts';
 import type { FoundPoint } from './found-point.ts';
+import { withLatePolicies } from './kasten-points.ts';
 import { pointsOf } from './points.ts';
 
 /** Temporal takes 2 MiB a message. */
@@ -35,7 +36,7 @@ export function judgeBackups(
   return {
     ...{ version: 1, cluster, namespace, claim, madeAt: new Date(now).toISOString() },
     velero: veleroInWords(health),
-    tools: facts.tools.kind === 'answer' ? facts.tools.answer.tools : [],
+    tools: facts.tools.kind === 'answer' ? withLatePolicies(facts.tools.answer.tools, facts) : [],
     points: points.slice(0, mostPoints).map(({ certain: _judged, ofVolume: _known, isCopy: _copied, ...point }) => ({
       ...point,
       ageSeconds: ageOf(point, now),

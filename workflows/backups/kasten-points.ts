@@ -1,23 +1,50 @@
+import type { InstalledTool } from '../../activities/backup-tools/contract.ts';
 import type { KastenPoint } from '../../activities/kasten/contract.ts';
 import type { PointFacts } from './facts.ts';
 import { type FoundPoint, nowhere } from './found-point.ts';
+
+const mostNamed = 5;
 
 /** Restore points of Kasten K10: of namespaces, with whatever its policies save of their volumes. Pure. */
 export function kastenPoints({ kasten }: PointFacts): readonly FoundPoint[] {
   return kasten.kind === 'answer' ? kasten.answer.points.map(pointOf) : [];
 }
 
-function pointOf({ namespace, name, content, listed, exported, takenAt, sizeBytes }: KastenPoint): FoundPoint {
+function pointOf(point: KastenPoint): FoundPoint {
+  const { namespace, name, exported, imported = false, takenAt, sizeBytes } = point;
   return {
     ...{ kind: 'k10-restore-point', name, maker: null, claim: null, namespaces: [namespace], takenAt, sizeBytes },
     // An export lies where its profile says, which may be the region of the cluster.
-    ...{ ...nowhere, domain: exported ? 'unknown' : 'storage' },
-    ...{ usable: content !== null, because: noteOn(content, listed), certain: true, provedAt: null },
+    ...{ ...nowhere, domain: exported || imported ? 'unknown' : 'storage' },
+    ...{ usable: isUsablePoint(point), because: noteOn(point), certain: !imported, provedAt: null },
   };
 }
 
-function noteOn(content: string | null, listed: boolean): string {
+/** Pure. */
+export function isUsablePoint({ content, obstacle }: KastenPoint): boolean {
+  return content !== null && obstacle === undefined;
+}
+
+/** The tools, with K10 unhealthy where a policy does not keep its frequency. Pure. */
+export function withLatePolicies(tools: readonly InstalledTool[], { kasten }: PointFacts): readonly InstalledTool[] {
+  const late = (kasten.kind === 'answer' ? (kasten.answer.policies ?? []) : []).filter(
+    ({ overdueSince }) => overdueSince !== null,
+  );
+  const named = late
+    .slice(0, mostNamed)
+    .map(({ name, overdueSince }) => `${name} since ${overdueSince}`)
+    .join(', ');
+  return tools.map((one) =>
+    one.tool === 'kasten-k10' && late.length > 0
+      ? { ...one, healthy: false, detail: `${one.detail}; ${late.length} overdue: ${named}` }
+      : one,
+  );
+}
+
+function noteOn({ content, listed, obstacle, imported }: KastenPoint): string {
   if (content === null) return 'K10 no longer has its content';
+  if (obstacle !== undefined) return obstacle;
+  if (imported) return 'it was imported from another cluster: namespace-restore takes it only by its name';
   return listed
     ? 'namespace-restore has K10 restore it'
     : 'its RestorePoint is gone: namespace-restore makes one for this content';

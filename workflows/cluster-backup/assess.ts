@@ -1,12 +1,15 @@
 import { patched } from '@temporalio/workflow';
 import type { SavedVolume } from '../../activities/backups/contract.ts';
+import type { BackupPolicyFacts } from '../../activities/inventory/contract.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
+import { listKastenPoints } from '../backups/proxies.ts';
 import { savedByCovering } from '../backups/saved-by-covering.ts';
 import { seeCopies } from '../backups/see-copies.ts';
+import { asked } from '../recovery/asked.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { judgeHealth } from '../velero/judge-health.ts';
 import type { ClusterBackupInput } from './contract.ts';
-import type { BackupFacts } from './facts.ts';
+import type { BackupFacts, KastenFacts } from './facts.ts';
 import {
   findSnapshots,
   limits,
@@ -21,10 +24,11 @@ import { snapshotsOf } from './settled-snapshots.ts';
 export async function assess(
   { input, settings }: Admitted<ClusterBackupInput>,
   { recoveryId, workflowId }: ScenarioContext,
-): Promise<BackupFacts> {
+): Promise<BackupFacts | KastenFacts> {
   const { cluster, policy: name = 'default' } = input;
   const holder = { recoveryId, workflowId };
   const policy = await readBackupPolicy({ cluster, policy: name });
+  if (policy.kasten !== undefined) return assessKasten(cluster, policy, policy.kasten);
   const place = { cluster, veleroNamespace: policy.veleroNamespace };
   const health = await readVeleroHealth({ ...place, ...holder, limitSeconds: limits.health });
   const none = { policy, health, installation: null, standing: null, saved: {}, completedSnapshots: [] };
@@ -40,6 +44,19 @@ export async function assess(
   if (!patched('cluster-backup-copies')) return facts;
   const { claims, namespaces } = standing;
   return { ...facts, copies: await seeCopies({ place, velero: true, settings, claims, saved, namespaces }) };
+}
+
+async function assessKasten(
+  cluster: string,
+  policy: BackupPolicyFacts,
+  { policy: own, importInto }: NonNullable<BackupPolicyFacts['kasten']>,
+): Promise<KastenFacts> {
+  const wanted = [{ cluster, policy: own }, ...(importInto === null ? [] : [importInto])];
+  const runs = wanted.map(async (run) => ({
+    ...run,
+    seen: await asked(() => listKastenPoints({ cluster: run.cluster })),
+  }));
+  return { policy, runs: await Promise.all(runs) };
 }
 
 /** Of the snapshots of EC2 that backups name, those that EC2 has as completed. */

@@ -4,6 +4,8 @@ import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 export interface ClusterBackupInput extends RecoveryInput {
   /** Name of a policy of the inventory; default `default`, which is there also when the inventory has none. */
   readonly policy?: string;
+  /** `shop/data`: this claim is restored from the new backup as a test, whatever the policy says. */
+  readonly restoreTest?: string;
 }
 
 export const workflowType = 'clusterBackup';

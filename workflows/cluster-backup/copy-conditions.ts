@@ -1,7 +1,10 @@
+import { grouped } from '../../contracts/grouped.ts';
 import type { Precondition } from '../../contracts/recovery/plan.ts';
 import type { ExposedClaim } from '../backups/contract.ts';
 import { claimsWithData, exposedClaims } from '../backups/exposed-claims.ts';
+import { isUsablePoint } from '../backups/kasten-points.ts';
 import { pointsOf } from '../backups/points.ts';
+import { coveringBackups } from '../velero/coverage.ts';
 import type { BackupFacts } from './facts.ts';
 
 /** Named in one condition; `rekindle backups` has all of them. */
@@ -27,4 +30,23 @@ export function copyConditions({ standing, copies, saved, health }: BackupFacts)
     ),
     condition("claims with a copy outside of the cluster's region", exposed),
   ];
+}
+
+/** Which tool holds the objects of each namespace. Pure. */
+export function toolConditions({ standing, copies }: BackupFacts): readonly Precondition[] {
+  if (standing === null || copies === undefined) return [];
+  const { kasten } = copies;
+  const byVelero = coveringBackups(standing);
+  const points = kasten.kind === 'answer' ? kasten.answer.points : [];
+  const byKasten = new Set(
+    points.filter((point) => isUsablePoint(point) && !point.imported).map(({ namespace }) => namespace),
+  );
+  const toolsOf = (name: string) =>
+    [byVelero.has(name) && 'Velero', byKasten.has(name) && 'Kasten K10'].filter(Boolean).join(' and ') || 'none';
+  const groups = grouped(standing.namespaces, toolsOf);
+  const lines = [...groups].map(
+    ([tools, names]) => `${tools} (${names.length}): ${names.slice(0, mostNamed).join(', ')}`,
+  );
+  const detail = [...lines, ...(kasten.kind === 'answer' ? [] : ['Kasten K10 was not read'])].join('; ');
+  return [{ name: 'namespaces that a tool protects', blocking: false, met: !groups.has('none'), detail }];
 }

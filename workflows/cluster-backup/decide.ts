@@ -1,10 +1,11 @@
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { PlanDraft, Precondition, Verdict } from '../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
+import { pathOf } from '../backups/found-point.ts';
 import { coverageLine, coverageOf, type NamespaceCoverage } from '../velero/coverage.ts';
 import { judgeHealth } from '../velero/judge-health.ts';
 import type { ClusterBackupInput } from './contract.ts';
-import { copyConditions } from './copy-conditions.ts';
+import { copyConditions, toolConditions } from './copy-conditions.ts';
 import type { BackupFacts } from './facts.ts';
 import { backupSpec, scheduleName, volumePolicy, volumePolicyName } from './objects.ts';
 import { claimsInScope, routeOf } from './routes.ts';
@@ -12,7 +13,7 @@ import type { BackupWork, ClaimRoute } from './work.ts';
 
 /** What is backed up and how, or why Velero is not trusted with it. Pure. */
 export function decide(
-  { input: { cluster }, settings: { region } }: Admitted<ClusterBackupInput>,
+  { input: { cluster, restoreTest }, settings: { region } }: Admitted<ClusterBackupInput>,
   facts: BackupFacts,
   now: number,
 ): Verdict<BackupWork> {
@@ -29,6 +30,16 @@ export function decide(
   const claims = claimsInScope(policy, standing.claims).map((claim) =>
     routeOf(claim, installation, policy.fileSystemVolumes),
   );
+  const tested = claims.find((claim) => pathOf(claim) === restoreTest);
+  if (restoreTest !== undefined && tested === undefined)
+    return refuse(
+      'invalid-input',
+      `restoreTest: ${restoreTest} is no claim that policy ${policy.name} saves; name one that it does`,
+    );
+  if (policy.moveSnapshotData && !(installation.csiFeature && installation.nodeAgent?.ready)) {
+    const lacking = installation.csiFeature ? 'a ready node agent' : 'Velero to run with --features=EnableCSI';
+    return refuse('precondition-unmet', `moveSnapshotData of policy ${policy.name} needs ${lacking}`);
+  }
   const spec = backupSpec(policy, location.name, installation);
   const { name, schedule } = policy;
   return {
@@ -48,6 +59,12 @@ export function decide(
       },
       namespaces: policy.namespaces ?? [],
       claims,
+      ...(policy.keepLastGood && { keepHours: policy.ttlHours }),
+      ...((policy.restoreTest || tested !== undefined) && { restoreTest: { claim: restoreTest ?? null } }),
+      ...(policy.require?.includes('other-region') && { offsiteHours: policy.ttlHours }),
+      ...(policy.require?.includes('object-lock') && {
+        locked: { region: location.region ?? region, bucket: location.bucket },
+      }),
     },
     draft: draft(facts, claims, coverageOf({ ...facts, standing }, now), location.bucket),
   };
@@ -78,7 +95,12 @@ function draft(
             ? 'there is no backup yet'
             : 'the oldest of the newest backups of each namespace',
     },
-    preconditions: [...coverage.map(coverageCondition), ...copyConditions(facts), ...broken.map(repositoryCondition)],
+    preconditions: [
+      ...coverage.map(coverageCondition),
+      ...copyConditions(facts),
+      ...toolConditions(facts),
+      ...broken.map(repositoryCondition),
+    ],
     warnings: [
       ...claims
         .filter(({ route }) => route === 'none')

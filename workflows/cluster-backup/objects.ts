@@ -16,7 +16,7 @@ export function scheduleName(policy: string): string {
 
 /** Spec of a Backup by the policy, and the template of its Schedule. Pure. */
 export function backupSpec(
-  { name, namespaces, excludedComponents, ttlHours }: BackupPolicyFacts,
+  { name, namespaces, excludedComponents, ttlHours, moveSnapshotData }: BackupPolicyFacts,
   location: string,
   { volumeLocations }: Pick<VeleroInstallation, 'volumeLocations'>,
 ): Record<string, unknown> {
@@ -31,6 +31,7 @@ export function backupSpec(
     includeClusterResources: true,
     ...(excludedComponents.length === 0 ? {} : { labelSelector: selector }),
     snapshotVolumes: true,
+    ...(moveSnapshotData && { snapshotMoveData: true }),
     defaultVolumesToFsBackup: false,
     resourcePolicy: { kind: 'configmap', name: volumePolicyName(name) },
     csiSnapshotTimeout: '10m0s',

@@ -2,6 +2,8 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { BackupActivities } from '../../activities/backups/contract.ts';
 import type { Ec2Activities } from '../../activities/ec2/contract.ts';
 import type { InventoryActivities } from '../../activities/inventory/contract.ts';
+import type { KastenActivities } from '../../activities/kasten/contract.ts';
+import type { S3Activities } from '../../activities/s3/contract.ts';
 import type { VeleroActivities } from '../../activities/velero/contract.ts';
 import { changing, reading, waiting } from '../recovery/retries.ts';
 
@@ -21,13 +23,17 @@ const margin = 15;
 
 export const { readBackupPolicy } = proxyActivities<InventoryActivities>(reading);
 export const { readVeleroHealth } = proxyActivities<VeleroActivities>(reading);
-export const { readVeleroInstallation, readBackupStanding, readSavedVolumes, readBackupOutcome } =
+export const { readVeleroInstallation, readBackupStanding, readSavedVolumes, readBackupOutcome, readRestoreTests } =
   proxyActivities<BackupActivities>(reading);
 export const { findSnapshots } = proxyActivities<Ec2Activities>(reading);
-export const { ensureVolumePolicy, ensureBackupSchedule } = proxyActivities<BackupActivities>(changing);
+export const { ensureVolumePolicy, ensureBackupSchedule, keepLastCopies, recordRestoreTest } =
+  proxyActivities<BackupActivities>(changing);
 export const { createBackup } = proxyActivities<VeleroActivities>(changing);
 /** Not repeated by Temporal: the next look is the repeat, and says what was seen in between. */
 export const { waitBackup } = proxyActivities<VeleroActivities>({
   ...waiting(limits.look + margin),
   retry: { maximumAttempts: 1 },
 });
+export const { readBucketProtection } = proxyActivities<S3Activities>(reading);
+export const { startKastenRun } = proxyActivities<KastenActivities>(changing);
+export const { watchKastenRun } = proxyActivities<KastenActivities>(waiting(limits.backup + margin));

@@ -8,6 +8,8 @@ import {
   readBackupOutcome,
   readBackupStanding,
 } from './proxies.ts';
+import { restoreTestStep } from './restore-test.ts';
+import { keepStep } from './safeguards.ts';
 import { settledSnapshots } from './settled-snapshots.ts';
 import { awaitBackup } from './wait.ts';
 import type { BackupMemory, BackupWork } from './work.ts';
@@ -77,6 +79,8 @@ export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioC
         return `${outcome.items} items of ${outcome.namespaces.length} namespaces, ${outcome.volumes.length} volumes`;
       },
     },
+    ...keepStep(work, memory, context),
+    ...restoreTestStep(work, memory, context),
   ];
 }
 

@@ -1,6 +1,8 @@
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
 import type { Check } from '../recovery/scenario.ts';
 import { unsavedBecause } from '../velero/coverage.ts';
+import { restoreTestChecks } from './restore-test.ts';
+import { requiredChecks } from './safeguards.ts';
 import type { BackupMemory, BackupWork } from './work.ts';
 
 /** Named in one piece of evidence; the file of results has all of them. */
@@ -8,7 +10,12 @@ const mostNamed = 20;
 
 export function verify(work: BackupWork, memory: BackupMemory): readonly Check[] {
   const namespaces = [...new Set(work.claims.map(({ namespace }) => namespace))].sort();
-  return [whole(work, memory), ...namespaces.map((namespace) => protectedClaims(namespace, work, memory))];
+  return [
+    whole(work, memory),
+    ...namespaces.map((namespace) => protectedClaims(namespace, work, memory)),
+    ...requiredChecks(work, memory),
+    ...restoreTestChecks(memory),
+  ];
 }
 
 /** The backup ended well by Velero's own account: `Completed`, and no error, warning or failed hook in it. */

@@ -1,4 +1,5 @@
-import type { BackupOutcome } from '../../activities/backups/contract.ts';
+import type { BackupOutcome, RestoreTest } from '../../activities/backups/contract.ts';
+import type { ActionState } from '../../activities/kasten/contract.ts';
 
 /** All that the steps need; JSON. */
 export interface BackupWork {
@@ -16,6 +17,28 @@ export interface BackupWork {
   readonly namespaces: readonly string[];
   /** Claims that must be in the backup. */
   readonly claims: readonly ClaimRoute[];
+  /** For so long a last good copy is kept; absent: it expires like any other. */
+  readonly keepHours?: number;
+  /** `claim` null: the one whose turn it is. Absent: none is tested. */
+  readonly restoreTest?: { readonly claim: string | null };
+  /** Each claim must have a copy in another region that is no older. */
+  readonly offsiteHours?: number;
+  /** The bucket that must have object lock. */
+  readonly locked?: { readonly region: string; readonly bucket: string };
+}
+
+export interface KastenRun {
+  readonly cluster: string;
+  /** `namespace/name` */
+  readonly policy: string;
+  readonly digest: string;
+  readonly actions: readonly string[];
+}
+
+export interface KastenWork extends Pick<BackupWork, 'policy' | 'namespaces'> {
+  readonly ttlHours: number;
+  /** The backup, then the import. */
+  readonly runs: readonly KastenRun[];
 }
 
 /** How a claim is going to be saved, decided before the backup. */
@@ -36,4 +59,9 @@ export interface BackupMemory {
   completedSnapshots: readonly string[];
   /** Claims that the backup has nothing of because they were deleted since the plan, as `namespace/name`. */
   gone: readonly string[];
+  /** Absent where no test was due. */
+  tested?: RestoreTest;
+  /** Of K10: when the backup began, and how each run ended. */
+  startedAt?: string;
+  runs?: Record<number, ActionState>;
 }

@@ -8,10 +8,11 @@ import { isUsable, newestReadable } from '../velero/newest-holding.ts';
 import { findBackup, limits, readVeleroHealth, readVeleroSettings, surveyRestore } from '../velero/proxies.ts';
 import type { RestoreSelection } from '../velero/selection.ts';
 import { settledSurvey } from '../velero/settled-survey.ts';
-import { findSnapshots } from '../volumes/proxies.ts';
+import { findMissingStagingRights, findSnapshots } from '../volumes/proxies.ts';
 import type { RestoreFacts } from './facts.ts';
 
-export type RestoringInput = RecoveryInput & RestoreSelection & { readonly backup: string };
+export type RestoringInput = RecoveryInput &
+  RestoreSelection & { readonly backup: string; readonly verifyFiles?: boolean };
 
 const nothing: FoundBackup = { backup: null, others: [] };
 
@@ -45,6 +46,7 @@ export async function assess(
         modifiers: (input.modifiers ?? []) as Parameters<typeof surveyRestore>[0]['modifiers'],
         ...(input.restoreStatus !== undefined && { restoreStatus: input.restoreStatus }),
         ...(input.validate !== undefined && { validate: input.validate }),
+        ...(input.verifyFiles && { listFiles: true }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...engineWanted(input, health),
         ...((alone || engine === 'direct') && { ownVolumes: true }),
@@ -60,7 +62,10 @@ export async function assess(
       }),
     look,
   );
-  const facts = { velero, health: verdictOn(found), found, survey, ...broken };
+  const rights = survey?.files?.length
+    ? { missingRights: await findMissingStagingRights({ cluster, kind: 'files' }) }
+    : {};
+  const facts = { velero, ...rights, health: verdictOn(found), found, survey, ...broken };
   const { volumes = [] } = survey ?? {};
   if (volumes.length === 0) return facts;
   const { region } = settings;

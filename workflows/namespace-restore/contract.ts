@@ -9,6 +9,8 @@ export interface NamespaceRestoreInput extends RecoveryInput, RestoreSelection {
   readonly backup: string;
   /** Only this tool is asked; default both. */
   readonly tool?: 'velero' | 'kasten-k10';
+  /** Velero only: file-system backups are read in full before anything is changed. */
+  readonly verifyFiles?: boolean;
   /** K10 only: the location profile that an export is read from, `name` or `namespace/name`. */
   readonly profile?: string;
   /** K10 only: changes on the way. */

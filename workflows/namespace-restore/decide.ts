@@ -2,6 +2,7 @@ import type { RestoreSurvey } from '../../activities/restores/contract.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { Verdict } from '../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
+import { stagingAllowed } from '../volumes/stage-copy.ts';
 import type { RestoringInput } from './assess.ts';
 import { draftOf } from './draft.ts';
 import type { RestoreFacts } from './facts.ts';
@@ -21,6 +22,8 @@ export function decide(
   const { velero, survey } = facts;
   if (survey === null) return refuse('backup-not-usable', 'the backup could not be looked at');
   if (survey.fileObstacles !== undefined) return refuse('files-not-restorable', survey.fileObstacles.join('; '));
+  if (facts.missingRights?.length)
+    return refuse('precondition-unmet', `verifyFiles: ${stagingAllowed(facts.missingRights).detail}`);
   const { counts } = survey;
   const changes = counts.create + counts.update + counts.recreate;
   const all = Object.values(counts).reduce((sum, one) => sum + one, 0);
@@ -77,6 +80,7 @@ export function decide(
     ...nodePortsOf(input, survey),
     ...(survey.restoreStatus !== undefined && { restoreStatus: survey.restoreStatus }),
     list: survey.list,
+    ...(survey.files !== undefined && { files: survey.files }),
     recreated: counts.recreate,
     webhooks: survey.webhooks,
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),

@@ -13,6 +13,8 @@ export interface RestoreFacts {
   readonly unreadable?: readonly string[];
   /** Null when there is nothing to survey: no server, no backup, no usable location. */
   readonly survey: RestoreSurvey | null;
+  /** What the worker lacks for `verifyFiles`. */
+  readonly missingRights?: readonly string[];
   /** Of the volumes that are made without Velero, what EC2 says of their snapshots, in the order of the survey; absent: none are. */
   readonly snapshots?: readonly SnapshotSearchResult[];
 }

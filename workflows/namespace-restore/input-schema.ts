@@ -11,6 +11,12 @@ export const inputSchema = z.strictObject({
   ),
   ...restoreSelectionFields,
   tool: z.enum(['velero', 'kasten-k10']).optional().describe('Only this backup tool is asked; default both.'),
+  verifyFiles: z
+    .boolean()
+    .optional()
+    .describe(
+      'Velero only: read file-system backups in full first, and refuse damaged ones. Doubles the time that files take.',
+    ),
   profile: kastenProfile
     .optional()
     .describe('K10 only: the location profile that an export is read from; default the one it was exported to.'),

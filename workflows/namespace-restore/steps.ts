@@ -15,11 +15,13 @@ import { applyStep, listed, ownersStep } from './direct-steps.ts';
 import { volumesStep } from './make-volumes.ts';
 import { modifiersName } from './restore-object.ts';
 import { runRestore } from './run-restore.ts';
+import { verifyFileSteps } from './verify-files.ts';
 import type { RestoreMemory, RestoreWave, RestoreWork } from './work.ts';
 
 /** Webhooks out of the way, definitions saved and removed where the policy asks for it, one Restore a wave, then the judgement. */
 export function steps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
   return [
+    ...verifyFileSteps(work, context),
     ...(work.webhooks.length > 0 ? [holdStep(work, context)] : []),
     ...(work.modifiers.length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
     ...(work.recreated > 0 ? replaceSteps(work, memory, context) : []),

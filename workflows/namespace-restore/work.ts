@@ -1,5 +1,5 @@
 import type { ActionState, ChosenPoint, KastenTransform } from '../../activities/kasten/contract.ts';
-import type { DeadWebhook, ModifierRule, StoredList } from '../../activities/restores/contract.ts';
+import type { DeadWebhook, ModifierRule, RestoreSurvey, StoredList } from '../../activities/restores/contract.ts';
 import type { BackupStore } from '../../activities/velero/contract.ts';
 import type { VolumeToMake } from '../volumes/snapshot-volume.ts';
 
@@ -63,6 +63,8 @@ export interface RestoreWork {
   readonly compareNodePorts?: boolean;
   /** What is done with every object, on S3. */
   readonly list: StoredList;
+  /** File-system backups that are read in full first; absent: none. */
+  readonly files?: RestoreSurvey['files'];
   readonly recreated: number;
   readonly webhooks: readonly DeadWebhook[];
   /** Namespaces as they are called in the cluster; null: the whole cluster. */

@@ -1,4 +1,4 @@
-import type { BackupStanding, SavedVolume } from '../../activities/backups/contract.ts';
+import type { BackupStanding, RestoreTest, SavedVolume } from '../../activities/backups/contract.ts';
 import type { ControlPlane } from '../../activities/etcd/contract.ts';
 import type { ClaimFinding } from '../../activities/restores/contract.ts';
 import type { Asked } from '../recovery/asked.ts';
@@ -39,7 +39,24 @@ export interface ClaimSnapshot {
   readonly inRegion: boolean;
 }
 
+/** What K10 would restore of a critical namespace, where Velero has nothing as new. */
+export interface SeenKasten {
+  readonly namespace: string;
+  readonly point: string;
+  readonly takenAt: string | null;
+  /** Whether the namespace has any usable export. */
+  readonly exported: boolean;
+  /** Claims that the point holds. */
+  readonly claims: number;
+  /** Of the policy that made it; null where none repeats it. */
+  readonly intervalSeconds: number | null;
+  readonly plan: Asked<Foreseen>;
+}
+
 export interface SeenBackups {
+  /** Both are absent in looks that began before they were read. */
+  readonly kasten?: readonly SeenKasten[];
+  readonly tests?: Asked<readonly RestoreTest[]>;
   readonly standing: BackupStanding;
   readonly backups: readonly SeenBackup[];
   /** The newest usable snapshot of each claim, whichever tool made it, first in the region of the cluster; one that could not be asked for is none. */

@@ -4,6 +4,7 @@ import type { ReadinessFacts } from './facts.ts';
 import { judgeClaims } from './judge-claims.ts';
 import { judgeEtcd } from './judge-etcd.ts';
 import { judgeNamespaces } from './judge-namespaces.ts';
+import { withOtherTools } from './judge-other-tools.ts';
 import { scoreOf } from './score.ts';
 
 /** The readiness of a cluster by what was seen of it. Pure; `now` in milliseconds since the epoch. */
@@ -13,8 +14,7 @@ export function judge(cluster: string, facts: ReadinessFacts, now: number): Clus
   const claims = judgeClaims(facts, namespaces, now);
   const targets: readonly AnsweredTarget[] = [
     ...(etcd === null ? [] : [judgeEtcd(etcd, facts, now)]),
-    ...namespaces,
-    ...claims,
+    ...withOtherTools([...namespaces, ...claims], facts, now),
   ];
   return {
     version: 1,

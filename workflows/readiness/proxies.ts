@@ -7,5 +7,5 @@ import { soon } from '../recovery/retries.ts';
 
 export const { admitRecovery, readVeleroSettings } = proxyActivities<InventoryActivities>(soon);
 export const { readControlPlane } = proxyActivities<EtcdActivities>(soon);
-export const { readBackupStanding, readSavedVolumes } = proxyActivities<BackupActivities>(soon);
+export const { readBackupStanding, readRestoreTests, readSavedVolumes } = proxyActivities<BackupActivities>(soon);
 export const { findSnapshots } = proxyActivities<Ec2Activities>(soon);

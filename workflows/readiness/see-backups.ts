@@ -12,7 +12,14 @@ import { foresee } from '../recovery/foresee.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { coveringBackups } from '../velero/coverage.ts';
 import type { ClaimSnapshot, SeenBackup, SeenBackups } from './facts.ts';
-import { findSnapshots, readBackupStanding, readSavedVolumes, readVeleroSettings } from './proxies.ts';
+import {
+  findSnapshots,
+  readBackupStanding,
+  readRestoreTests,
+  readSavedVolumes,
+  readVeleroSettings,
+} from './proxies.ts';
+import { seeKasten } from './see-kasten.ts';
 
 /** Each backup is downloaded whole. Where every namespace has one of its own, those of the first in priority are looked into. */
 const mostBackups = 20;
@@ -50,27 +57,31 @@ export async function seeBackups(
   const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
   const { settings } = context;
   // Looks that began before the other tools were asked go on without them.
-  const snapshots = patched('readiness-copies')
-    ? await seeSnapshots(place, { standing, backups, critical }, context)
-    : [];
+  const others = patched('readiness-copies')
+    ? await seeOthers(place, { standing, backups, critical }, context)
+    : { snapshots: [] };
   return {
-    ...{ standing, backups, snapshots },
+    ...{ standing, backups, ...others },
     completedSnapshots: await asked(() => completed(settings.region, volumes)),
   };
 }
 
-async function seeSnapshots(
+async function seeOthers(
   place: VeleroPlace,
   { standing, backups, critical }: Pick<SeenBackups, 'standing' | 'backups'> & { readonly critical: readonly string[] },
-  { settings, report }: ScenarioContext,
-): Promise<ClaimSnapshot[]> {
+  context: ScenarioContext,
+): Promise<Pick<SeenBackups, 'snapshots' | 'kasten' | 'tests'>> {
+  const { settings, report } = context;
   report('the copies of other tools');
   const saved = Object.fromEntries(
     backups.map(({ name, volumes }) => [name, volumes.kind === 'answer' ? volumes.answer : null]),
   );
   const { claims } = standing;
   const copies = await seeCopies({ place, velero: true, settings, claims, saved, namespaces: critical });
-  return snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
+  const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
+  if (!patched('readiness-all-tools')) return { snapshots };
+  const kasten = await seeKasten(copies, { standing, backups }, critical, context);
+  return { snapshots, kasten, tests: await asked(() => readRestoreTests(place)) };
 }
 
 /** How the backups themselves saved the claims is judged apart. Pure. */

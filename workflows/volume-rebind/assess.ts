@@ -18,8 +18,8 @@ import { decide } from './decide.ts';
 import { everyVolume } from './ebs/every-volume.ts';
 import { dryRunInput } from './effects.ts';
 import type { RebindFacts } from './facts.ts';
-import { believed, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
 import { orWithout, trySource, withOtherSources } from './sources/assess.ts';
+import { believed, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
 
 /**
  * Reads everything that `decide` looks at; changes nothing. What the facts lead to is tried as a dry run in EC2 and in the cluster, so
@@ -124,4 +124,3 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
   };
   return { ...facts, ...(await everyVolume(admitted, facts)) };
 }
-

@@ -1,6 +1,4 @@
 import type { PersistentVolume } from '../../activities/kubernetes/objects.ts';
-import { chooseAmongSources } from './sources/choose.ts';
-import { withMirror } from './sources/mirror.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { Verdict } from '../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
@@ -10,6 +8,8 @@ import { decideCsi } from './csi/decide.ts';
 import { decideEbs } from './ebs/decide.ts';
 import { orBindVolume } from './ebs/other-volumes.ts';
 import type { RebindFacts } from './facts.ts';
+import { chooseAmongSources } from './sources/choose.ts';
+import { withMirror } from './sources/mirror.ts';
 import { storageRoute } from './storage.ts';
 import type { RebindWork } from './work.ts';
 

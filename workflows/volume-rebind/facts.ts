@@ -1,6 +1,5 @@
-import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../activities/claims/contract.ts';
-import type { ClaimCopies } from '../../activities/staging/contract.ts';
 import type { MirroredPool } from '../../activities/backup-tools/contract.ts';
+import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../activities/claims/contract.ts';
 import type {
   CreationRehearsal,
   SnapshotSearchResult,
@@ -9,6 +8,7 @@ import type {
 } from '../../activities/ec2/contract.ts';
 import type { KubernetesDefinition } from '../../activities/s3/contract.ts';
 import type { ClusterSnapshots } from '../../activities/snapshots/contract.ts';
+import type { ClaimCopies } from '../../activities/staging/contract.ts';
 
 /** Everything that `decide` looks at. */
 export interface RebindFacts {

@@ -11,8 +11,13 @@ export const inputSchema = z.strictObject({
     .optional()
     .describe('Snapshot to use instead of the newest completed one.'),
   volumeId: volumeId.optional().describe('Existing EBS volume to bind the claim to, instead of restoring a snapshot.'),
-  backup: subdomain('the name of a Velero backup or of a K10 restore point').optional().describe('Restore the copy that it holds of the claim: files, moved snapshot data, or a volume of K10.'),
-  prefer: z.enum(['newest', 'fastest']).optional().describe('Among several sources; default: the newest that is usable within the recovery time target.'),
+  backup: subdomain('the name of a Velero backup or of a K10 restore point')
+    .optional()
+    .describe('Restore the copy that it holds of the claim: files, moved snapshot data, or a volume of K10.'),
+  prefer: z
+    .enum(['newest', 'fastest'])
+    .optional()
+    .describe('Among several sources; default: the newest that is usable within the recovery time target.'),
   zone: zone.optional().describe('Default: the zone of the lost volume where the pods can run there.'),
   initializationRateMiBps: z
     .number()

@@ -1,7 +1,7 @@
 import type { ScenarioContext, Step } from '../recovery/scenario.ts';
-import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { importSnapshot, replaceClaim } from './csi/steps.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
+import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { retainOldVolume, saveObjects, waitBound } from './steps-objects.ts';
 import { holdSteps, startWorkloads, waitQuiet, waitReady } from './steps-workload.ts';
 import { isCopyWork, type RebindMemory, type RebindWork } from './work.ts';
@@ -18,7 +18,15 @@ export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioC
   const ready = waitReady(work, context);
   const bound = waitBound(work, memory);
   if (isCopyWork(work)) {
-    return [stageStep(work, memory, context), ...before, ...stop, ...takeOverVolume(work, memory, context), bound, ...start, ...ready];
+    return [
+      stageStep(work, memory, context),
+      ...before,
+      ...stop,
+      ...takeOverVolume(work, memory, context),
+      bound,
+      ...start,
+      ...ready,
+    ];
   }
   if (work.volumeObject === null) {
     const exchange = [...importSnapshot(work, memory, context), replaceClaim(work, memory, context)];

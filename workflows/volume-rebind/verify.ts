@@ -35,7 +35,8 @@ function restored({ source, region }: RebindWork, memory: RebindMemory, look: Lo
   return {
     ...about,
     run: async () => {
-      if (source.kind === 'tool-copy') return { ...about, ...restoredByTool(source.label, memory, (await look()).binding), source: objects };
+      if (source.kind === 'tool-copy')
+        return { ...about, ...restoredByTool(source.label, memory, (await look()).binding), source: objects };
       if (source.kind !== 'csi-snapshot') {
         const found = restoredByEc2(source, await readVolume({ region, volumeId }), memory.fetchedId);
         return { ...about, ...found, source: 'EC2 DescribeVolumes' };

@@ -1,8 +1,8 @@
 import type { CreateVolumeInput, SnapshotFetch } from '../../activities/ec2/contract.ts';
-import type { Staging, StagingState } from '../../activities/staging/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../activities/kubernetes/objects.ts';
 import type { KubernetesDefinition } from '../../activities/s3/contract.ts';
 import type { ImportSnapshotInput } from '../../activities/snapshots/contract.ts';
+import type { Staging, StagingState } from '../../activities/staging/contract.ts';
 import type { Reconciler, WorkloadRef } from '../../activities/workloads/contract.ts';
 import type { VolumeObjectPlan } from '../volumes/volume-object.ts';
 

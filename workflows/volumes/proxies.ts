@@ -1,11 +1,11 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { StagingActivities } from '../../activities/staging/contract.ts';
 import type { BackupToolActivities } from '../../activities/backup-tools/contract.ts';
 import type { ClaimActivities } from '../../activities/claims/contract.ts';
 import type { CoordinationActivities } from '../../activities/coordination/contract.ts';
 import type { Ec2Activities } from '../../activities/ec2/contract.ts';
 import type { S3Activities } from '../../activities/s3/contract.ts';
 import type { SnapshotActivities } from '../../activities/snapshots/contract.ts';
+import type { StagingActivities } from '../../activities/staging/contract.ts';
 import { changing, reading, soon, undoing, waiting } from '../recovery/retries.ts';
 
 /** Limits of the waits, seconds, each with its reason. */
@@ -38,15 +38,19 @@ const wait = (seconds: number) => waiting(seconds + margin);
 
 export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges } =
   proxyActivities<ClaimActivities>(reading);
-export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } = proxyActivities<Ec2Activities>(reading);
+export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
+  proxyActivities<Ec2Activities>(reading);
 /** For what a recovery can do without. */
 export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(soon);
 export const { readDefinitions } = proxyActivities<S3Activities>(reading);
 export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);
 
 export const { saveDefinitions } = proxyActivities<S3Activities>(changing);
-export const { createVolumeFromSnapshot, startSnapshotFetch, deleteRecoveryVolume: deleteFailedVolume } =
-  proxyActivities<Ec2Activities>(changing);
+export const {
+  createVolumeFromSnapshot,
+  startSnapshotFetch,
+  deleteRecoveryVolume: deleteFailedVolume,
+} = proxyActivities<Ec2Activities>(changing);
 export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload } =
   proxyActivities<ClaimActivities>(changing);
 export const { importClusterSnapshot } = proxyActivities<SnapshotActivities>(changing);
@@ -68,7 +72,7 @@ export const {
 export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec2Activities>(undoing);
 export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);
 
-export const { findClaimCopies, findMissingStagingRights } = proxyActivities<StagingActivities>(soon);
+export const { findClaimCopies, readClaimShape, findMissingStagingRights } = proxyActivities<StagingActivities>(soon);
 export const { findMirroredPools } = proxyActivities<BackupToolActivities>(soon);
 export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
 export const { watchStaging } = proxyActivities<StagingActivities>(waiting(5 * limits.stagingLook));

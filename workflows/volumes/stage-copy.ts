@@ -16,7 +16,10 @@ export function stagingSeconds(bytes: number): number {
 }
 
 /** Ends `filled` or `failed`. Safe to run again: it resumes the wait. */
-export async function stageCopy(input: StagingInput, { report }: Pick<ScenarioContext, 'report'>): Promise<StagingState> {
+export async function stageCopy(
+  input: StagingInput,
+  { report }: Pick<ScenarioContext, 'report'>,
+): Promise<StagingState> {
   await startStaging(input);
   let [shown, changedAt] = ['', Date.now()];
   for (;;) {
@@ -30,7 +33,11 @@ export async function stageCopy(input: StagingInput, { report }: Pick<ScenarioCo
 }
 
 /** For the first step of a recovery: nothing was touched yet, so a copy that cannot be restored refuses it. */
-export async function stageOrRefuse(input: StagingInput, target: string, context: ScenarioContext): Promise<StagingState> {
+export async function stageOrRefuse(
+  input: StagingInput,
+  target: string,
+  context: ScenarioContext,
+): Promise<StagingState> {
   const staged = await stageCopy(input, context);
   if (staged.outcome === 'filled') return staged;
   throw new EndedByStep({ code: 'copy-not-restorable', target, message: `${target}: ${staged.detail}` });
@@ -42,7 +49,11 @@ export function stagingUndo(place: StagingPlace): StepUndo {
     title: 'Delete the scratch namespace',
     run: async () => {
       const kept = await removeStaging(place);
-      return kept.length === 0 ? 'it is gone' : { left: `PersistentVolume ${kept.join(', ')} is Released and holds restored data: wipe it before it is used again` };
+      return kept.length === 0
+        ? 'it is gone'
+        : {
+            left: `PersistentVolume ${kept.join(', ')} is Released and holds restored data: wipe it before it is used again`,
+          };
     },
   };
 }
@@ -53,6 +64,9 @@ export function stagingAllowed(missing: readonly string[]): Precondition {
     name: 'the worker may restore into a scratch namespace',
     blocking: true,
     met: missing.length === 0,
-    detail: missing.length === 0 ? 'it has the rights' : `it may not ${missing.join(', ')}: see deploy/rbac/claim-staging.yaml`,
+    detail:
+      missing.length === 0
+        ? 'it has the rights'
+        : `it may not ${missing.join(', ')}: see deploy/rbac/claim-staging.yaml`,
   };
 }

@@ -20,6 +20,7 @@ const neverRestored: ReadonlySet<string> = new Set([
   'csinodes.storage.k8s.io',
   'volumeattachments.storage.k8s.io',
   'backuprepositories.velero.io',
+  'datauploads.velero.io',
 ]);
 
 /**

@@ -7,6 +7,7 @@ import { vendorWords } from '../../../contracts/vendor-words.ts';
 import { backupKinds } from '../../backups/kinds.ts';
 import { kinds } from '../../kubernetes/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/port.ts';
+import type { KopiaCopy } from '../../velero/contract.ts';
 import { ofVelero } from '../../velero/kinds.ts';
 import type { FailedObject, JudgeInput, PlannedObject } from '../contract.ts';
 import type { LiveKinds } from '../objects/live-kinds.ts';
@@ -24,6 +25,7 @@ export interface FileVolume {
   readonly volume: string;
   /** `kopia` or `restic` */
   readonly uploader: unknown;
+  readonly snapshot: Pick<KopiaCopy, 'snapshotId' | 'sizeBytes'>;
   readonly newClaim: boolean;
   readonly newPod: boolean;
 }
@@ -41,7 +43,8 @@ export function fileVolumes(planned: readonly PlannedObject[], infos: string | n
       .map(({ resource, from, name, namespace }) => [`${resource} ${from}/${name}`, namespace]),
   );
   return records.flatMap(({ pvcNamespace, pvcName, pvbInfo }) => {
-    const { podName, volumeName, uploaderType: uploader } = fieldsOf(pvbInfo);
+    const { podName, volumeName, uploaderType: uploader, snapshotHandle, size } = fieldsOf(pvbInfo);
+    const snapshot = { snapshotId: vendorWords(String(snapshotHandle), 128), sizeBytes: Number(size) || 0 };
     const [from = '', claim = '', pod = '', volume = ''] = [pvcNamespace, pvcName, podName, volumeName].map((name) =>
       typeof name === 'string' ? vendorWords(name, 253) : '',
     );
@@ -51,9 +54,34 @@ export function fileVolumes(planned: readonly PlannedObject[], infos: string | n
     ];
     const namespace = claimIn ?? podIn;
     return namespace
-      ? { from, namespace, claim, pod, volume, uploader, newClaim: Boolean(claimIn), newPod: Boolean(podIn) }
+      ? { from, namespace, claim, pod, volume, uploader, snapshot, newClaim: Boolean(claimIn), newPod: Boolean(podIn) }
       : [];
   });
+}
+
+/** The repositories of new claims whose snapshots the data mover has uploaded. They need no pod, but the node agent. Pure. */
+export function movedVolumes(
+  planned: readonly PlannedObject[],
+  infos: string | null,
+  backup: string,
+): Pick<FileVolume, 'from' | 'uploader'>[] {
+  const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
+    (one) => one.snapshotDataMoved === true,
+  );
+  const moved = new Set(records.map(({ pvcNamespace, pvcName }) => `${pvcNamespace}/${pvcName}`));
+  return planned.flatMap(({ resource, action, from, name }) =>
+    resource === 'persistentvolumeclaims' && action === 'create' && moved.has(`${from}/${name}`)
+      ? { from: from ?? '', uploader: 'kopia' }
+      : [],
+  );
+}
+
+/** Pure. */
+export function kopiaCopies(volumes: readonly FileVolume[], location: string): { claim: string; from: KopiaCopy }[] {
+  return volumes.map(({ claim, from: namespace, snapshot }) => ({
+    claim,
+    from: { kind: 'files', namespace, location, ...snapshot },
+  }));
 }
 
 /** Claims and pods that would not come back together. Pure. */

@@ -27,6 +27,7 @@ interface VolumeInfo {
   readonly pvcNamespace?: unknown;
   readonly pvcName?: unknown;
   readonly pvbInfo?: unknown;
+  readonly snapshotDataMoved?: unknown;
   readonly backupMethod?: unknown;
   readonly result?: unknown;
   readonly skipped?: unknown;

@@ -1,9 +1,9 @@
 import type { Actions } from '../front/action.ts';
-import { snapshotTierActions } from './snapshot-tiers.ts';
 import { attachmentActions } from './attachment-actions.ts';
 import { instanceActions } from './instance-actions.ts';
 import { instanceDescribes } from './instance-describes.ts';
 import { snapshotActions } from './snapshot-actions.ts';
+import { snapshotTierActions } from './snapshot-tiers.ts';
 import { tagActions } from './tag-actions.ts';
 import { volumeActions } from './volume-actions.ts';
 import { volumeDescribes } from './volume-describes.ts';

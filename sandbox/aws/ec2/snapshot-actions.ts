@@ -6,7 +6,16 @@ import { page } from '../wire/pages.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { type Filterable, filterTest, readFilters } from './filters.ts';
 import { checkedId, requestedIds, requestedPage, requestedTags, stopDryRun } from './request.ts';
-import { liesIn, tierOf, mayUse, type Snapshot, SnapshotState, snapshotProgress, snapshotState, snapshotXml } from './snapshot.ts';
+import {
+  liesIn,
+  mayUse,
+  type Snapshot,
+  SnapshotState,
+  snapshotProgress,
+  snapshotState,
+  snapshotXml,
+  tierOf,
+} from './snapshot.ts';
 import { tagSet, VolumeState, volumeState } from './volume.ts';
 import { requiredVolume } from './volume-actions.ts';
 
@@ -155,21 +164,27 @@ function ownerTest(parameters: QueryParameters): (snapshot: Snapshot) => boolean
       restorableBy.some((user) => (user === 'all' ? snapshot.public : mayUse(snapshot, user))));
 }
 
-export const describeSnapshotsIn = (region?: string): Action => (world, parameters) => {
-  const ids = requestedIds(parameters, 'SnapshotId', 'snap', 'snapshotId');
-  const asked = requestedPage(parameters, { least: 5, most: 1_000, idsGiven: ids.length > 0 });
-  const test = filterTest(readFilters(parameters), snapshotFilters);
-  stopDryRun(parameters);
-  for (const id of ids) usableSnapshot(world, id, region);
-  const now = world.now();
-  const owned = ownerTest(parameters);
-  const wanted = new Set(ids);
-  const found = [...world.snapshots.values()].filter(
-    (snapshot) => (wanted.size === 0 || wanted.has(snapshot.id)) && owned(snapshot) && liesIn(snapshot, region) && test(filterable(snapshot, now)),
-  );
-  const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
-  return { snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now)), nextToken: shown.nextToken };
-};
+export const describeSnapshotsIn =
+  (region?: string): Action =>
+  (world, parameters) => {
+    const ids = requestedIds(parameters, 'SnapshotId', 'snap', 'snapshotId');
+    const asked = requestedPage(parameters, { least: 5, most: 1_000, idsGiven: ids.length > 0 });
+    const test = filterTest(readFilters(parameters), snapshotFilters);
+    stopDryRun(parameters);
+    for (const id of ids) usableSnapshot(world, id, region);
+    const now = world.now();
+    const owned = ownerTest(parameters);
+    const wanted = new Set(ids);
+    const found = [...world.snapshots.values()].filter(
+      (snapshot) =>
+        (wanted.size === 0 || wanted.has(snapshot.id)) &&
+        owned(snapshot) &&
+        liesIn(snapshot, region) &&
+        test(filterable(snapshot, now)),
+    );
+    const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
+    return { snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now)), nextToken: shown.nextToken };
+  };
 
 const describeSnapshotAttribute: Action = (world, parameters) => {
   const snapshot = ownSnapshot(world, parameters.required('SnapshotId'));

@@ -10,7 +10,9 @@ import { ownSnapshot } from './snapshot-actions.ts';
 
 function filtered(world: World, parameters: QueryParameters): Snapshot[] {
   const test = filterTest(readFilters(parameters), ['snapshot-id', 'state']);
-  return [...world.snapshots.values()].filter(({ id, tags }) => test({ tags, values: { 'snapshot-id': () => [id], state: () => ['enabled'] } }));
+  return [...world.snapshots.values()].filter(({ id, tags }) =>
+    test({ tags, values: { 'snapshot-id': () => [id], state: () => ['enabled'] } }),
+  );
 }
 
 function tieringOf({ storageTier, unarchivedAt }: Snapshot, now: number): string | undefined {

@@ -2,7 +2,7 @@
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { requestedTags } from './request.ts';
-import { liesIn, tierOf, mayUse, type Snapshot, SnapshotState, snapshotState } from './snapshot.ts';
+import { liesIn, mayUse, type Snapshot, SnapshotState, snapshotState, tierOf } from './snapshot.ts';
 import type { Volume } from './volume.ts';
 
 interface TypeLimits {

@@ -14,7 +14,9 @@ import type { Timing } from './timing.ts';
 import { newId, type World } from './world.ts';
 
 /** What Data Lifecycle Manager and AWS Backup do with a snapshot: they alone write tags that begin with `aws:`. */
-export type ServiceMarks = Partial<Pick<Snapshot, 'tags' | 'storageTier' | 'region' | 'volumeId' | 'ownerId' | 'sharedWith' | 'fastRestoreZones'>>;
+export type ServiceMarks = Partial<
+  Pick<Snapshot, 'tags' | 'storageTier' | 'region' | 'volumeId' | 'ownerId' | 'sharedWith' | 'fastRestoreZones'>
+>;
 
 /** A snapshot of another account, as a test wants it. */
 export interface ForeignSnapshot {

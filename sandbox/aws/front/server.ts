@@ -8,12 +8,12 @@
  * 6. the call is written into the journal.
  */
 import { randomUUID } from 'node:crypto';
-import { describeSnapshotsIn } from '../ec2/snapshot-actions.ts';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { homeRegion } from '../account.ts';
 import { autoScalingActions } from '../autoscaling/actions.ts';
 import { ec2Actions } from '../ec2/actions.ts';
 import { settle } from '../ec2/lifetime.ts';
+import { describeSnapshotsIn } from '../ec2/snapshot-actions.ts';
 import { getServiceQuota } from '../quotas/vcpu-quota.ts';
 import { AwsFailure, ec2FailureXml, queryFailureXml, s3FailureXml } from '../wire/failure.ts';
 import { QueryParameters } from '../wire/query.ts';

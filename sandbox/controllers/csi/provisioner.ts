@@ -37,6 +37,8 @@ export function createProvisioner(view: ClusterView): { stop(): void } {
   async function provision(key: string): Promise<LookAgain> {
     const claim = view.claims.get(key);
     if (claim === undefined || claim.metadata?.deletionTimestamp || claim.spec?.volumeName) return;
+    // As the real one, which rejects such claims: Velero's data mover relies on that.
+    if (claim.spec?.selector !== undefined) return;
     const driver = view.drivers.get(claim.metadata?.annotations?.[storageProvisioner] ?? '');
     const storageClass = view.storageClasses.get(claim.spec?.storageClassName ?? '');
     if (driver === undefined || storageClass === undefined) return;

@@ -6,9 +6,9 @@
  */
 import { existsSync } from 'node:fs';
 import type { V1Pod } from '@kubernetes/client-node';
-import { databaseAnnotation, startupSecondsAnnotation } from '../../cluster/kwok-stages.ts';
+import { databaseAnnotation, processAnnotation, startupSecondsAnnotation } from '../../cluster/kwok-stages.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { attachmentName, type VolumeSource } from '../csi/volume-source.ts';
+import type { VolumeSource } from '../csi/volume-source.ts';
 import { recordEvent } from '../kubernetes/events.ts';
 import { isNotFound } from '../kubernetes/kubernetes-error.ts';
 import { keyOf } from '../kubernetes/object-store.ts';
@@ -17,9 +17,9 @@ import type { Machine } from '../nodes/node-controller.ts';
 import { killServer } from '../postgres/postgres-server.ts';
 import { type LookAgain, WorkQueue } from '../work-queue.ts';
 import type { DatabaseContainer } from './database-container.ts';
-import { awaitsFiles, mountLocalVolumes } from './local-volumes.ts';
+import { awaitsFiles, mountVolumes, restoreHelper } from './mounted-volumes.ts';
 import { type ContainerPhase, podStatus, sameStatus } from './pod-status.ts';
-import { localDriver, podVolumes } from './pod-volumes.ts';
+import { podVolumes, volumeDirectory } from './pod-volumes.ts';
 
 export interface PodControllerOptions {
   readonly view: ClusterView;
@@ -40,13 +40,19 @@ interface PodMemory {
 
 function isManaged(pod: V1Pod): boolean {
   const annotations = pod.metadata?.annotations ?? {};
+  if (processAnnotation in annotations) return false;
   return databaseAnnotation in annotations || startupSecondsAnnotation in annotations || isStarting(pod);
 }
 
-/** A plain pod with a claim: kwok would call it ready although its volume cannot be attached. */
-function isStarting({ metadata, spec, status }: V1Pod): boolean {
+/** A plain pod with a claim or with files to wait for: kwok would call it ready although its volume cannot be attached. */
+function isStarting(pod: V1Pod): boolean {
+  const { metadata, spec, status } = pod;
   const waits = metadata?.deletionTimestamp === undefined && (status?.phase ?? 'Pending') === 'Pending';
-  return waits && (spec?.volumes ?? []).some((volume) => volume.persistentVolumeClaim !== undefined);
+  return (
+    waits &&
+    (restoreHelper(pod) !== undefined ||
+      (spec?.volumes ?? []).some((volume) => volume.persistentVolumeClaim !== undefined))
+  );
 }
 
 export class PodController {
@@ -160,8 +166,8 @@ export class PodController {
       if (directory === undefined) return { phase: 'creating', message: `waiting for ${needs.waitsFor}` };
       return this.#crash(pod, memory, `the volume is gone: waiting for ${needs.waitsFor}`);
     }
-    mountLocalVolumes(this.#options.podsDirectory, pod, needs.volumes);
-    if (pod.status?.phase !== 'Running' && awaitsFiles(pod, needs.volumes))
+    const paths = await mountVolumes(view, this.#options.podsDirectory, pod, needs.volumes);
+    if (pod.status?.phase !== 'Running' && awaitsFiles(pod, paths))
       return { phase: 'creating', message: 'waiting for its files', initializing: true };
     memory.attachedAt ??= Date.now();
     if (pod.metadata?.annotations?.[databaseAnnotation] === undefined) return this.#plainContainer(pod, memory);
@@ -188,12 +194,7 @@ export class PodController {
     if (memory.directory !== undefined && databases.runs(memory.directory, uid)) {
       return existsSync(memory.directory) ? memory.directory : undefined;
     }
-    if (source.driver === localDriver) return existsSync(source.handle) ? source.handle : undefined;
-    const node = pod.spec?.nodeName ?? '';
-    const id = view.csiNodes.get(node)?.spec.drivers.find((entry) => entry.name === source.driver)?.nodeID ?? '';
-    const attachment = view.attachments.get(attachmentName(source, node));
-    if (attachment?.status?.attached !== true) return undefined;
-    return view.drivers.get(source.driver)?.directoryOn(source.handle, { name: node, id });
+    return volumeDirectory(view, pod, source);
   }
 
   #plainContainer(pod: V1Pod, memory: PodMemory): ContainerPhase {

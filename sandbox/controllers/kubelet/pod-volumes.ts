@@ -1,4 +1,6 @@
 /** Which volumes a pod needs, and whether they are attached to its node. */
+
+import { existsSync } from 'node:fs';
 import type { V1Pod } from '@kubernetes/client-node';
 import type { ClusterView } from '../cluster-view.ts';
 import { attachmentName, type VolumeSource, volumeSource } from '../csi/volume-source.ts';
@@ -45,4 +47,18 @@ export function podVolumes(view: ClusterView, pod: V1Pod): PodVolumes {
   }
   const missing = found.find((volume) => !volume.attached);
   return missing === undefined ? { volumes: found } : { waitsFor: `volume ${missing.source.handle} to be attached` };
+}
+
+/** Where the node of the pod has the data; undefined where the volume is lost or attached elsewhere. */
+export async function volumeDirectory(
+  view: ClusterView,
+  pod: V1Pod,
+  source: VolumeSource,
+): Promise<string | undefined> {
+  if (source.driver === localDriver) return existsSync(source.handle) ? source.handle : undefined;
+  const node = pod.spec?.nodeName ?? '';
+  const id = view.csiNodes.get(node)?.spec.drivers.find((entry) => entry.name === source.driver)?.nodeID ?? '';
+  const attachment = view.attachments.get(attachmentName(source, node));
+  if (attachment?.status?.attached !== true) return undefined;
+  return view.drivers.get(source.driver)?.directoryOn(source.handle, { name: node, id });
 }

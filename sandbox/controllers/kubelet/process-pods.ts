@@ -1,6 +1,6 @@
 /**
  * Pods whose container is a program of the sandbox, really run: Velero's node agent and its data movers. Each gets a mount namespace in which it sees this
- * machine, its hostPath volumes where it mounts them, and a termination log. The processes end with this one.
+ * machine, its claims and hostPath volumes where it mounts them, and a termination log. The processes end with this one.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
@@ -17,6 +17,7 @@ import { podsDirectory } from '../volume-roots.ts';
 import { type LookAgain, WorkQueue } from '../work-queue.ts';
 import { containerEnvironment } from './pod-environment.ts';
 import { podStatus } from './pod-status.ts';
+import { podVolumes, volumeDirectory } from './pod-volumes.ts';
 
 /** Arguments: an empty directory, pairs of source and mount point, `--`, the command. */
 const enter = `set -e
@@ -67,6 +68,7 @@ export function createProcessPods(
       return void (await view.api.delete(resources.pods, { name, namespace }, { uid, gracePeriodSeconds: 0 }));
     if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return;
     const known = running.get(key) ?? (await start(pod, container));
+    if (known === undefined) return { afterMs: 500 };
     running.set(key, known);
     const report = (status: object) =>
       view.api.patch(resources.pods, { name, namespace }, { status }, { subresource: 'status' });
@@ -89,7 +91,13 @@ export function createProcessPods(
     return { afterMs: 1_000 };
   }
 
-  async function start(pod: V1Pod, container: V1Container): Promise<Running> {
+  /** Undefined while a volume is missing. */
+  async function start(pod: V1Pod, container: V1Container): Promise<Running | undefined> {
+    const needs = podVolumes(view, pod);
+    if (needs.waitsFor !== undefined) return undefined;
+    const claimed = new Map<string, string | undefined>();
+    for (const volume of needs.volumes) claimed.set(volume.name, await volumeDirectory(view, pod, volume.source));
+    if ([...claimed.values()].includes(undefined)) return undefined;
     const { uid = '', name } = pod.metadata ?? {};
     // The node agent does not start unless each pod of its node has a directory.
     for (const other of view.pods.list().filter(({ spec }) => spec?.nodeName === pod.spec?.nodeName)) {
@@ -100,7 +108,8 @@ export function createProcessPods(
     mkdirSync(root, { recursive: true });
     writeFileSync(terminationLog, '');
     const mounts = (container.volumeMounts ?? []).flatMap((mount) => {
-      const source = pod.spec?.volumes?.find((volume) => volume.name === mount.name)?.hostPath?.path;
+      const source =
+        claimed.get(mount.name) ?? pod.spec?.volumes?.find((volume) => volume.name === mount.name)?.hostPath?.path;
       return source === undefined ? [] : [source, mount.mountPath];
     });
     const [program = '', ...args] = [...(container.command ?? []), ...(container.args ?? [])];

@@ -22,6 +22,7 @@ export function againstKasten(input: NamespaceRestoreInput): string | null {
     // K10 overwrites by deleting, and what it would delete cannot be compared beforehand.
     [`\`existing: ${existing}\``]: existing !== 'keep',
     [`\`engine: ${engine}\``]: engine !== 'auto',
+    '`verifyFiles`': input.verifyFiles === true,
     '`modifiers`': modifiers.length > 0,
     '`restoreStatus`': input.restoreStatus !== undefined,
     '`onCancel: take-back`': input.onCancel === 'take-back',

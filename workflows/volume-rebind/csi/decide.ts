@@ -2,7 +2,14 @@ import { gibibytes, quantityBytes } from '../../../contracts/quantity.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../volumes/claim-object.ts';
-import { claimDefinition, databaseOf, definitionsToSave, oldVolumeOf, ownersLeftOut, standingOf } from '../claim-plan.ts';
+import {
+  claimDefinition,
+  databaseOf,
+  definitionsToSave,
+  oldVolumeOf,
+  ownersLeftOut,
+  standingOf,
+} from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
 import type { RebindFacts } from '../facts.ts';

@@ -39,7 +39,11 @@ export function createVolume(
       },
     },
     run: async () => {
-      const made = await makeVolume({ ...volume, ...ours, snapshotId: memory.fetchedId ?? volume.snapshotId }, memory, context);
+      const made = await makeVolume(
+        { ...volume, ...ours, snapshotId: memory.fetchedId ?? volume.snapshotId },
+        memory,
+        context,
+      );
       memory.volumeId = made.volumeId;
       return made.told;
     },

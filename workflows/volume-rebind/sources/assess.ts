@@ -3,14 +3,24 @@ import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { asked } from '../../recovery/asked.ts';
 import { failureFacts } from '../../recovery/failure.ts';
-import { findClaimCopies, findFastRestores, findMirroredPools, findMissingStagingRights, rehearseCreateVolume, rehearseSnapshotFetch } from '../../volumes/proxies.ts';
+import {
+  findClaimCopies,
+  findFastRestores,
+  findMirroredPools,
+  findMissingStagingRights,
+  rehearseCreateVolume,
+  rehearseSnapshotFetch,
+} from '../../volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../facts.ts';
 import type { RebindWork } from '../work.ts';
 import { poolOf } from './mirror.ts';
 
 /** Adds what backup tools and Rook know of the claim. */
-export async function withOtherSources({ input }: Admitted<VolumeRebindInput>, facts: RebindFacts): Promise<RebindFacts> {
+export async function withOtherSources(
+  { input }: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+): Promise<RebindFacts> {
   if (!facts.cluster.namespaceFound || !patched('volume-rebind-sources')) return facts;
   const { cluster, namespace, pvc: claim, backup = null } = input;
   const unread = [...(facts.unread ?? [])];
@@ -22,8 +32,13 @@ export async function withOtherSources({ input }: Admitted<VolumeRebindInput>, f
 }
 
 /** Asks whether the first step of the chosen source would be accepted; changes nothing. */
-export async function trySource({ source, cluster, region }: RebindWork, { tools }: RebindFacts, { recoveryId, workflowId }: RecoveryIdentity): Promise<Partial<RebindFacts>> {
-  if (source.kind === 'tool-copy') return { missingRights: await findMissingStagingRights({ cluster, kind: source.staging.from.kind }) };
+export async function trySource(
+  { source, cluster, region }: RebindWork,
+  { tools }: RebindFacts,
+  { recoveryId, workflowId }: RecoveryIdentity,
+): Promise<Partial<RebindFacts>> {
+  if (source.kind === 'tool-copy')
+    return { missingRights: await findMissingStagingRights({ cluster, kind: source.staging.from.kind }) };
   if (source.kind !== 'ebs-snapshot') return {};
   const { volume, fetch } = source;
   const ours = { region, recoveryId, workflowId };

@@ -11,19 +11,36 @@ import { amended, describeOffer, fullSpeed, type Offer, secondsOf, timeOf } from
 
 /** Refusals that only say that no snapshot is at hand. Every other one holds for all sources. */
 const noneAtHand: readonly Code[] = [
-  'no-snapshot', 'snapshot-unknown', 'snapshot-archived', 'snapshot-not-completed', 'snapshot-foreign-account', 'snapshot-foreign-cluster', 'driver-unsupported',
+  'no-snapshot',
+  'snapshot-unknown',
+  'snapshot-archived',
+  'snapshot-not-completed',
+  'snapshot-foreign-account',
+  'snapshot-foreign-cluster',
+  'driver-unsupported',
 ];
 
 /** Without a recovery time target, newer data is worth a wait of an hour. */
 const defaultPatienceSeconds = 3_600;
 
 /** `direct`: the verdict by the volume itself, or by a snapshot that can be used as it is. */
-export function chooseAmongSources(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, direct: Verdict<RebindWork>, now: number): Verdict<RebindWork> {
+export function chooseAmongSources(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  direct: Verdict<RebindWork>,
+  now: number,
+): Verdict<RebindWork> {
   const { input } = admitted;
   const { backup, namespace, pvc } = input;
-  const option = (['snapshotId', 'volumeId', 'zone', 'initializationRateMiBps'] as const).find((name) => input[name] !== undefined);
+  const option = (['snapshotId', 'volumeId', 'zone', 'initializationRateMiBps'] as const).find(
+    (name) => input[name] !== undefined,
+  );
   if (backup !== undefined && option !== undefined)
-    return { kind: 'refuse', code: 'invalid-input', message: `backup: cannot be combined with ${option}; leave one of them out` };
+    return {
+      kind: 'refuse',
+      code: 'invalid-input',
+      message: `backup: cannot be combined with ${option}; leave one of them out`,
+    };
   if (direct.kind !== 'proceed') {
     const settled = backup !== undefined && direct.code === 'snapshot-ambiguous';
     if (!settled && !noneAtHand.includes(direct.code)) return direct;
@@ -31,41 +48,70 @@ export function chooseAmongSources(admitted: Admitted<VolumeRebindInput>, facts:
     const unused = `${backup} is not used, because the volume exists; to restore it all the same, start again with force`;
     return amended(direct, { doubts: backup === undefined ? [] : [unused] });
   }
-  const atHand = direct.kind === 'proceed' ? [{ verdict: direct, certain: direct.draft.approvalBecause === undefined }] : [];
+  const atHand =
+    direct.kind === 'proceed' ? [{ verdict: direct, certain: direct.draft.approvalBecause === undefined }] : [];
   const snapshots = [...atHand, ...fetchOffers(admitted, facts, now)];
   const planned = (facts.tools?.copies ?? []).map((copy) => copyOffer(admitted, facts, copy, now));
   const copies = planned.filter((one) => 'verdict' in one);
   const allowed = [...(backup === undefined ? snapshots : []), ...(option === undefined ? copies : [])];
   const [chosen] = allowed.toSorted(bestFirst(admitted));
-  if (chosen !== undefined) return amended(chosen.verdict, { conditions: conditionsOf(chosen, [...snapshots, ...copies], facts) });
+  if (chosen !== undefined)
+    return amended(chosen.verdict, { conditions: conditionsOf(chosen, [...snapshots, ...copies], facts) });
 
   const obstacle = planned.find((one) => 'code' in one);
   if (obstacle !== undefined && option === undefined) return obstacle;
   const refusal =
     backup === undefined && direct.kind !== 'proceed'
       ? direct
-      : ({ kind: 'refuse', code: 'no-backup', message: `backup: ${backup} holds no usable files, moved data or K10 copy of claim ${namespace}/${pvc}; name a snapshot as snapshotId` } as const);
+      : ({
+          kind: 'refuse',
+          code: 'no-backup',
+          message: `backup: ${backup} holds no usable files, moved data or K10 copy of claim ${namespace}/${pvc}; name a snapshot as snapshotId`,
+        } as const);
   const ruledOut = copies.slice(0, 1).map((one) => `without ${option}: ${describeOffer(one)}`);
   return { ...refusal, message: [refusal.message, ...ruledOut, ...outOfReach(facts)].join('; ') };
 }
 
 function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>) {
-  const patience = prefer === undefined ? (settings.targets.recoveryTimeSeconds ?? defaultPatienceSeconds) : { newest: Infinity, fastest: 0 }[prefer];
+  const patience =
+    prefer === undefined
+      ? (settings.targets.recoveryTimeSeconds ?? defaultPatienceSeconds)
+      : { newest: Infinity, fastest: 0 }[prefer];
   const overrun = (offer: Offer) => Math.max(0, secondsOf(offer) - patience);
   return (one: Offer, other: Offer) =>
-    Number(other.certain) - Number(one.certain) || overrun(one) - overrun(other) || timeOf(other) - timeOf(one) || secondsOf(one) - secondsOf(other);
+    Number(other.certain) - Number(one.certain) ||
+    overrun(one) - overrun(other) ||
+    timeOf(other) - timeOf(one) ||
+    secondsOf(one) - secondsOf(other);
 }
 
 /** Preconditions and not warnings: ages grow while the plan waits for its approval. */
 function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts): Precondition[] {
   const { source } = chosen.verdict.work;
   const others = all.filter((one) => one !== chosen);
-  const times = [...others.filter(({ certain }) => certain).map(timeOf), ...(facts.tools?.unusable ?? []).map(({ takenAt }) => Date.parse(takenAt ?? ''))];
+  const times = [
+    ...others.filter(({ certain }) => certain).map(timeOf),
+    ...(facts.tools?.unusable ?? []).map(({ takenAt }) => Date.parse(takenAt ?? '')),
+  ];
   const lines = [`chosen: ${describeOffer(chosen)}`, ...others.map(describeOffer), ...outOfReach(facts)];
   const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
   return [
-    { name: 'no source that was found has newer data', blocking: false, met: !times.some((time) => time > timeOf(chosen)), detail: `${lines.join('; ')}${hint}` },
-    ...(source.kind === 'ebs-snapshot' ? [{ name: 'time until the volume has all its blocks', blocking: false, met: true, detail: fullSpeed(source, facts.fastZones) }] : []),
+    {
+      name: 'no source that was found has newer data',
+      blocking: false,
+      met: !times.some((time) => time > timeOf(chosen)),
+      detail: `${lines.join('; ')}${hint}`,
+    },
+    ...(source.kind === 'ebs-snapshot'
+      ? [
+          {
+            name: 'time until the volume has all its blocks',
+            blocking: false,
+            met: true,
+            detail: fullSpeed(source, facts.fastZones),
+          },
+        ]
+      : []),
   ];
 }
 

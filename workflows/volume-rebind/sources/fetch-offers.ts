@@ -16,21 +16,36 @@ export function fetchOffers(admitted: Admitted<VolumeRebindInput>, facts: Rebind
   const { vantage, candidates } = ec2Snapshots;
   const isOwn = ({ ownerAccountId }: SnapshotCandidate) => ownerAccountId === vantage.accountId;
   // Anybody can share a snapshot with any account.
-  const isTrusted = (one: SnapshotCandidate) => isOwn(one) || admitted.settings.snapshotCopies?.accounts.includes(one.ownerAccountId);
+  const isTrusted = (one: SnapshotCandidate) =>
+    isOwn(one) || admitted.settings.snapshotCopies?.accounts.includes(one.ownerAccountId);
   const archived = candidates.filter((one) => isOwn(one) && one.storageTier === 'archive');
   const distant = [...candidates.filter((one) => !isOwn(one)), ...copies.flatMap((one) => one.candidates)]
     .filter((one) => isTrusted(one) && one.storageTier === 'standard')
     // Its key belongs to where it lies now.
     .map((one) => ({ ...one, kmsKeyId: null }));
   return [archived, distant].flatMap((group) => {
-    const asFetched = group.map((one) => ({ ...one, ownerAccountId: vantage.accountId, storageTier: 'standard' as const }));
-    const verdict = decideEbs(admitted, { ...facts, fetched: { vantage, candidates: asFetched, missing: [] } }, route, now);
+    const asFetched = group.map((one) => ({
+      ...one,
+      ownerAccountId: vantage.accountId,
+      storageTier: 'standard' as const,
+    }));
+    const verdict = decideEbs(
+      admitted,
+      { ...facts, fetched: { vantage, candidates: asFetched, missing: [] } },
+      route,
+      now,
+    );
     if (verdict.kind !== 'proceed') return [];
     const { work } = verdict;
     if (work.volumeObject === null || work.source.kind !== 'ebs-snapshot') return [];
     const { snapshotId, encrypted, kmsKeyId = null } = work.source.volume;
-    const { region: fromRegion, ownerAccountId } = group.find((one) => one.snapshotId === snapshotId) as SnapshotCandidate;
-    const fetch: SnapshotFetch = group === archived ? { kind: 'unarchive', snapshotId } : { kind: 'copy', snapshotId, fromRegion, encrypted, kmsKeyId };
+    const { region: fromRegion, ownerAccountId } = group.find(
+      (one) => one.snapshotId === snapshotId,
+    ) as SnapshotCandidate;
+    const fetch: SnapshotFetch =
+      group === archived
+        ? { kind: 'unarchive', snapshotId }
+        : { kind: 'copy', snapshotId, fromRegion, encrypted, kmsKeyId };
     const doubt =
       fetch.kind === 'copy'
         ? `${snapshotId} is first copied from account ${ownerAccountId} in ${fromRegion}, which may take hours; the copy stays, and is charged for`

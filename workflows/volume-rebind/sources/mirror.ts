@@ -17,6 +17,11 @@ export function withMirror(verdict: Verdict<RebindWork>, { cluster, mirrors = []
   if (mirror === undefined) return verdict;
   const doubt = `pool ${mirror.pool} is mirrored, so its peer may have newer data (\`rbd mirror image status\`); Rekindle never promotes a mirror`;
   if (verdict.kind !== 'proceed') return { ...verdict, message: `${verdict.message}; ${doubt}` };
-  const condition = { name: `RBD mirroring of ${mirror.pool} is healthy`, blocking: false, met: mirror.healthy, detail: mirror.detail };
+  const condition = {
+    name: `RBD mirroring of ${mirror.pool} is healthy`,
+    blocking: false,
+    met: mirror.healthy,
+    detail: mirror.detail,
+  };
   return amended(verdict, { doubts: [doubt], conditions: [condition] });
 }

@@ -62,8 +62,10 @@ export function fullSpeed({ volume }: EbsSource, fastZones: readonly string[] | 
   const at = (mibps: number) => age(Math.ceil((sizeGiB * 1024) / mibps));
   // Given both, EC2 uses the rate.
   if (rate) return `at most ${at(rate)} after it is available, at ${rate} MiB/s`;
-  if (fastZones?.includes(zone)) return `at once: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
-  const fast = fastZones === undefined ? '' : `; Fast Snapshot Restore is enabled in ${fastZones.join(', ') || 'no zone'}`;
+  if (fastZones?.includes(zone))
+    return `at once: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
+  const fast =
+    fastZones === undefined ? '' : `; Fast Snapshot Restore is enabled in ${fastZones.join(', ') || 'no zone'}`;
   return `EC2 promises no time; \`initializationRateMiBps: 300\` would take at most ${at(300)}${fast}`;
 }
 

@@ -3,14 +3,26 @@ import { ApplicationFailure } from '@temporalio/workflow';
 import { unarchivedDays } from '../../../contracts/snapshot-maker.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../recovery/scenario.ts';
 import { claimToCreate } from '../../volumes/claim-object.ts';
-import { deleteSnapshotCopies, limits, moveStagedVolume, recreateClaim, restoreClaim, startSnapshotFetch, waitSnapshotFetched } from '../../volumes/proxies.ts';
+import {
+  deleteSnapshotCopies,
+  limits,
+  moveStagedVolume,
+  recreateClaim,
+  restoreClaim,
+  startSnapshotFetch,
+  waitSnapshotFetched,
+} from '../../volumes/proxies.ts';
 import { stageOrRefuse, stagingUndo } from '../../volumes/stage-copy.ts';
 import { restoreClaimInput } from '../effects.ts';
 import { claimTarget, identityOf } from '../identity.ts';
 import type { CopyWork, EbsWork, RebindMemory } from '../work.ts';
 import { fetchSeconds } from './offer.ts';
 
-export function fetchSnapshot({ source, region }: EbsWork, memory: RebindMemory, { recoveryId, workflowId }: ScenarioContext): readonly Step[] {
+export function fetchSnapshot(
+  { source, region }: EbsWork,
+  memory: RebindMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+): readonly Step[] {
   if (source.kind !== 'ebs-snapshot' || source.fetch === undefined) return [];
   const { fetch, volume } = source;
   const ours = { region, recoveryId, workflowId, pvName: volume.pvName };
@@ -23,7 +35,9 @@ export function fetchSnapshot({ source, region }: EbsWork, memory: RebindMemory,
   return [
     {
       id: 'fetch-snapshot',
-      title: copies ? 'Copy the snapshot to the account and region of the cluster' : `Restore the snapshot from the archive tier for ${unarchivedDays} days`,
+      title: copies
+        ? 'Copy the snapshot to the account and region of the cluster'
+        : `Restore the snapshot from the archive tier for ${unarchivedDays} days`,
       target: `snapshot ${fetch.snapshotId}`,
       effect: copies ? 'create' : 'change',
       expectedSeconds: fetchSeconds(source),
@@ -61,7 +75,8 @@ export function stageStep(work: CopyWork, memory: RebindMemory, context: Scenari
 export function takeOverVolume(work: CopyWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   const { namespace, claim, newClaim, undoClaim } = work;
   const place = identityOf(work, context);
-  const move = (to: 'claim' | 'staging') => moveStagedVolume({ ...place, namespace, claim, volumeName: stagedVolume(memory), to });
+  const move = (to: 'claim' | 'staging') =>
+    moveStagedVolume({ ...place, namespace, claim, volumeName: stagedVolume(memory), to });
   const common = { target: claimTarget(work), expectedSeconds: 5, skippable: false };
   return [
     {

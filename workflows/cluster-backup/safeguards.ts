@@ -1,0 +1,114 @@
+/** What a policy asks beyond one good backup: that the last copy stays, that one lies elsewhere, that the bucket can lock it. */
+import type { SavedVolume } from '../../activities/backups/contract.ts';
+import type { Evidence } from '../../contracts/recovery/evidence.ts';
+import type { ClusterBackups } from '../backups/contract.ts';
+import { pathOf } from '../backups/found-point.ts';
+import { seeBackups } from '../backups/see-backups.ts';
+import type { Check, ScenarioContext, Step } from '../recovery/scenario.ts';
+import { unsavedBecause } from '../velero/coverage.ts';
+import { keepLastCopies, readBucketProtection } from './proxies.ts';
+import type { BackupMemory, BackupWork } from './work.ts';
+
+export type Judged = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
+
+const mostNamed = 20;
+
+/** The usable copies in the new backup, by `namespace/claim`. Pure. */
+export function savedClaims({ outcome, completedSnapshots }: BackupMemory): ReadonlyMap<string, SavedVolume> {
+  const usable = outcome?.volumes.filter(
+    (one) => unsavedBecause(one, outcome.backup.name, completedSnapshots) === null,
+  );
+  return new Map(usable?.map((one) => [`${one.namespace}/${one.claim}`, one]));
+}
+
+function claimsLeft({ claims }: BackupWork, { gone }: BackupMemory): string[] {
+  return claims.map(pathOf).filter((claim) => !gone.includes(claim));
+}
+
+export function keepStep(work: BackupWork, memory: BackupMemory, { recoveryId, workflowId }: ScenarioContext): Step[] {
+  const { cluster, veleroNamespace, policy, keepHours } = work;
+  if (keepHours === undefined) return [];
+  const run = async () => {
+    const { name: newest = '', phase } = memory.outcome?.backup ?? {};
+    const saved = savedClaims(memory);
+    const lacks = { whole: phase !== 'Completed', claims: claimsLeft(work, memory).filter((one) => !saved.has(one)) };
+    if (!lacks.whole && lacks.claims.length === 0) return 'the new backup lacks nothing';
+    const until = new Date(Date.now() + keepHours * 3_600_000).toISOString();
+    const kept = await keepLastCopies({
+      cluster,
+      veleroNamespace,
+      recoveryId,
+      workflowId,
+      policy,
+      newest,
+      until,
+      ...lacks,
+    });
+    return kept.length === 0
+      ? 'no earlier backup holds what the new one lacks'
+      : `kept until ${until}: ${kept.join(', ')}`;
+  };
+  return [
+    {
+      id: 'keep-last-copies',
+      title: 'Postpone the expiry of backups that hold what the new one lacks',
+      target: `earlier backups of policy ${policy}`,
+      ...{ effect: 'change', expectedSeconds: 1, skippable: true, undo: null, run },
+    },
+  ];
+}
+
+export function check(target: string, source: string, judge: () => Promise<Judged>): Check {
+  const about = { claim: 'restored', target, source } as const;
+  return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
+}
+
+export function requiredChecks(work: BackupWork, memory: BackupMemory): Check[] {
+  const { cluster, offsiteHours, locked } = work;
+  const claims = claimsLeft(work, memory);
+  const checks: Check[] = [];
+  if (offsiteHours !== undefined && claims.length > 0) {
+    const see = () => seeBackups({ cluster, namespace: null, claim: null, proofs: null }, () => {});
+    checks.push(
+      check('copies in another region', 'restore points of all tools', async () =>
+        judgeOffsite(claims, await see(), offsiteHours),
+      ),
+    );
+  }
+  if (locked !== undefined) {
+    const judge = async (): Promise<Judged> =>
+      (await readBucketProtection(locked)).objectLock
+        ? { outcome: 'proved', detail: 'it is enabled; the retention period was not read' }
+        : {
+            outcome: 'disproved',
+            detail: 'it is not enabled',
+            next: 'Enable object lock on the bucket, with a default retention.',
+          };
+    checks.push(check(`object lock of s3://${locked.bucket}`, 'S3 GetObjectLockConfiguration', judge));
+  }
+  return checks;
+}
+
+/** Pure. */
+export function judgeOffsite(
+  claims: readonly string[],
+  { points, exposed, exposedOmitted, unread }: Pick<ClusterBackups, 'points' | 'exposed' | 'exposedOmitted' | 'unread'>,
+  hours: number,
+): Judged {
+  const young = points.filter(
+    ({ usable, domain, ageSeconds }) => usable && domain === 'elsewhere' && (ageSeconds ?? Infinity) <= hours * 3_600,
+  );
+  const safe = new Set(young.map(({ claim }) => claim));
+  // Their copies there may be those of another claim.
+  for (const { claim } of exposed) safe.delete(claim);
+  const lacking = claims.filter((claim) => !safe.has(claim));
+  const detail = `${claims.length - lacking.length} of ${claims.length} claims have one that was made within ${hours} h`;
+  if (lacking.length === 0) return { outcome: exposedOmitted === 0 ? 'proved' : 'unknown', detail };
+  return {
+    outcome: unread.length === 0 ? 'disproved' : 'unknown',
+    detail: [`${detail}; none found of ${lacking.slice(0, mostNamed).join(', ')}`, ...unread.slice(0, 3)].join(
+      '; not read: ',
+    ),
+    next: 'Copy snapshots to a region that `snapshotCopies` names, or use `moveSnapshotData` with a bucket in another region.',
+  };
+}
