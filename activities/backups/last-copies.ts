@@ -19,9 +19,9 @@ export async function keepLastCopies(
 ): Promise<string[]> {
   const listed = await cluster.list<BackupObject>(veleroKinds.backup, {
     namespace,
-    labelSelector: `${policyLabel}=${policy}`,
   });
   const backups = listed
+    .filter(({ metadata }) => metadata.labels?.[policyLabel] === policy)
     .map((one) => ({ ...backupSummary(one), keptBefore: keptAnnotation in (one.metadata.annotations ?? {}) }))
     .filter(({ name, phase }) => name !== newest && ['Completed', 'PartiallyFailed'].includes(phase))
     .sort((one, other) => (other.startedAt ?? '').localeCompare(one.startedAt ?? ''));

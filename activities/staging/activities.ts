@@ -1,8 +1,8 @@
 import { kinds } from '../kubernetes/kinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
 import type { KubernetesClusters } from '../kubernetes/port.ts';
 import { missingRights } from '../kubernetes/rights.ts';
 import { activityPace, type Pace } from '../pace.ts';
+import { readClaimShape } from './claim-shape.ts';
 import type { StagingActivities } from './contract.ts';
 import { findCopies } from './find-copies.ts';
 import { moveVolume, removeStaging } from './leave.ts';
@@ -30,15 +30,7 @@ export function createStagingActivities({
     /** Safe to retry: reads only. */
     findClaimCopies: (input) => findCopies(siteOf(input), input),
     /** Safe to retry: reads only. */
-    async readClaimShape({ cluster, namespace, claim: name }) {
-      const port = clusters.cluster(cluster);
-      const claim = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name }, pace.signal());
-      if (!claim?.spec.volumeName || claim.spec.volumeMode === 'Block') return null;
-      const volume = await port.read<PersistentVolume>(kinds.volume, { name: claim.spec.volumeName }, pace.signal());
-      const { csi, capacity, storageClassName, accessModes = [] } = volume?.spec ?? {};
-      if (csi === undefined || !storageClassName || capacity?.storage === undefined) return null;
-      return { driver: csi.driver, volume: { storage: capacity.storage, accessModes, storageClassName } };
-    },
+    readClaimShape: (input) => readClaimShape(siteOf(input), input),
     /** Safe to retry: asks only. */
     findMissingStagingRights(input) {
       const { port, veleroNamespace: namespace } = siteOf(input);

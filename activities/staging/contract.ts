@@ -78,11 +78,13 @@ export interface StagingState {
 export interface MoveVolumeInput extends StagingPlace, ClaimName {
   readonly volumeName: string;
   readonly to: 'claim' | 'staging';
+  /** The old PersistentVolume, where its volume is proved lost: it is left out of Velero's backups, which would fail on it. */
+  readonly lostVolume: string | null;
 }
 
 export interface StagingActivities {
   findClaimCopies(input: FindCopiesInput): Promise<ClaimCopies>;
-  /** What a scratch claim asks for to get a volume like that of this one; null unless a CSI driver provisions it with a file system. */
+  /** What a scratch claim asks for to get a volume like that of this one; null unless a CSI driver would provision a new one with a file system. */
   readClaimShape(input: ClaimName): Promise<{ readonly driver: string; readonly volume: Staging['volume'] } | null>;
   /** The rights that the worker lacks for it. */
   findMissingStagingRights(input: {

@@ -40,6 +40,11 @@ export const stagingInputs = inputsOf<StagingActivities>()({
   readClaimShape: z.strictObject({ ...ofCluster, ...ofClaim }),
   startStaging: staging,
   watchStaging: staging.extend({ limitSeconds: seconds }),
-  moveStagedVolume: place.extend({ ...ofClaim, volumeName: objectName, to: z.enum(['claim', 'staging']) }),
+  moveStagedVolume: place.extend({
+    ...ofClaim,
+    volumeName: objectName,
+    lostVolume: objectName.nullable(),
+    to: z.enum(['claim', 'staging']),
+  }),
   removeStaging: place,
 });

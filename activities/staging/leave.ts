@@ -13,7 +13,7 @@ import type { PersistentVolume } from '../kubernetes/objects.ts';
 import type { KubernetesPort, MergePatch } from '../kubernetes/port.ts';
 import { poll } from '../polling.ts';
 import type { MoveVolumeInput, StagingPlace } from './contract.ts';
-import { type Site, stagingRef } from './site.ts';
+import { notBackedUp, type Site, stagingRef } from './site.ts';
 
 /** Within one attempt of the activity. */
 const limitSeconds = 90;
@@ -50,6 +50,12 @@ export async function moveVolume({ port, pace }: Site, input: MoveVolumeInput): 
     });
   }
   await port.patch(kinds.claim, claim.metadata, markPatch(input.recoveryId), { uid });
+  const lost =
+    input.lostVolume === null
+      ? null
+      : await port.read<PersistentVolume>(kinds.volume, { name: input.lostVolume }, pace.signal());
+  if (lost !== null)
+    await change(port, lost, { metadata: { labels: { [notBackedUp]: to === 'claim' ? 'true' : null } } });
   return `${volumeName} belongs to ${target}`;
 }
 

@@ -15,6 +15,8 @@ export interface Site {
   readonly image: string;
 }
 
+export const notBackedUp = 'velero.io/exclude-from-backup';
+
 /** The object that asks each tool for the data. */
 export const requestKinds = {
   files: podVolumeRestore,

@@ -12,7 +12,7 @@ import { holdMethodOf } from '../workloads/hold-methods.ts';
 import { templateOf } from '../workloads/workload-reference.ts';
 import type { DriverCopy, KastenCopy, StagingInput } from './contract.ts';
 import { podVolume, stagingPod } from './pod.ts';
-import { requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
+import { notBackedUp, requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
 
 const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');
 
@@ -30,7 +30,7 @@ interface Scratch extends Site {
 export async function startStaging(site: Site, input: StagingInput): Promise<void> {
   const { from } = input;
   const { namespace: name } = stagingRef(input);
-  const labels = { 'velero.io/exclude-from-backup': 'true' };
+  const labels = { [notBackedUp]: 'true' };
   const uid = await ensure({ ...site, input }, kinds.namespace, { metadata: { name, labels } });
   if ((await site.port.read(serviceAccount, { namespace: name, name: 'default' }, site.pace.signal())) === null)
     throw new RekindleError('not-yet', `namespace ${name} has no ServiceAccount for its pod yet`);

@@ -9,9 +9,8 @@ import { workflowId, workflowType } from '../../workflows/cluster-backup/contrac
 import type { ClusterReadiness } from '../../workflows/readiness/contract.ts';
 import { stagingProblems } from '../worlds/claim-problems.ts';
 import { changedWorkload } from '../worlds/claim-sources.ts';
-import { lose, worldOfLight } from '../worlds/claim-world.ts';
 import { kastenPolicy } from '../worlds/kasten-world.ts';
-import { plainBackup, veleroNamespace, veleroResources } from '../worlds/velero-world.ts';
+import { backupsOf, plainBackup, veleroNamespace, veleroResources } from '../worlds/velero-world.ts';
 import { afterwards, type Run } from './afterwards.ts';
 import { unlike } from './expectations.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
@@ -37,7 +36,7 @@ function situation({ before, end = /"status":"recovered"/, after, ...rest }: Sha
           ...unlike('the result', result, end),
           ...(await after(ground, app, recoveryId)),
         ],
-        remove: async () => void (await ground.access.api.delete(resources.namespaces, { name })),
+        remove: async () => {},
       };
     },
   };
@@ -56,11 +55,15 @@ const tested: Shape = {
       name: 'rekindle-restore-tests',
     });
     const left = await stagingProblems(access, recoveryId);
-    const snapshots = await access.cloud.snapshots({ 'volume-id': volumeId });
+    const [backup] = await backupsOf(access, recoveryId);
+    const snapshots = await access.cloud.snapshots({
+      'volume-id': volumeId,
+      'tag:velero.io/backup': backup?.metadata?.name ?? '',
+    });
     return [
       ...left,
       ...unlike('the record', record, new RegExp(`${namespace}/${name}[^}]*"proved`)),
-      ...(snapshots.length === 2 ? [] : [`${snapshots.length} of 2 snapshots are left`]),
+      ...(snapshots.length === 1 ? [] : ['the tested snapshot is gone']),
     ];
   },
 };
@@ -95,7 +98,8 @@ function usedElsewhere(
       backup: `${namespace}-rekindle-${recoveryId}-1`,
       namespaces: [namespace],
     });
-    const wrong = unlike('the restore in dr', restored, /"status":"recovered"/);
+    // Its only problem: Rekindle knows no check for this data. It is compared below.
+    const wrong = unlike('the restore in dr', restored, /"problems":\[\{[^}]*runs no database[^}]*\}\]/);
     if (wrong.length > 0) return wrong;
     const found = readMark(sandbox.context, (await whenBound(api, namespace, name)).handle);
     await api.delete(resources.namespaces, { name: namespace });
@@ -123,7 +127,7 @@ const situations = {
     inventory: (name) => ({
       policies: { backups: { [name]: { namespaces: [name], require: ['other-region', 'object-lock'] } } },
     }),
-    async before({ sandbox, access }, app) {
+    async before({ access }, app) {
       const { namespace: name } = app;
       await plainBackup(access, name, { includedNamespaces: [name] });
       await access.api.patch(
@@ -131,7 +135,8 @@ const situations = {
         { namespace: veleroNamespace, name },
         { metadata: { labels: { [marks.backupPolicy]: name } } },
       );
-      await lose(sandbox, worldOfLight(app));
+      const labels = { 'velero.io/exclude-from-backup': 'true' };
+      await access.api.patch(resources.volumes, { name: app.volumeName }, { metadata: { labels } });
     },
     end: /"status":"partial".*unprotected.*0 of 1 claims have one.*object lock.*not enabled/,
     async after({ access }, { namespace: name }) {
@@ -153,6 +158,9 @@ const once = (situation: keyof typeof situations) => ({ situation, points: ['eff
 export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'cluster-backup',
   workflowType,
+  // Each backup takes every PersistentVolume of the cluster, and fails on one that is just going.
+  apart: true,
+  hosts: 1,
   extras: ['velero'],
   situations,
   entries: {

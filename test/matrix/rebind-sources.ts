@@ -5,6 +5,7 @@ import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import type { LightWorkload } from '../../sandbox/seed/light-workloads.ts';
 import { readOrders } from '../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../sandbox/seed/pod-database.ts';
+import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import type { VolumeRebindInput } from '../../workflows/volume-rebind/contract.ts';
 import { recoveredProblems, stagingProblems, undoneProblems } from '../worlds/claim-problems.ts';
 import { changedWorkload, markedSnapshot, saveFiles } from '../worlds/claim-sources.ts';
@@ -50,7 +51,12 @@ function situation({ save, plan, end = /"status":"recovered"/, copies = 0, ...re
         async problems(result, recoveryId) {
           const made = await access.cloud.snapshots({ 'tag:rekindle.io/recovery': recoveryId });
           const claim = await access.api.find(resources.claims, { namespace, name: world.claim });
+          const old = await access.api.find(resources.volumes, { name: world.volumeName });
+          const excluded = old?.metadata?.labels?.['velero.io/exclude-from-backup'] === 'true';
           return [
+            ...(excluded === (byTool && result.status === 'recovered')
+              ? []
+              : [`the old PersistentVolume is left out of backups: ${excluded}`]),
             ...unlike('the result', result, end),
             ...unlike('the plan', (await reportOf(ground, workflowIdOf(world))).plan, plan),
             ...(made.length === copies ? [] : [`${made.length} copies of the snapshot exist`]),
@@ -65,7 +71,7 @@ function situation({ save, plan, end = /"status":"recovered"/, copies = 0, ...re
         },
         async remove() {
           over = true;
-          await Promise.all([approval, release?.(), access.api.delete(resources.namespaces, { name: namespace })]);
+          await Promise.all([approval, release?.(), removeNamespace(access, namespace)]);
         },
       };
     },
@@ -149,6 +155,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'volume-rebind',
   workflowType: 'volumeRebind',
   situations,
+  storeLostIn: ['kasten-claim'],
   entries: {
     findFastRestores: [once('fast-restore')],
     rehearseSnapshotFetch: [once('shared')],

@@ -57,7 +57,7 @@ export interface ScenarioMatrix<SituationName extends string = string> {
    * sandbox that all share.
    */
   readonly hosts?: number;
-  /** These cases share their sandbox with no others: they set a part of it up differently. */
+  /** These cases share their sandbox with no others: they would disturb them, or be disturbed. */
   readonly apart?: true;
   /** What the sandbox must have beyond the usual, such as `dr`. Default nothing. */
   readonly extras?: readonly string[];

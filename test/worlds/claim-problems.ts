@@ -133,7 +133,9 @@ export async function stagingProblems({ api }: ClusterAccess, recoveryId: string
   if (await api.find(resources.namespaces, { name })) return [`namespace ${name} is left`];
   const gone = async () => {
     const lists = await Promise.all([api.list(resources.volumes), api.list(resources.snapshotContents)]);
-    return !JSON.stringify(lists).includes(`"namespace":"${name}"`);
+    // The stand-in of K10 leaves its own behind.
+    const ours = lists.flatMap(({ items }) => items).filter(({ metadata }) => !metadata?.name?.startsWith('k10-'));
+    return !JSON.stringify(ours).includes(`"namespace":"${name}"`);
   };
   return waitFor(`the end of the volumes of ${name}`, gone, { timeoutMs: 150_000, intervalMs: 1_000 }).then(
     () => [],

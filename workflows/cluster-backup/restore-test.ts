@@ -1,10 +1,11 @@
 /** One claim a day is restored from the new backup into a scratch namespace, mounted, and removed again. Readiness reads the result. */
 import type { RestoreTest, SavedVolume } from '../../activities/backups/contract.ts';
 import type { Staging } from '../../activities/staging/contract.ts';
+import { pathOf } from '../backups/found-point.ts';
 import { asked } from '../recovery/asked.ts';
 import type { Check, ScenarioContext, Step } from '../recovery/scenario.ts';
-import { findClaimCopies, readClaimShape } from '../volumes/proxies.ts';
-import { stageCopy, stagingSeconds, stagingUndo } from '../volumes/stage-copy.ts';
+import { findClaimCopies, findMissingStagingRights, readClaimShape } from '../volumes/proxies.ts';
+import { stageCopy, stagingAllowed, stagingSeconds, stagingUndo } from '../volumes/stage-copy.ts';
 import { readRestoreTests, recordRestoreTest } from './proxies.ts';
 import { check, savedClaims } from './safeguards.ts';
 import type { BackupMemory, BackupWork } from './work.ts';
@@ -31,6 +32,9 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
     const staging =
       saved === undefined ? `${backup} has no usable copy of it` : await stagingOf(cluster, backup, saved);
     if (typeof staging === 'string') return { outcome: 'unknown', detail: staging };
+    const allowed = stagingAllowed(await findMissingStagingRights({ cluster, kind: staging.from.kind }));
+    if (!allowed.met) return { outcome: 'unknown', detail: allowed.detail };
+    memory.staged = true;
     const { outcome, detail } = await stageCopy({ ...place, ...staging }, context);
     return outcome === 'filled'
       ? { outcome: 'proved', detail: `${detail}; mounted by a pod, not opened by its application` }
@@ -39,9 +43,10 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
   const run = async () => {
     if (memory.tested === undefined) {
       const saved = savedClaims(memory);
+      // A backup also holds the PersistentVolumes of namespaces outside of its policy.
+      const own = work.claims.map(pathOf).filter((one) => saved.has(one));
       const claim =
-        restoreTest.claim ??
-        nextSample([...saved.keys()], await readRestoreTests({ cluster, veleroNamespace }), Date.now());
+        restoreTest.claim ?? nextSample(own, await readRestoreTests({ cluster, veleroNamespace }), Date.now());
       if (claim === null) return 'no test is due';
       const backup = memory.outcome?.backup.name ?? '';
       // A test that cannot be made must not park the run: that would hold up the next backup.
@@ -52,12 +57,14 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
     await recordRestoreTest({ ...place, veleroNamespace, test: memory.tested });
     return `${memory.tested.claim}: ${memory.tested.detail}`;
   };
+  const removal = stagingUndo(place);
+  const undo = { ...removal, run: async () => (memory.staged ? removal.run() : 'none was created') };
   return [
     {
       id: 'restore-test',
       title: 'Restore one claim into a scratch namespace',
       target: restoreTest.claim ?? 'the claim whose last test lies furthest back',
-      ...{ effect: 'create', expectedSeconds: stagingSeconds(0), skippable: true, undo: stagingUndo(place), run },
+      ...{ effect: 'create', expectedSeconds: stagingSeconds(0), skippable: true, undo, run },
     },
   ];
 }
@@ -73,7 +80,7 @@ async function stagingOf(
   const where = { claim, volume: shape?.volume ?? null, like: null, zones: [] };
   if (method !== 'file-system') {
     if (shape === null || handle === null)
-      return 'snapshots are tested only for CSI volumes with a storage class and a file system';
+      return 'snapshots are tested only for CSI volumes with a file system, whose class has no free PersistentVolume';
     if (!moved) return { ...where, from: { kind: 'snapshot', driver: shape.driver, snapshotHandle: handle } };
   }
   const {

@@ -8,6 +8,9 @@ import type { BackupMemory, BackupWork } from './work.ts';
 /** Named in one piece of evidence; the file of results has all of them. */
 const mostNamed = 20;
 
+const ofOrphans =
+  'Velero fails on each Released PersistentVolume whose claim is gone: delete the named ones, or label them velero.io/exclude-from-backup=true.';
+
 export function verify(work: BackupWork, memory: BackupMemory): readonly Check[] {
   const namespaces = [...new Set(work.claims.map(({ namespace }) => namespace))].sort();
   return [
@@ -39,7 +42,9 @@ function whole({ namespaces: wanted }: BackupWork, { outcome }: BackupMemory): C
         ...named('warning', backup.warnings, warnings),
         ...(hooksFailed === 0 ? [] : [`${hooksFailed} hooks failed: what they quiesce may be inconsistent`]),
       ];
-      if (faults.length > 0) return { ...about, outcome: 'disproved', detail: faults.join('; ') };
+      const orphans = errors.some((error) => /persistentvolumeclaims "[^"]+" not found/.test(error));
+      if (faults.length > 0)
+        return { ...about, outcome: 'disproved', detail: faults.join('; '), ...(orphans && { next: ofOrphans }) };
       return { ...about, outcome: 'proved', detail: `${phase}: ${items} items of ${namespaces.length} namespaces` };
     },
   };

@@ -61,6 +61,8 @@ export interface BackupMemory {
   gone: readonly string[];
   /** Absent where no test was due. */
   tested?: RestoreTest;
+  /** Whether the test may have created its scratch namespace. */
+  staged?: true;
   /** Of K10: when the backup began, and how each run ended. */
   startedAt?: string;
   runs?: Record<number, ActionState>;

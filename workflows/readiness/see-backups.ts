@@ -81,6 +81,8 @@ async function seeOthers(
   const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
   if (!patched('readiness-all-tools')) return { snapshots };
   const kasten = await seeKasten(copies, { standing, backups }, critical, context);
+  // Without Velero there is no namespace to read them from.
+  if (standing.backups.length === 0) return { snapshots, kasten };
   return { snapshots, kasten, tests: await asked(() => readRestoreTests(place)) };
 }
 

@@ -86,6 +86,8 @@ export interface SnapshotWork extends CommonWork {
 /** Through a backup tool: it fills a volume in a scratch namespace, which a new claim takes over. */
 export interface CopyWork extends Omit<SnapshotWork, 'source'> {
   readonly source: Extract<DataSource, { kind: 'tool-copy' }>;
+  /** The old PersistentVolume, where EC2 proves its volume lost. */
+  readonly lostVolume: string | null;
 }
 
 export function isCopyWork(work: RebindWork): work is CopyWork {

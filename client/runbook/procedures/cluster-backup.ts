@@ -44,6 +44,6 @@ function backup({ velero }: NamedCluster, name: string, policy: BackupPolicy): S
       : ` --selector ${quote(`app.kubernetes.io/component notin (${excludedComponents.join(',')})`)}`;
   return {
     what: `What the policy \`${name}\` saves.`,
-    commands: `${velero} backup create "by-hand-${name}-$(date -u +%Y%m%d%H%M%S)" --ttl ${ttlHours}h0m0s${only}${selector} --wait`,
+    commands: `${velero} backup create "by-hand-${name}-$(date -u +%Y%m%d%H%M%S)" --ttl ${ttlHours}h0m0s${only}${selector}${policy.moveSnapshotData ? ' --snapshot-move-data' : ''} --wait`,
   };
 }

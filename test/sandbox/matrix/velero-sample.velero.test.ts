@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { matrixCases, sampleOf } from '../../matrix/matrix-case.ts';
+import { extrasOf, matrixCases, sampleOf } from '../../matrix/matrix-case.ts';
 import { runMatrix } from '../../matrix/run-matrix.ts';
 import { scenarioMatrices } from '../../matrix/scenarios.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -9,8 +9,11 @@ const sampled = 3;
 // `npm run matrix` runs all of them.
 it(`${sampled} of the cases that need Velero end as they must`, { timeout: 400_000 }, async () => {
   // Those that need hosts of their own break the whole cluster.
-  const matrices = scenarioMatrices.filter(({ extras = [], hosts }) => extras.length > 0 && hosts === undefined);
-  const outcomes = await runMatrix(sharedSandbox(), sampleOf(matrixCases(matrices), sampled), 2);
+  const matrices = scenarioMatrices.filter(
+    ({ extras = [], hosts, apart }) => extras.length > 0 && hosts === undefined && !apart,
+  );
+  const cases = matrixCases(matrices).filter((one) => !extrasOf(one).includes('kasten'));
+  const outcomes = await runMatrix(sharedSandbox(), sampleOf(cases, sampled), 2);
   expect(outcomes).toHaveLength(sampled);
   expect(outcomes.filter(({ problems }) => problems.length > 0)).toEqual([]);
 });

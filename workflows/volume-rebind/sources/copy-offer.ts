@@ -57,7 +57,8 @@ export function copyOffer(
     code,
     message: `${target} is in ${label}, but ${why}`,
   });
-  if (!force && (volume !== null || ec2Volume !== null) && judgeLoss(ec2Volume, volume?.zone ?? null).kind !== 'lost')
+  const lost = judgeLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
+  if (!force && (volume !== null || ec2Volume !== null) && !lost)
     return refuse('volume-state-unknown', 'nothing shows that its volume is lost');
   const stop = quiesce(consumers, claim?.accessModes ?? [], claim !== null);
   if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
@@ -88,6 +89,7 @@ export function copyOffer(
         ? null
         : claimToCreate(found.definition, claim.volumeName === null ? {} : { volumeName: claim.volumeName }),
     ...{ oldVolume: oldVolumeOf(seen), volumeObject: null, workloads, dataFrom: takenAt },
+    lostVolume: lost ? (volume?.name ?? null) : null,
     ...{ save: definitionsToSave(facts), database: databaseOf(facts) },
     source: {
       kind: 'tool-copy',
@@ -115,6 +117,9 @@ export function copyOffer(
     warnings: [
       ...notes,
       `the claim is recreated from ${found.basis}; its uid changes, and its new PersistentVolume is Retain`,
+      from.kind === 'files'
+        ? `if class ${storageClassName} has a free PersistentVolume, the files are written onto that: it must be empty`
+        : null,
       ownersLeftOut(found.definition),
       volume === null
         ? null

@@ -73,10 +73,10 @@ export function stageStep(work: CopyWork, memory: RebindMemory, context: Scenari
 
 /** The new claim first: it names the volume and waits, so the volume is never free for another claim to take. */
 export function takeOverVolume(work: CopyWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
-  const { namespace, claim, newClaim, undoClaim } = work;
+  const { namespace, claim, newClaim, undoClaim, lostVolume } = work;
   const place = identityOf(work, context);
   const move = (to: 'claim' | 'staging') =>
-    moveStagedVolume({ ...place, namespace, claim, volumeName: stagedVolume(memory), to });
+    moveStagedVolume({ ...place, namespace, claim, volumeName: stagedVolume(memory), to, lostVolume });
   const common = { target: claimTarget(work), expectedSeconds: 5, skippable: false };
   return [
     {
