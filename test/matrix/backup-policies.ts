@@ -12,6 +12,7 @@ import { changedWorkload } from '../worlds/claim-sources.ts';
 import { kastenPolicy } from '../worlds/kasten-world.ts';
 import { backupsOf, plainBackup, veleroNamespace, veleroResources } from '../worlds/velero-world.ts';
 import { afterwards, type Run } from './afterwards.ts';
+import { damagedBackup } from './damaged-backup.ts';
 import { unlike } from './expectations.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
@@ -123,6 +124,7 @@ const situations = {
         unlike('readiness', await readinessOf(run, `${namespace}/${name}`), /"provedAt":"2/),
       ),
   }),
+  'restore-test-fails': damagedBackup,
   'last-good-copy': situation({
     inventory: (name) => ({
       policies: { backups: { [name]: { namespaces: [name], require: ['other-region', 'object-lock'] } } },
@@ -167,6 +169,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readRestoreTests: [once('restore-test-read')],
     readClaimShape: [once('restore-test')],
     startStaging: [once('restore-test')],
+    watchStaging: [once('restore-test-fails')],
     recordRestoreTest: [once('restore-test')],
     keepLastCopies: [once('last-good-copy')],
     readBucketProtection: [once('last-good-copy')],

@@ -35,7 +35,11 @@ export async function markedSnapshot(
 }
 
 /** A file-system backup named after the namespace. Returns what gives the node agent up. */
-export async function saveFiles(sandbox: Sandbox, access: ClusterAccess, { namespace, name }: LightWorkload) {
+export async function saveFiles(
+  sandbox: Sandbox,
+  access: ClusterAccess,
+  { namespace, name }: Pick<LightWorkload, 'namespace' | 'name'>,
+) {
   const [pod] = await podsOf(access.api, namespace, name);
   const annotations = { 'backup.velero.io/backup-volumes': 'data' };
   await access.api.patch(resources.pods, { namespace, name: pod?.metadata?.name ?? '' }, { metadata: { annotations } });

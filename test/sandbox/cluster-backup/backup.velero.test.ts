@@ -163,7 +163,13 @@ it('restore points of Kasten K10 are listed beside the others, as its API shows 
     const { stdout } = await runRekindle(ground.temporal.env, ...asked);
     const [found] = (JSON.parse(stdout) as { clusters: ClusterBackups[] }).clusters;
     expect(found?.points).toContainEqual(
-      expect.objectContaining({ kind: 'k10-restore-point', name: 'nightly-k10', usable: true, sizeBytes: 1024 }),
+      expect.objectContaining({
+        kind: 'k10-restore-point',
+        name: 'nightly-k10',
+        usable: false,
+        because: 'the export does not name its profile',
+        sizeBytes: 1024,
+      }),
     );
   } finally {
     await removeKinds(port, kastenKinds);

@@ -79,6 +79,12 @@ describe('the source', () => {
     ['the named backup, though it is older', [having([snapshot], [older]), { backup: 'nightly' }], 'nightly', /^$/],
     ['the named snapshot, though it is older', [having([snapshot], [files]), { snapshotId: 'snap-1' }], 'snap-1', /^$/],
     ['a snapshot at hand before a newer one in the archive', [having([archived, snapshot])], 'snap-1', /^$/],
+    [
+      'a snapshot where newer files are broken',
+      [{ tools: { copies: [], unread: [], unusable: [{ ...files, why: 'NotReady' }] } }],
+      'snap-1',
+      /nightly is newer.*NotReady/,
+    ],
     ['the archive where there is nothing else', [having([archived])], 'snap-2', /72 hours/],
   ])('is %s', (_what, given, name, asks) => {
     const { summary, approvalBecause = '' } = proceeding(...given).draft;

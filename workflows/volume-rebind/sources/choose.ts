@@ -55,8 +55,10 @@ export function chooseAmongSources(
   const copies = planned.filter((one) => 'verdict' in one);
   const allowed = [...(backup === undefined ? snapshots : []), ...(option === undefined ? copies : [])];
   const [chosen] = allowed.toSorted(bestFirst(admitted));
-  if (chosen !== undefined)
-    return amended(chosen.verdict, { conditions: conditionsOf(chosen, [...snapshots, ...copies], facts) });
+  if (chosen !== undefined) {
+    const doubts = (backup ?? option) === undefined ? brokenAndNewer(chosen, facts) : [];
+    return amended(chosen.verdict, { doubts, conditions: conditionsOf(chosen, [...snapshots, ...copies], facts) });
+  }
 
   const obstacle = planned.find((one) => 'code' in one);
   if (obstacle !== undefined && option === undefined) return obstacle;
@@ -89,17 +91,14 @@ function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>)
 function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts): Precondition[] {
   const { source } = chosen.verdict.work;
   const others = all.filter((one) => one !== chosen);
-  const times = [
-    ...others.filter(({ certain }) => certain).map(timeOf),
-    ...(facts.tools?.unusable ?? []).map(({ takenAt }) => Date.parse(takenAt ?? '')),
-  ];
+  const newer = others.some((one) => one.certain && timeOf(one) > timeOf(chosen));
   const lines = [`chosen: ${describeOffer(chosen)}`, ...others.map(describeOffer), ...outOfReach(facts)];
   const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
   return [
     {
       name: 'no source that was found has newer data',
       blocking: false,
-      met: !times.some((time) => time > timeOf(chosen)),
+      met: !newer && brokenAndNewer(chosen, facts).length === 0,
       detail: `${lines.join('; ')}${hint}`,
     },
     ...(source.kind === 'ebs-snapshot'
@@ -113,6 +112,12 @@ function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts):
         ]
       : []),
   ];
+}
+
+/** Such a copy might be repaired, so a person decides whether to lose the data in between. */
+function brokenAndNewer(chosen: Offer, { tools }: RebindFacts): string[] {
+  const newer = (tools?.unusable ?? []).filter(({ takenAt }) => Date.parse(takenAt ?? '') > timeOf(chosen));
+  return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, and cannot be used now: ${why}`);
 }
 
 function outOfReach({ tools }: RebindFacts): string[] {
