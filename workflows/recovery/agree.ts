@@ -34,8 +34,10 @@ export async function agree<Input extends RecoveryInput, Facts, Work, Memory>(
     const verdict = scenario.decide(admitted, assessed.value, Date.now());
     if (verdict.kind === 'refuse') return { result: run.ending(verdict.code, verdict.message, verdict.next) };
     if (verdict.kind === 'nothing-to-do') return { result: run.ending(verdict.code, verdict.message) };
-    const { work, draft } = verdict;
-    const { plan, because, unmet } = plannedBy(scenario, verdict, run.context(settings));
+    const { work } = verdict;
+    const { lostRunUnknown } = run.journal.state;
+    const draft = lostRunUnknown ? despiteUnknownRun(verdict.draft) : verdict.draft;
+    const { plan, because, unmet } = plannedBy(scenario, { work, draft }, run.context(settings));
     if (plan.hash === approvedHash) return { work };
     if (approvedHash !== null) run.journal.note('The facts drifted from the approved plan: planned again');
     run.journal.adopt(plan);
@@ -44,7 +46,7 @@ export async function agree<Input extends RecoveryInput, Facts, Work, Memory>(
     if (unmet !== null) return { result: run.ending('precondition-unmet', unmet) };
     if (admitted.input.dryRun) return { result: { status: 'planned', planHash: plan.hash, summary: draft.summary } };
     const { planHash: seen } = admitted.input;
-    if (isPart && seen === plan.hash) return { work };
+    if (isPart && seen === plan.hash && !lostRunUnknown) return { work };
     const drifted = seen !== undefined && seen !== plan.hash;
     if (drifted) run.journal.note(`The facts give another plan than ${seen.slice(0, 12)}, which was seen before`);
     if (!drifted && !mustAsk(admitted, draft, because, agreed)) return { work };
@@ -53,6 +55,14 @@ export async function agree<Input extends RecoveryInput, Facts, Work, Memory>(
     if (refused !== null) return { result: run.ending(refused.code, refused.message) };
     approvedHash = plan.hash;
   }
+}
+
+/** A plan from the present state would misread what a lost run left half done, and only a person can rule that out. */
+function despiteUnknownRun(draft: PlanDraft): PlanDraft {
+  const doubt =
+    "the checkpoints in the artefact bucket could not be read: make sure that no earlier run for this target was lost with Temporal's store";
+  const approvalBecause = draft.approvalBecause === undefined ? doubt : `${draft.approvalBecause}; ${doubt}`;
+  return { ...draft, approvalBecause };
 }
 
 /** Whether a person must agree to the plan; `because` is what `approvalBecause` says of it. */

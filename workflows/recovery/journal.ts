@@ -43,6 +43,8 @@ export interface JournalState {
   proofs?: string[];
   /** Absent: the run has never saved any. */
   checkpoints?: 'kept' | 'given-up';
+  /** The checkpoints could not be read: a lost run may have left the target half changed. */
+  lostRunUnknown?: true;
   /** The recovery id that the effects carry, where they were taken over from a lost run. */
   effectsOf?: string;
 }

@@ -1,4 +1,4 @@
-import { isCancellation } from '@temporalio/workflow';
+import { isCancellation, patched } from '@temporalio/workflow';
 import type { FoundCheckpoint, LostRun } from '../../activities/checkpoints/contract.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
@@ -73,7 +73,7 @@ export function openingOf(run: RecoveryRun, input: RecoveryInput, work: unknown,
   return { basis: JSON.stringify({ effectsOf: run.identity.recoveryId, input, plan: run.journal.state.plan, work }) };
 }
 
-/** A bucket that does not answer must not hold up a recovery that can do without it. */
+/** A bucket that does not answer must not prevent a recovery that can do without it; `agree` asks a person. */
 async function firstLook(run: RecoveryRun, settings: RunSettings): Promise<FoundCheckpoint | null> {
   run.journal.enter('assessing');
   doing(title);
@@ -87,6 +87,7 @@ async function firstLook(run: RecoveryRun, settings: RunSettings): Promise<Found
     run.journal.note(
       `${title} failed with ${code}: ${message}. It is not known whether there is one, and this run saves no checkpoints`,
     );
+    if (patched('unknown-lost-run-asks')) run.journal.state.lostRunUnknown = true;
     return null;
   }
 }

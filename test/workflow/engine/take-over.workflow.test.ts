@@ -149,7 +149,6 @@ describe('a run that finds the checkpoint of a lost one', () => {
   it.each<[string, (world: CheckpointedWorld) => unknown]>([
     ['Temporal knows that run', (world) => Object.assign(world, { known: true })],
     ['the checkpoint is a week old', ({ pace }) => pace.sleep(checkpointLifeMs)],
-    ['the bucket cannot be read', (world) => Object.assign(world, { broken: 'findLostRun' })],
   ])('plans from the present state when %s', (_title, change) =>
     afterLoss(async ({ world, start }) => {
       await change(world);
@@ -157,6 +156,15 @@ describe('a run that finds the checkpoint of a lost one', () => {
     }),
   );
 });
+
+it('a run that cannot read the checkpoints does nothing until a person has ruled a lost run out', () =>
+  afterLoss(async ({ world, start }) => {
+    world.broken = 'findLostRun';
+    const next = await start({ rungs: ['other'], approval: 'automatic' });
+    expect((await askedPlan(next))?.approvalBecause).toContain('checkpoints in the artefact bucket could not be read');
+    expect(world.calls).toEqual([]);
+    expect(await (await answer(next)).result()).toMatchObject({ status: 'recovered' });
+  }));
 
 it('begins no step whose checkpoint cannot be saved, until an operator gives checkpoints up', async () => {
   const world = new CheckpointedWorld();
