@@ -11,7 +11,7 @@ import { vendorWords } from '../../contracts/vendor-words.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { SharedReads } from '../shared-reads.ts';
 import { type BulkRequest, bulkLimitMs, bulkWrites } from './bulk-writes.ts';
-import { discoverKinds } from './discovery.ts';
+import { discoverKinds, groupOf } from './discovery.ts';
 import { evictionOf } from './eviction.ts';
 import { judgeExec } from './exec-status.ts';
 import { onceCached } from './filling-cache.ts';
@@ -356,8 +356,17 @@ function connectCluster(cluster: string, config: KubeConfig, userAgent: string, 
     },
     watch: (kind, selection, signal) => watch(kind, selection, signal),
     async serves(kind, signal) {
-      const path = `${collectionPath(kind)}?limit=1`;
-      return (await orNull(() => call('GET', path, kind.plural, { ...(signal && { signal }) }))) !== null;
+      const isThere = async (path: string) =>
+        (await orNull(() => call('GET', path, kind.plural, { ...(signal && { signal }) }))) !== null;
+      try {
+        return await isThere(`${collectionPath(kind)}?limit=1`);
+      } catch (error) {
+        // Rights are judged first, so a kind that does not exist is forbidden too. Everybody may ask for its group.
+        const mayBeAbsent =
+          error instanceof RekindleError && error.code === 'forbidden' && groupOf(kind.apiVersion) !== '';
+        if (mayBeAbsent && !(await isThere(`/apis/${kind.apiVersion}`))) return false;
+        throw error;
+      }
     },
     discover: async (signal) => {
       const get = (path: string) => call('GET', path, path, { ...(signal && { signal }) });

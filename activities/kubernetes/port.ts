@@ -122,6 +122,7 @@ export interface KubernetesPort {
     signal?: AbortSignal,
   ): Promise<void>;
   watch(kind: Kind, selection: WatchSelection, signal?: AbortSignal): Promise<Watched>;
+  /** An API group that is absent needs no rights. @throws RekindleError `forbidden` where it is there, and the kind may not be listed */
   serves(kind: Kind, signal?: AbortSignal): Promise<boolean>;
   /** What is served. A group that is registered and does not answer is named; the others are there all the same. */
   discover(signal?: AbortSignal): Promise<Discovery>;

@@ -5,9 +5,9 @@ import { madeBy, recoveryMarks } from '../kubernetes/marks.ts';
 import type { KubernetesClusters, KubernetesObject } from '../kubernetes/port.ts';
 import { activityPace, type Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
+import { absenceBehind } from './absence.ts';
 import { confirmApproved } from './approved-content.ts';
 import type { CreateRunInput, VeleroActivities } from './contract.ts';
-import { isNamespaceGone } from './gone-namespace.ts';
 import { veleroKinds } from './kinds.ts';
 import type { BackupObject, ServerStatusObject, StorageLocationObject } from './objects.ts';
 import type { SignedFiles } from './port.ts';
@@ -57,8 +57,8 @@ export function createVeleroActivities({ clusters, files, pace = activityPace }:
         await cluster.create<KubernetesObject>(veleroKinds.serverStatusRequest, { metadata, spec: {} });
       } catch (error) {
         const none = { server: null, locations: [] };
-        if (await isNamespaceGone(cluster, namespace, error, pace.signal()))
-          return { absent: `it has no namespace ${namespace}`, ...none };
+        const absent = await absenceBehind(cluster, namespace, error, pace.signal());
+        if (absent !== null) return { absent, ...none };
         if (!(error instanceof RekindleError && error.code === 'not-found')) throw error;
         return { absent: absentPart(error, namespace), ...none };
       }

@@ -1,7 +1,7 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { absenceBehind } from '../../velero/absence.ts';
 import type { BackupStore, VeleroPlace } from '../../velero/contract.ts';
-import { isNamespaceGone } from '../../velero/gone-namespace.ts';
 import { veleroKinds } from '../../velero/kinds.ts';
 import type { BackupObject, StorageLocationObject } from '../../velero/objects.ts';
 import { describeStore, knownStoredBackup, storedBackup } from '../../velero/stored-backups.ts';
@@ -50,7 +50,7 @@ async function knownBackup(
   try {
     return await cluster.read<BackupObject>(veleroKinds.backup, { namespace, name: backup }, pace.signal());
   } catch (error) {
-    if (await isNamespaceGone(cluster, namespace, error, pace.signal())) return null;
+    if ((await absenceBehind(cluster, namespace, error, pace.signal())) !== null) return null;
     throw error;
   }
 }

@@ -70,6 +70,15 @@ describe('rekindle start', () => {
     expect(printed.report).toMatchObject({ version: 1, requestedBy: 'jo@example.com', workflowId });
   });
 
+  it('refuses a backup by name where Velero is not installed, with the command that installs it', async () => {
+    const ran = await rekindle('start', 'cluster-backup', '--cluster', 'prod', '--wait', '-o', 'json');
+    expect(ran.code).toBe(2);
+    expect(JSON.parse(ran.stdout).result).toMatchObject({
+      reason: 'velero-not-installed',
+      next: expect.stringContaining('velero install'),
+    });
+  });
+
   it('waits for the approval of the plan, is found running, and exits 0 once recovered', async () => {
     await volumeDeleted.break(sandbox, { cluster: 'prod', namespace, pvc: 'data-db-0' });
     const planned = await start('--input', input, '--dry-run', '--wait', '-o', 'json');
@@ -146,6 +155,8 @@ describe('rekindle doctor', () => {
     const checks = ['permissions, volume-rebind', 'permissions, node-replacement', 'Auto Scaling groups', 'vCPU quota'];
     for (const check of checks)
       expect(findings).toContainEqual(expect.objectContaining({ check: `cluster prod: ${check}`, state: 'ok' }));
+    expect(findings).toContainEqual(expect.objectContaining({ check: 'cluster prod: Velero', state: 'warn' }));
+    expect(ran.stderr).toBe('');
     const bucket = findings.find(({ check }) => check === 'cluster prod: bucket artefacts');
     expect(bucket?.found).toContain('versions can be locked');
     expect(ran.code).toBe(0);
