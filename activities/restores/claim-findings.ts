@@ -1,4 +1,5 @@
 import { ownValue } from '../../contracts/own-value.ts';
+import { volumeStanding } from '../../contracts/volume-phases.ts';
 import { isZoneLabel, zoneLabels } from '../../contracts/zone-labels.ts';
 import { kinds } from '../kubernetes/kinds.ts';
 import type { Node, PersistentVolume } from '../kubernetes/objects.ts';
@@ -74,9 +75,11 @@ export async function claimFindings(
       });
     }
     const there = live.get(spec.volumeName ?? '');
-    if (there?.status?.phase === 'Released' && !remapped && data === 'native-snapshot') {
-      const detail = `PersistentVolume ${there.metadata.name} is Released and in the way; Velero waits for its end, then gives up`;
-      const leaving = there.spec.persistentVolumeReclaimPolicy === 'Delete';
+    const standing = volumeStanding(there?.status?.phase);
+    const isInTheWay = there !== undefined && (standing === 'released' || standing === 'stuck');
+    if (isInTheWay && !remapped && data === 'native-snapshot') {
+      const detail = `PersistentVolume ${there.metadata.name} is ${there.status?.phase} and in the way; Velero waits for its end, then gives up`;
+      const leaving = standing === 'released' && there.spec.persistentVolumeReclaimPolicy === 'Delete';
       findings.push({ claim, code: 'volume-released', detail, ...(leaving && { leaving }) });
     }
   }

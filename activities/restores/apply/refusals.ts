@@ -31,11 +31,13 @@ const patience = {
 
 const soon = { next: 'repeat', pauseMs: 500 } as const;
 
+const webhookFailed = /failed calling webhook /;
+const quotaUncounted = /status unknown for quota/;
+
 /** Whether a failed call says nothing about its object: the API server, or the etcd behind it, did not answer. */
 export function isServerAway({ code, message }: RekindleError): boolean {
   return (
-    code === 'reply-lost' ||
-    (code === 'unavailable' && !/failed calling webhook |status unknown for quota/.test(message))
+    code === 'reply-lost' || (code === 'unavailable' && !webhookFailed.test(message) && !quotaUncounted.test(message))
   );
 }
 
@@ -52,8 +54,8 @@ export function judgeRefusal(error: unknown, waitedMs: number): Answer {
       if (waitedMs >= patience.server) throw error;
       return soon;
     case 'unavailable':
-      if (/failed calling webhook /.test(message)) return within(patience.webhook, 2_000);
-      if (/status unknown for quota/.test(message)) return within(patience.controllers);
+      if (webhookFailed.test(message)) return within(patience.webhook, 2_000);
+      if (quotaUncounted.test(message)) return within(patience.controllers);
       if (waitedMs >= patience.server) throw error;
       return { ...soon, pauseMs: 1_000 };
     case 'not-found':

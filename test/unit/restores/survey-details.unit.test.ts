@@ -70,6 +70,7 @@ const released = { status: { phase: 'Released' } };
 it.each<[string, object | null, Partial<SurveyInput>, readonly object[]]>([
   ['NativeSnapshot', null, { zones: { a: 'b' } }, [{ code: 'zone-without-nodes' }]],
   ['NativeSnapshot', released, {}, [{ code: 'volume-released', leaving: true }]],
+  ['NativeSnapshot', { status: { phase: 'Failed' } }, {}, [{ code: 'volume-released' }]],
   ['NativeSnapshot', released, { namespaceMapping: { shop: 'copy' } }, []],
   ['CSISnapshot', released, { zones: { a: 'b' } }, [{ code: 'no-storage-class' }]],
   [
