@@ -1,8 +1,9 @@
 # Temporal with PostgreSQL, its UI, a worker and the HTTP API: for a trial beside a real cluster. Not for production: one node,
-# no TLS, a password in this file. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. A test validates this file; none runs it.
+# no TLS. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. A test validates this file; none runs it.
 # Log in once at http://127.0.0.1:8081 with the token in codec-token, and http://127.0.0.1:8080 shows recoveries decrypted.
 #
 #   export REKINDLE_HOME=/etc/rekindle      # holds rekindle.yaml, kubeconfig, codec-keys.json, codec-token and api-tokens.json (mode 0600)
+#   (umask 077; openssl rand -hex 24 > $REKINDLE_HOME/database-password)
 #   export REKINDLE_USER=$(id -u):$(id -g)  # who may read them
 #   docker compose up --build
 #
@@ -37,8 +38,9 @@ x-temporal-database: &temporal-database
   DB_PORT: "5432"
   POSTGRES_SEEDS: postgresql
   POSTGRES_USER: temporal
-  POSTGRES_PWD: temporal
-  SQL_PASSWORD: temporal
+
+secrets:
+  database-password: { file: "${REKINDLE_HOME}/database-password" }
 
 configs:
   dynamic-config:
@@ -89,7 +91,8 @@ services:
     image: postgres:16
     environment:
       POSTGRES_USER: temporal
-      POSTGRES_PASSWORD: temporal
+      POSTGRES_PASSWORD_FILE: /run/secrets/database-password
+    secrets: [database-password]
     volumes:
       - temporal-data:/var/lib/postgresql/data
     healthcheck:
@@ -103,9 +106,12 @@ services:
     depends_on:
       postgresql: { condition: service_healthy }
     environment: *temporal-database
+    user: ${REKINDLE_USER}
+    secrets: [database-password]
     entrypoint: [/bin/sh, -ec]
     command:
       - |
+        export SQL_PASSWORD="$$(cat /run/secrets/database-password)"
         sql() { temporal-sql-tool --plugin postgres12 --ep postgresql -u temporal -p 5432 --db "$$@"; }
         for db in temporal temporal_visibility; do
           sql $$db create || true
@@ -118,6 +124,11 @@ services:
     image: temporalio/server:1.31.0
     depends_on:
       schema: { condition: service_completed_successfully }
+    user: ${REKINDLE_USER}
+    secrets: [database-password]
+    # Temporal takes the password from its environment alone; the script is the image's own command.
+    command:
+      [/bin/sh, -ec, 'export POSTGRES_PWD="$$(cat /run/secrets/database-password)"; exec /etc/temporal/entrypoint.sh']
     environment:
       <<: *temporal-database
       BIND_ON_IP: 0.0.0.0

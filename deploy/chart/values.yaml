@@ -33,6 +33,8 @@ rbac:
 
 worker:
   replicas: 2
+  # Only the task queues of these clusters (`temporal.ownQueues` of the inventory). Empty: all queues.
+  clusters: []
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 1Gi }

@@ -18,7 +18,7 @@ spec:
         - name: worker
           image: {{ include "rekindle.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [worker]
+          args: [worker{{ with .Values.worker.clusters }}, {{ printf "--clusters=%s" (join "," .) | quote }}{{ end }}]
           env: {{- include "rekindle.environment" (list . .Values.worker.env) | nindent 12 }}
             - { name: REKINDLE_HEALTH_ADDRESS, value: "0.0.0.0:8088" }
             - { name: REKINDLE_METRICS_ADDRESS, value: "0.0.0.0:9464" }

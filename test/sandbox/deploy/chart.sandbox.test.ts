@@ -24,7 +24,7 @@ const most = {
   credentials: { secretProviderClass: 'rekindle', kubeconfig: 'kubeconfig', clientCa: 'clients-ca.crt' },
   serviceAccount: { annotations: { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::123456789012:role/rekindle' } },
   rbac: { features, veleroNamespace: namespace },
-  worker: { autoscaling: { enabled: true } },
+  worker: { clusters: ['prod', 'dr'], autoscaling: { enabled: true } },
   server: { enabled: true, tlsSecret: 'tls' },
   agent: { enabled: true, cluster: 'prod' },
   networkPolicy: { from: [{ namespaceSelector: { matchLabels: { team: 'platform' } } }] },
@@ -57,6 +57,10 @@ afterAll(() => {
 });
 
 describe('the chart', () => {
+  it('gives workers their clusters', () => {
+    expect(render(most).printed).toContain('args: [worker, "--clusters=prod,dr"]');
+  });
+
   it.each([
     ['with the inventory alone', least, 4],
     ['with everything switched on', most, 30],

@@ -15,12 +15,15 @@ it('hadolint has no objection to the Dockerfile', { timeout }, async () => {
   expect(lint(`${dockerfile}USER root\n`).stdout).toContain('DL3002');
 });
 
-it('Docker Compose accepts the compose file, and every image has a version', { timeout }, async () => {
+it('Docker Compose accepts the compose file, every image has a version, and it holds no password', {
+  timeout,
+}, async () => {
   const { path } = await ensurePart('docker-compose');
   const env = { REKINDLE_USER: '1000:1000', REKINDLE_HOME: '/etc/rekindle' };
   const args = ['--file=-', '--profile=monitoring', 'config', '--images'];
   const images = (input: string) => spawnSync(path, args, { input, env, cwd: repositoryRoot, encoding: 'utf8' });
   const file = readRepositoryFile('docker-compose.yml');
   expect(images(file)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^(\S+:v?[\d.]+\n)+$/) });
+  expect(file).not.toMatch(/(PASSWORD|PWD):/);
   expect(images(file.replace('read_only:', 'readonly:')).stderr).toContain('readonly');
 });
