@@ -1,3 +1,4 @@
+import { scaleLinear, scaleUtc } from 'd3-scale';
 import { type Html, html } from './html.ts';
 import { duration } from './words.ts';
 
@@ -17,8 +18,7 @@ const longestLabel = 50;
 const narrowest = 0.006;
 const rowHeight = 40;
 const axisHeight = 22;
-/** Between two marks of the time axis, seconds: what people count in. */
-const intervals = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 28_800, 86_400];
+const mostMarks = 4;
 
 /**
  * Bars over time as SVG. Places are percentages and letters have their own size, so it is as readable on a phone as on a desk. The bars
@@ -29,7 +29,8 @@ export function gantt(title: string, bars: readonly Bar[]): Html {
   const from = Math.min(...drawn.map((bar) => bar.from));
   const span = Math.max(1000, Math.max(...drawn.map((bar) => bar.to)) - from);
   const height = drawn.length * rowHeight + axisHeight;
-  const percent = (milliseconds: number) => `${((milliseconds / span) * 100).toFixed(2)}%`;
+  const across = scaleLinear([0, span], [0, 100]);
+  const percent = (milliseconds: number) => `${across(milliseconds).toFixed(2)}%`;
   const seconds = span / 1000;
   const description = `${drawn.length} bars over ${duration(seconds)}. The table after this picture says the same in words.`;
   return html`<svg role="img" aria-labelledby="gantt-title gantt-desc" height="${height}" xmlns="http://www.w3.org/2000/svg">
@@ -48,9 +49,12 @@ ${marks(seconds).map((at) => {
 
 /** Where the axis is marked, seconds from its start; the last mark leaves room for its own text. */
 export function marks(seconds: number): number[] {
-  const interval = intervals.find((each) => seconds / each <= 4) ?? Math.ceil(seconds / 4 / 86_400) * 86_400;
-  const count = Math.floor((seconds * 0.85) / interval);
-  return [...Array(count + 1).keys()].map((index) => index * interval);
+  const ticks = scaleUtc()
+    .domain([0, seconds * 850])
+    .ticks(mostMarks - 1);
+  const whole = ticks.map((tick) => tick.getTime() / 1000).filter(Number.isInteger);
+  // The count is only a hint to the scale.
+  return whole.filter((_at, index) => index % Math.ceil(whole.length / mostMarks) === 0);
 }
 
 function cut(label: string): string {

@@ -1,5 +1,5 @@
 /** Reports and their index as a browser shows them, from a file and in the console: on a phone and on a desk, by day and by night. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -16,8 +16,8 @@ import { served } from '../unit/client/server/served.ts';
 import { reportOf } from '../unit/pages/report-of.ts';
 import { openBrowser } from '../worlds/browser.ts';
 
-/** Where pictures of the pages are written; without it nowhere. */
-const pictures = process.env.REKINDLE_TEST_PICTURES;
+/** Where pictures of the pages are kept. */
+const pictures = process.env.REKINDLE_TEST_PICTURES ?? 'screenshots';
 const folder = mkdtempSync(join(tmpdir(), 'rekindle-pages-'));
 let browser: Browser;
 
@@ -126,13 +126,10 @@ it.each([
       page.on('pageerror', (error) => errors.push(error.message));
       await open(page, name);
       const ground = colorScheme === 'light' ? 'rgb(255, 255, 255)' : 'rgb(20, 23, 27)';
-      if (pictures !== undefined) {
-        mkdirSync(pictures, { recursive: true });
-        await page.screenshot({
-          path: join(pictures, `${name}-${device}-${colorScheme}.png`),
-          fullPage: name !== 'runbook',
-        });
-      }
+      await page.screenshot({
+        path: join(pictures, `${name}-${device}-${colorScheme}.png`),
+        fullPage: name !== 'runbook',
+      });
       expect(await page.evaluate(look), `${device}, ${colorScheme}`).toEqual({
         cut: [],
         beyond: 0,
