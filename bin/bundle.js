@@ -29,12 +29,19 @@ export async function bundle(entryPoints, outdir, plugins = []) {
     sourcemap: 'linked',
     sourcesContent: false,
     legalComments: 'none',
+    // A process keeps its source in memory, at two bytes a letter once a comment has one beyond Latin-1. Names stay, for stack traces.
+    minifyWhitespace: true,
+    lineLimit: 200,
     logLevel: 'error',
     external: outside,
     banner: {
       js: "import { createRequire as $require } from 'node:module'; const require = $require(import.meta.url);",
     },
-    plugins: [{ name: 'own-address', setup: (build) => keepAddresses(build, outdir) }, ...plugins],
+    plugins: [
+      { name: 'own-address', setup: (build) => keepAddresses(build, outdir) },
+      { name: 'unused-models', setup: dropUnusedModels },
+      ...plugins,
+    ],
   });
   await stop(); // its service would stay as long as the program
   // The programs come last: whoever starts one meanwhile finds the former, whose parts are still there.
@@ -44,6 +51,15 @@ export async function bundle(entryPoints, outdir, plugins = []) {
   }
   keepInputs(join(outdir, 'made-of.json'), Object.keys(metafile.inputs), startedAt);
   return outputFiles.map(({ path }) => path);
+}
+
+/** The Kubernetes client has 700 generated modules that only declare classes, and does not say that they can be left out. */
+function dropUnusedModels(build) {
+  build.onResolve({ filter: /^\..*\.js$/ }, ({ path, resolveDir }) =>
+    resolveDir.includes(join('@kubernetes', 'client-node', 'dist'))
+      ? { path: join(resolveDir, path), sideEffects: false }
+      : undefined,
+  );
 }
 
 /** A module of ours finds the files beside it by its own address, not by that of the program, wherever both are installed. */

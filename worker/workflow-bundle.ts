@@ -7,7 +7,7 @@ export const repository = fileURLToPath(new URL('..', import.meta.url));
 /** All workflows of Rekindle in one file, as `npm run build` makes it. */
 export const builtWorkflows = join(repository, 'dist', 'workflows.js');
 /** Modules of interceptors that belong into every bundle of recoveries. */
-export const workflowInterceptorModules = ['summaries.ts', 'authenticity.ts'].map((file) =>
+const workflowInterceptorModules = ['summaries.ts', 'authenticity.ts'].map((file) =>
   join(repository, 'workflows', 'recovery', file),
 );
 
@@ -18,6 +18,8 @@ export async function bundleWorkflows(workflowsPath: string): Promise<{ code: st
     workflowsPath,
     workflowInterceptorModules,
     failureConverterPath,
+    // Evaluated once for all runs, not once for each: docs/decisions/workflows-share-their-modules.md.
+    preloadModules: [workflowsPath, ...workflowInterceptorModules],
     logger: new DefaultLogger('WARN'),
     webpackConfigHook: ({ output, plugins = [], ...config }) => ({
       ...config,

@@ -3,18 +3,19 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection, type WorkflowHandle } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { ActorSigner } from '../../../client/server/actor-signer.ts';
 import { readEnvironment } from '../../../config/environment.ts';
 import { loadSettings, type Settings } from '../../../config/settings.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
-import { createDataConverter, failureConverterPath } from '../../../temporal/data-converter.ts';
+import { createDataConverter } from '../../../temporal/data-converter.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
 import { type Ran, runRekindle } from '../../sandbox/cli/run-rekindle.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 
-let bundle: Promise<WorkflowBundleWithSourceMap> | undefined;
+let bundle: Promise<WorkflowBundle> | undefined;
 
 /** The command line against a real Temporal with encrypted payloads; its worker comes and goes as the test says. */
 export class CliWorld {
@@ -86,10 +87,7 @@ export class CliWorld {
 
   /** `taskQueue`: default is that of the inventory, which everything else uses. */
   async startWorker(taskQueue: string = this.taskQueue): Promise<void> {
-    bundle ??= bundleWorkflowCode({
-      workflowsPath: new URL('./workflows.ts', import.meta.url).pathname,
-      failureConverterPath,
-    });
+    bundle ??= bundledWorkflows(new URL('./workflows.ts', import.meta.url));
     const worker = await Worker.create({
       connection: this.#native,
       taskQueue,

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
+import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import {
   approveUpdate,
@@ -11,8 +11,8 @@ import {
 } from '../../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import type { PlannedPart } from '../../../workflows/cluster-recovery/work.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 import type { ClaimActivities } from './layers-workflows.ts';
@@ -47,10 +47,7 @@ beforeAll(async () => {
   const worker = await Worker.create({
     connection: native,
     taskQueue,
-    workflowBundle: await bundleWorkflowCode({
-      workflowsPath: new URL('./layers-workflows.ts', import.meta.url).pathname,
-      workflowInterceptorModules,
-    }),
+    workflowBundle: await bundledWorkflows(new URL('./layers-workflows.ts', import.meta.url)),
     activities,
     interceptors: { activity: [heartbeatInterceptor] },
     maxHeartbeatThrottleInterval: '1 second',

@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { createConfigurationActivities } from '../../../activities/configuration/activities.ts';
 import { ageFiles } from '../../../activities/configuration/client.ts';
 import type { ConfigurationActivities } from '../../../activities/configuration/contract.ts';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 
 /** The real `config-backup` on a real Temporal, of a cluster and a bucket in memory. */
@@ -21,7 +21,7 @@ export class ConfigWorld {
   bucket = new FakeS3Region();
   readonly #identity: string;
   readonly #keys: KeyRing;
-  readonly #bundle: WorkflowBundleWithSourceMap;
+  readonly #bundle: WorkflowBundle;
   readonly #connection: Connection;
   readonly #native: NativeConnection;
 
@@ -29,7 +29,7 @@ export class ConfigWorld {
     keys: KeyRing,
     identity: string,
     recipient: string,
-    bundle: WorkflowBundleWithSourceMap,
+    bundle: WorkflowBundle,
     connection: Connection,
     native: NativeConnection,
   ) {
@@ -43,8 +43,7 @@ export class ConfigWorld {
   }
 
   static async open(address: string, keys: KeyRing): Promise<ConfigWorld> {
-    const workflowsPath = new URL('../../../workflows/config-backup/workflow.ts', import.meta.url).pathname;
-    const bundle = await bundleWorkflowCode({ workflowsPath, workflowInterceptorModules });
+    const bundle = await bundledWorkflows(new URL('../../../workflows/config-backup/workflow.ts', import.meta.url));
     const identity = await generateIdentity();
     const recipient = await identityToRecipient(identity);
     const connection = await Connection.connect({ address });

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection, type WorkflowHandle } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
 import type { NotificationSettings } from '../../../contracts/notifications/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/evidence.ts';
@@ -10,7 +10,7 @@ import type { Code } from '../../../errors/codes.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { climbLadder, LadderFacts, LadderInput } from './ladder.ts';
 
 /** The world behind the ladder's activities. A test turns its knobs; `calls` says what happened, in order. */
@@ -95,13 +95,10 @@ export function fail(code: Code, message: string): ApplicationFailure {
   return ApplicationFailure.create({ type: code, message, nonRetryable: !entryOf(code).retryable });
 }
 
-let bundle: Promise<WorkflowBundleWithSourceMap> | undefined;
+let bundle: Promise<WorkflowBundle> | undefined;
 
-function ladderBundle(): Promise<WorkflowBundleWithSourceMap> {
-  bundle ??= bundleWorkflowCode({
-    workflowsPath: new URL('./ladder.ts', import.meta.url).pathname,
-    workflowInterceptorModules,
-  });
+function ladderBundle(): Promise<WorkflowBundle> {
+  bundle ??= bundledWorkflows(new URL('./ladder.ts', import.meta.url));
   return bundle;
 }
 

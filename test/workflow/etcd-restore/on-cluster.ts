@@ -1,17 +1,16 @@
 /** The real etcd-restore on three hosts whose agents answer as a test wants. */
 import { Client, Connection } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { inject } from 'vitest';
 import type { EtcdActivities } from '../../../activities/etcd/contract.ts';
 import type { HostActivities } from '../../../activities/hosts/contract.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import { workflowType } from '../../../workflows/etcd-restore/contract.ts';
 import { controlPlane, etcdOf, hostOf, type names } from '../../unit/etcd/members-world.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 
-const workflowsPath = new URL('./with-replaced-child.ts', import.meta.url).pathname;
 /** Made once for all tests of a file. */
-let bundle: Promise<WorkflowBundleWithSourceMap> | null = null;
+let bundle: Promise<WorkflowBundle> | null = null;
 
 /** A cluster of that name; its agents are started one by one. `use` gets a run of the restore. */
 export async function onCluster<T>(
@@ -26,7 +25,7 @@ export async function onCluster<T>(
   const address = inject('temporalAddress');
   const connection = await Connection.connect({ address });
   const native = await NativeConnection.connect({ address });
-  bundle ??= bundleWorkflowCode({ workflowsPath, workflowInterceptorModules });
+  bundle ??= bundledWorkflows(new URL('./with-replaced-child.ts', import.meta.url));
   const taskQueue = `restores-${cluster}`;
   const running: { worker: Worker; ended: Promise<void> }[] = [];
   const start = (worker: Worker) => {

@@ -1,22 +1,21 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { beforeAll, expect, inject, it } from 'vitest';
 import type { ControlPlane } from '../../../activities/etcd/contract.ts';
 import type { FindBackupInput, FoundBackup } from '../../../activities/restores/contract.ts';
 import { decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import { type EtcdRestoreInput, workflowType } from '../../../workflows/etcd-restore/contract.ts';
 import type { NamespaceRestoreInput } from '../../../workflows/namespace-restore/contract.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 
-let bundle: WorkflowBundleWithSourceMap;
+let bundle: WorkflowBundle;
 
 beforeAll(async () => {
-  const workflowsPath = new URL('./with-replaced-child.ts', import.meta.url).pathname;
-  bundle = await bundleWorkflowCode({ workflowsPath, workflowInterceptorModules });
+  bundle = await bundledWorkflows(new URL('./with-replaced-child.ts', import.meta.url));
 });
 
 const eks: ControlPlane = {

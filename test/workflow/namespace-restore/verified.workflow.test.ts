@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { Client, Connection, type WorkflowHandle } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
 import type { LocatedCheck, LocatedChecks } from '../../../activities/databases/contract.ts';
 import type {
@@ -14,17 +14,16 @@ import type {
 } from '../../../activities/restores/contract.ts';
 import type { VeleroHealth } from '../../../activities/velero/contract.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import { health } from '../../unit/cluster-backup/facts.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { nightlyBackup } from '../../worlds/nightly-backup.ts';
 import { surveyOf } from '../../worlds/restore-survey.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 
-let bundle: WorkflowBundleWithSourceMap;
+let bundle: WorkflowBundle;
 
 beforeAll(async () => {
-  const workflowsPath = new URL('./velero-workflows.ts', import.meta.url).pathname;
-  bundle = await bundleWorkflowCode({ workflowsPath, workflowInterceptorModules });
+  bundle = await bundledWorkflows(new URL('./velero-workflows.ts', import.meta.url));
 });
 
 const judgement: Judgement = {

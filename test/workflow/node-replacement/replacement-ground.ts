@@ -2,15 +2,15 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { Client, Connection, type WorkflowHandleWithFirstExecutionRunId } from '@temporalio/client';
-import { type ActivityInterceptorsFactory, bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
+import { type ActivityInterceptorsFactory, NativeConnection, Worker } from '@temporalio/worker';
 import { createAutoscalingActivities } from '../../../activities/autoscaling/activities.ts';
 import { createNodeActivities } from '../../../activities/nodes/activities.ts';
 import { createQuotaActivities } from '../../../activities/quotas/activities.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
 import type { nodeReplacement } from '../../../workflows/node-replacement/workflow.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { FakeFleet } from '../../worlds/fake-fleet.ts';
 
 export type StartedReplacement = WorkflowHandleWithFirstExecutionRunId<typeof nodeReplacement>;
@@ -46,11 +46,10 @@ export async function openReplacementGround(
   const native = await NativeConnection.connect({ address });
   const connection = await Connection.connect({ address });
   const client = new Client({ connection });
-  const workflowsPath = new URL('../../../workflows/node-replacement/workflow.ts', import.meta.url).pathname;
   const worker = await Worker.create({
     connection: native,
     taskQueue,
-    workflowBundle: await bundleWorkflowCode({ workflowsPath, workflowInterceptorModules }),
+    workflowBundle: await bundledWorkflows(new URL('../../../workflows/node-replacement/workflow.ts', import.meta.url)),
     activities: {
       ...createNodeActivities({ clusters, regions }),
       ...createAutoscalingActivities({

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
+import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it, vi } from 'vitest';
 import { Schedules } from '../../../client/schedules/schedules.ts';
 import { wantedSchedules } from '../../../client/schedules/wanted.ts';
@@ -10,9 +10,9 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { activityInputs } from '../../../worker/activity-inputs.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import { incidentOf } from '../../../workflows/watch/findings.ts';
 import { LookedAt } from '../../unit/readiness/looked-at.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { Receiver } from '../../worlds/receivers.ts';
 import { NotifiedLadder } from './notified-ladder.ts';
 
@@ -52,10 +52,7 @@ beforeAll(async () => {
   const worker = await Worker.create({
     connection: native,
     taskQueue,
-    workflowBundle: await bundleWorkflowCode({
-      workflowsPath: new URL('./watch-workflows.ts', import.meta.url).pathname,
-      workflowInterceptorModules,
-    }),
+    workflowBundle: await bundledWorkflows(new URL('./watch-workflows.ts', import.meta.url)),
     interceptors: { activity: [heartbeatInterceptor, failureInterceptor] },
     activities: {
       ...Object.fromEntries(names.map((name) => [name, answer(name)])),

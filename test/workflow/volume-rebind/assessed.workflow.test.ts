@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
-import { bundleWorkflowCode, NativeConnection, Worker, type WorkflowBundleWithSourceMap } from '@temporalio/worker';
+import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { beforeAll, expect, inject, it } from 'vitest';
 import type { ClaimActivities } from '../../../activities/claims/contract.ts';
 import type { Ec2Activities } from '../../../activities/ec2/contract.ts';
@@ -8,18 +8,17 @@ import type { S3Activities } from '../../../activities/s3/contract.ts';
 import type { SnapshotActivities } from '../../../activities/snapshots/contract.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
-import { workflowInterceptorModules } from '../../../worker/workflow-bundle.ts';
 import { workflowType } from '../../../workflows/volume-rebind/contract.ts';
 import { cluster, gone, living, lost, searched, snapshot, vantage } from '../../unit/volume-rebind/rebind-facts.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { fail, LadderWorld } from '../engine/ladder-run.ts';
 
 type Answers = Partial<Ec2Activities & ClaimActivities & S3Activities & SnapshotActivities>;
 
-let bundle: WorkflowBundleWithSourceMap;
+let bundle: WorkflowBundle;
 
 beforeAll(async () => {
-  const workflowsPath = new URL('../../../workflows/volume-rebind/workflow.ts', import.meta.url).pathname;
-  bundle = await bundleWorkflowCode({ workflowsPath, workflowInterceptorModules });
+  bundle = await bundledWorkflows(new URL('../../../workflows/volume-rebind/workflow.ts', import.meta.url));
 });
 
 /** The report of a dry run for a claim whose volume is lost and has a snapshot, unless `answers` say otherwise. */

@@ -10,7 +10,7 @@ import { readKeyFile } from '../../../config/keys/key-file.ts';
 import { EncryptionCodec } from '../../../temporal/codec/encryption-codec.ts';
 import { failureConverterPath } from '../../../temporal/data-converter.ts';
 import { createOrchestrator, type Orchestrator } from '../../../worker/orchestrator.ts';
-import { bundleWorkflows } from '../../../worker/workflow-bundle.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { keyedSettings } from './keyed-settings.ts';
 import type { commands, listens } from './listens.ts';
 import { type Approving, approve, tell } from './listens-messages.ts';
@@ -32,7 +32,7 @@ let stranger: Client;
 let whileActing: () => Promise<unknown> = async () => {};
 
 beforeAll(async () => {
-  workflowBundle = await bundleWorkflows(new URL('./listens.ts', import.meta.url).pathname);
+  workflowBundle = await bundledWorkflows(new URL('./listens.ts', import.meta.url));
   folder = await mkdtemp(join(tmpdir(), 'rekindle-authenticity-'));
   orchestrator = await createOrchestrator({
     settings: await keyedSettings(folder, { address, taskQueue }),

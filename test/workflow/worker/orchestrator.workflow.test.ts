@@ -12,7 +12,7 @@ import type { Settings } from '../../../config/settings.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { missingSearchAttributes } from '../../../temporal/ensure-search-attributes.ts';
 import { createOrchestrator, type Orchestrator } from '../../../worker/orchestrator.ts';
-import { bundleWorkflows } from '../../../worker/workflow-bundle.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { callActivity } from './call-activity.ts';
 import { LateDoor } from './late-door.ts';
 import { MemoryLog } from './memory-log.ts';
@@ -23,7 +23,7 @@ let folder: string;
 let plainConnection: Connection;
 
 beforeAll(async () => {
-  workflowBundle = await bundleWorkflows(new URL('./call-activity.ts', import.meta.url).pathname);
+  workflowBundle = await bundledWorkflows(new URL('./call-activity.ts', import.meta.url));
   folder = await mkdtemp(join(tmpdir(), 'rekindle-orchestrator-'));
   const keys = { keys: [{ id: 'k1', key: randomBytes(32).toString('base64') }] };
   await writeFile(join(folder, 'keys.json'), JSON.stringify(keys), { mode: 0o600 });

@@ -10,7 +10,7 @@ import { Steering } from '../../../client/steering.ts';
 import { pauseUpdate } from '../../../contracts/recovery/messages.ts';
 import { failureConverterPath } from '../../../temporal/data-converter.ts';
 import { createOrchestrator, type Orchestrator } from '../../../worker/orchestrator.ts';
-import { bundleWorkflows } from '../../../worker/workflow-bundle.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { climbLadder } from '../engine/ladder.ts';
 import { barrier, LadderWorld, progressUntil } from '../engine/ladder-run.ts';
 import { keyedSettings } from './keyed-settings.ts';
@@ -33,7 +33,7 @@ beforeAll(async () => {
     settings: await keyedSettings(folder, { address, taskQueue }),
     logger: new MemoryLog().logger,
     activities: () => world.activities(),
-    workflowBundle: await bundleWorkflows(new URL('../engine/ladder.ts', import.meta.url).pathname),
+    workflowBundle: await bundledWorkflows(new URL('../engine/ladder.ts', import.meta.url)),
   });
   running = orchestrator.run();
   stranger = await Connection.connect({ address });

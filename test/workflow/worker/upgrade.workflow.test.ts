@@ -9,7 +9,7 @@ import { acquireUpdateName } from '../../../contracts/lease/contract.ts';
 import { approveUpdate } from '../../../contracts/recovery/messages.ts';
 import { judgeWorkers } from '../../../worker/doctor/look-at-temporal.ts';
 import { createOrchestrator } from '../../../worker/orchestrator.ts';
-import { bundleWorkflows } from '../../../worker/workflow-bundle.ts';
+import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { climbLadder } from '../engine/ladder.ts';
 import { type LadderHandle, LadderWorld, progressUntil } from '../engine/ladder-run.ts';
 import { MemoryLog } from './memory-log.ts';
@@ -33,7 +33,7 @@ async function startBuild(buildId: string, release: string) {
     settings: settingsOf(buildId),
     logger: new MemoryLog().logger,
     activities: () => world.activities(),
-    workflowBundle: await bundleWorkflows(new URL(release, import.meta.url).pathname),
+    workflowBundle: await bundledWorkflows(new URL(release, import.meta.url)),
   });
   const running = orchestrator.run();
   const stop = async () => {
