@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import proto from '@temporalio/proto';
+import { decideUpdate } from '../../contracts/recovery/messages.ts';
 import type { RecordedHistory, Run } from './replay.ts';
 
 const { History } = proto.temporal.api.history.v1;
@@ -21,13 +22,23 @@ export function recordedRun(name: string): Run {
 
 export const slugOf = ({ workflowId }: Run) => workflowId.split('/')[0] ?? '';
 
-/** REKINDLE_RECORD_HISTORIES=1 keeps one run of each scenario and end: `volume-rebind-recovered`. */
+export const isRecording = process.env.REKINDLE_RECORD_HISTORIES === '1';
+
+/** Keeps one run of each scenario and end that has none yet: `volume-rebind-recovered`. The older a recording, the more it proves. */
 export function recordIfAsked(runs: readonly Run[]): void {
-  if (process.env.REKINDLE_RECORD_HISTORIES !== '1') return;
+  if (!isRecording) return;
   for (const run of runs) {
     const end = endOf(run.history);
-    if (end !== null) store(`${slugOf(run)}-${end}`, run.history);
+    const name = `${slugOf(run)}-${wasParked(run.history) ? 'parked-' : ''}${end}`;
+    if (end !== null && !recordedNames().includes(name)) store(name, run.history);
   }
+}
+
+function wasParked({ events }: RecordedHistory): boolean {
+  return (events ?? []).some(
+    ({ workflowExecutionUpdateAcceptedEventAttributes: update }) =>
+      update?.acceptedRequest?.input?.name === decideUpdate.name,
+  );
 }
 
 /** Null for a run that is under way, or that ended without a result. */

@@ -8,6 +8,8 @@ import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { type OwnNamespace, openNamespace } from '../matrix/temporal-namespace.ts';
 import { startWorkerProcess, type WorkerProcess } from '../matrix/worker-process.ts';
+import { isRecording, recordIfAsked } from '../replay/stored-histories.ts';
+import { decodedHistories } from './decoded-histories.ts';
 
 export type StartedRecovery = WorkflowHandleWithFirstExecutionRunId;
 
@@ -47,6 +49,7 @@ export async function openRecoveryGround(
       }),
     async close() {
       await worker.kill();
+      if (isRecording) for await (const run of decodedHistories(sandbox, namespace)) recordIfAsked([run]);
       await temporal.close();
     },
   };
