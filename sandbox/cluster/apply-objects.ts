@@ -1,4 +1,4 @@
-import { KubeConfig, type KubernetesObject, KubernetesObjectApi, PatchStrategy } from '@kubernetes/client-node';
+import type { KubernetesObject } from '@kubernetes/client-node';
 
 /** Server-side apply of the objects, one after another, owning the fields they name. Repeating it changes nothing. */
 export async function applyObjects(
@@ -6,6 +6,8 @@ export async function applyObjects(
   context: string,
   objects: readonly KubernetesObject[],
 ): Promise<void> {
+  // A second to load, which those who only use a running sandbox need not wait for.
+  const { KubeConfig, KubernetesObjectApi, PatchStrategy } = await import('@kubernetes/client-node');
   const config = new KubeConfig();
   config.loadFromFile(kubeconfig);
   config.setCurrentContext(context);

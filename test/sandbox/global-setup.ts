@@ -7,6 +7,8 @@ declare module 'vitest' {
   export interface ProvidedContext {
     /** The state directory of the sandbox that the tests share. */
     sandboxDirectory: string;
+    /** For the projects that run later: the directory of a sandbox that no test needs any more. */
+    finishedSandbox?: string;
   }
 }
 
@@ -27,6 +29,10 @@ export async function shareSandbox(project: TestProject, options: UpOptions | nu
   return remove;
 }
 
-export default function setup(project: TestProject): Promise<() => Promise<void>> {
-  return shareSandbox(project, {});
+export default async function setup(project: TestProject): Promise<() => Promise<void>> {
+  const remove = await shareSandbox(project, {});
+  if (standingTestSandbox() === undefined && !project.vitest.config.watch) {
+    project.vitest.provide('finishedSandbox', project.getProvidedContext().sandboxDirectory);
+  }
+  return remove;
 }

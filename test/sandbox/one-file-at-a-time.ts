@@ -6,6 +6,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, inject } from 'vitest';
 import { withLock } from '../../sandbox/processes/exclusive-lock.ts';
+import { openSandbox } from '../../sandbox/sandbox.ts';
 import { sharedSandbox } from './shared-sandbox.ts';
 
 let leave: () => void = () => {};
@@ -29,6 +30,9 @@ await new Promise<void>((resolve, reject) => {
 
 const started = join(inject('sandboxDirectory'), 'test-sandbox.started');
 if (!existsSync(started)) {
+  // Vitest would leave it running to the end, where it takes a quarter of a core for nothing.
+  const finished = inject('finishedSandbox');
+  if (finished !== undefined) await openSandbox(finished).down();
   await sharedSandbox().up({ extras: ['dr'] });
   writeFileSync(started, '');
 }
