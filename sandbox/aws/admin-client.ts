@@ -123,8 +123,8 @@ export class FrontAdmin {
     return this.call('PUT', `/instances/${instanceId}/checks`, checks);
   }
 
-  /** The instance ends by itself, as when its host fails. */
-  endInstance(instanceId: string, state: 'stopped' | 'terminated'): Promise<void> {
+  /** The instance ends by itself, as when its host fails. `stopping`: it hangs there. */
+  endInstance(instanceId: string, state: 'stopping' | 'stopped' | 'terminated'): Promise<void> {
     return this.call('POST', `/instances/${instanceId}/end`, { state });
   }
 

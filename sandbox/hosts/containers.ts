@@ -23,9 +23,9 @@ export interface ContainerRecord {
 }
 
 /** All containers of the host, newest attempt of each name; an empty list before the supervisor's first start. */
-export function readContainers(host: HostDirectory): ContainerRecord[] {
+export function readContainers(host: HostDirectory, file = host.containersFile): ContainerRecord[] {
   try {
-    return JSON.parse(readFileSync(host.containersFile, 'utf8')) as ContainerRecord[];
+    return JSON.parse(readFileSync(file, 'utf8')) as ContainerRecord[];
   } catch {
     return [];
   }

@@ -43,9 +43,10 @@ const { values, positionals } = parseArgs({
   },
 });
 const host = hostDirectoryAt(dir, '', dir.split('/').at(-1) ?? '');
+const records = [...readContainers(host), ...readContainers(host, host.tenantsFile)];
 const [command, ...ids] = positionals;
 if (command === 'stop') {
-  const named = readContainers(host).filter(({ id }) => ids.includes(id));
+  const named = records.filter(({ id }) => ids.includes(id));
   await Promise.all(named.map((record) => endContainer(record, Number(values.timeout))));
   for (const { id } of named) console.log(id);
   process.exit(named.length === ids.length ? 0 : 1);
@@ -54,7 +55,7 @@ if (command !== 'ps') {
   console.error('crictl: this host only answers `crictl ps` and `crictl stop`');
   process.exit(1);
 }
-const containers = readContainers(host)
+const containers = records
   .map((record) => shape(host.name, record))
   .filter((container) => values.name === undefined || new RegExp(values.name).test(container.metadata.name))
   .filter((container) =>

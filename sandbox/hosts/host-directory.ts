@@ -18,6 +18,8 @@ export interface HostDirectory {
   readonly bin: string;
   /** What the supervisor runs just now. */
   readonly containersFile: string;
+  /** Containers of other pods than the static ones, where a test has started any; `crictl` sees them too. */
+  readonly tenantsFile: string;
 }
 
 export function hostDirectory(context: SandboxContext, cluster: string, index: number): HostDirectory {
@@ -35,5 +37,6 @@ export function hostDirectoryAt(dir: string, cluster: string, name: string): Hos
     logs: join(dir, 'logs'),
     bin: join(dir, 'bin'),
     containersFile: join(dir, 'containers.json'),
+    tenantsFile: join(dir, 'tenant-containers.json'),
   };
 }

@@ -215,16 +215,17 @@ async function endInstance(world: World, id: string, state: string): Promise<voi
     message: 'Server.InternalError: Internal error on launch or while running',
   };
   if (state === 'terminated') beginTermination(world, instance, reason);
-  else if (state === 'stopped') {
+  else if (state === 'stopped' || state === 'stopping') {
     const now = world.now();
+    const at = state === 'stopped' ? now + world.timing.instanceStopping : Number.MAX_SAFE_INTEGER;
     world.instances.put(id, {
       ...instance,
       state: InstanceState.stopping,
-      next: { state: InstanceState.stopped, at: now + world.timing.instanceStopping },
+      next: { state: InstanceState.stopped, at },
       endedAt: now,
       stateReason: reason,
     });
-  } else throw new Error(`an instance ends as stopped or terminated, not as ${state}`);
+  } else throw new Error(`an instance ends as stopping, stopped or terminated, not as ${state}`);
   await tellMoto(world, state === 'terminated' ? 'TerminateInstances' : 'StopInstances', [instance]);
 }
 

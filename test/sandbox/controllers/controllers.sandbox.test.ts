@@ -121,6 +121,24 @@ describe('a database whose EBS volume is deleted', () => {
     expect(server && isRunning(server)).toBe(false);
   });
 
+  test('does not start in a new pod either, since the volume cannot be attached', async () => {
+    const { namespace, claims } = workload;
+    const spec = {
+      containers: [{ name: 'main', image: 'pause' }],
+      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: claims[0].name } }],
+    };
+    const metadata = { namespace, name: 'second' };
+    await access.api.create(resources.pods, { metadata, spec });
+    const seen = () => access.api.get<V1Pod>(resources.pods, metadata);
+    await expect.poll(async () => (await seen()).spec?.nodeName).toBeDefined();
+    // A pod without a volume that came later is the measure of how long a start takes.
+    const later = { namespace, name: 'later' };
+    await access.api.create(resources.pods, { metadata: later, spec: { containers: spec.containers } });
+    await expect.poll(async () => isReadyPod(await access.api.get<V1Pod>(resources.pods, later))).toBe(true);
+    expect(isReadyPod(await seen())).toBe(false);
+    for (const pod of [metadata, later]) await access.api.delete(resources.pods, pod, { gracePeriodSeconds: 0 });
+  });
+
   test('has its rows back once a volume from the snapshot was put under the same claim by hand', async () => {
     const id = await swapVolumeByHand(access, workload, await zoneOf(workload));
     const bound = await boundVolume(access.api, workload.namespace, workload.claims[0].name);

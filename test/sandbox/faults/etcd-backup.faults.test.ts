@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   DeleteObjectCommand,
@@ -15,10 +16,12 @@ import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { homeRegion } from '../../../sandbox/aws/account.ts';
 import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
 import { etcdctl, etcdctlEnvironment } from '../../../sandbox/hosts/etcdctl.ts';
+import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { workflowId, workflowType } from '../../../workflows/etcd-backup/contract.ts';
 import { fillEtcd } from '../../worlds/control-plane.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { runRekindle } from '../cli/run-rekindle.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const own = ownSandbox();
@@ -139,6 +142,19 @@ it('refuses to take a snapshot that is behind the last one, unless forced', asyn
   } finally {
     for (const Key of [ahead, recordKey(ahead)]) await s3.send(new DeleteObjectCommand({ Bucket, Key }));
   }
+});
+
+it('an image pinned by its digest alone is found by the backup and the doctor, not on the day of the restore', async () => {
+  const manifest = join(hostDirectory(sandbox.context, 'prod', 3).manifests, 'kube-apiserver.yaml');
+  const pinned = `image: kube-apiserver@sha256:${'0'.repeat(64)}`;
+  writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(/image: \S+/, pinned));
+  const named = 'prod-3: the image of the API server is pinned by its digest alone';
+  const { result, key } = await backup();
+  expect(result).toMatchObject({ status: 'partial', problems: [{ message: expect.stringContaining(named) }] });
+  expect(await recordOf(key)).toMatchObject({ tried: true });
+  await expect
+    .poll(async () => (await runRekindle(ground.temporal.env, 'doctor', '-o', 'json')).stdout)
+    .toContain(named);
 });
 
 async function leaderName(): Promise<string> {

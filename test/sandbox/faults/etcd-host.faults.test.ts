@@ -2,13 +2,13 @@
  * One host whose etcd a runbook moved: another hostPath, and a disk of its own for the log. Everything that an agent does is done to a real
  * member by the agent's own activities; there is no cluster around it, so this takes seconds.
  */
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { createHostActivities } from '../../../activities/hosts/activities.ts';
 import type { HostActivities } from '../../../activities/hosts/contract.ts';
@@ -18,10 +18,12 @@ import { writeControlPlaneFiles } from '../../../sandbox/cluster/control-plane-f
 import { planControlPlane } from '../../../sandbox/cluster/control-plane-plan.ts';
 import { ensureClusterPki } from '../../../sandbox/cluster/pki.ts';
 import { openContext } from '../../../sandbox/context.ts';
+import { runningContainer } from '../../../sandbox/hosts/containers.ts';
 import { etcdctlEnvironment } from '../../../sandbox/hosts/etcdctl.ts';
 import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { HostSupervisor } from '../../../sandbox/hosts/host-supervisor.ts';
 import { binariesDirectory, linkParts } from '../../../sandbox/parts/binaries-directory.ts';
+import { isRunning, readProcess } from '../../../sandbox/processes/process-identity.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 
 const identity = { recoveryId: '01234567-89ab-7cde-8f01-23456789abcd', workflowId: 'etcd-restore/prod' };
@@ -125,6 +127,18 @@ it('a second file that defines etcd is named, and nothing is stopped', async () 
   expect((await agent.readHostFacts()).etcd.status).not.toBeNull();
 });
 
+it('a tenant’s container that is called etcd too is neither stopped nor waited for', async () => {
+  const child = spawn('sleep', ['600'], { detached: true });
+  onTestFinished(() => void child.kill());
+  const { pid = 0 } = child;
+  const tenant = { pid, startTime: readProcess(pid)?.startTime ?? '', namespace: 'apisix', id: 'f'.repeat(64) };
+  writeFileSync(host.tenantsFile, JSON.stringify([{ ...runningContainer(host, 'etcd'), ...tenant }]));
+  await stop();
+  expect(runningContainer(host, 'etcd')).toBeUndefined();
+  expect(isRunning(tenant)).toBe(true);
+  await start();
+});
+
 it('data and log go back to a snapshot together, and come back together', async () => {
   await etcdctl('put', 'note', 'before');
   const { key, sha256, revision } = await agent.takeEtcdSnapshot({ ...identity, region, bucket, lockDays: 0 });
@@ -166,4 +180,15 @@ it('a member alone on a copy leaves its real data and its real log as they are',
   await agent.endSurvivor({ recoveryId });
   await start();
   expect(await etcdctl('get', 'note', '--print-value-only')).toBe('after\n');
+});
+
+it('the wait for a member in a crash loop ends by itself, with what it saw last', async () => {
+  const { id } = runningContainer(host, 'etcd') ?? {};
+  writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('--wal-dir=', '--no-such-flag='));
+  await expect.poll(() => runningContainer(host, 'etcd')?.id).not.toBe(id);
+  const wanted = { endpoints: [member.clientUrl], members: [member.name], minimumRevision: 0, limitSeconds: 2 };
+  await expect(agent.waitEtcdHealthy(wanted)).rejects.toMatchObject({
+    code: 'etcd-not-healthy',
+    message: expect.stringContaining(`${member.clientUrl} does not serve yet`),
+  });
 });

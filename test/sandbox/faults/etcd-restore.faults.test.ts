@@ -16,6 +16,8 @@ import {
   resumeUpdate,
 } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
+import { etcdctl } from '../../../sandbox/hosts/etcdctl.ts';
+import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import * as restore from '../../../workflows/etcd-restore/contract.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd-ground.ts';
@@ -87,6 +89,15 @@ describe('a restore that must not be changes nothing', () => {
     const larger = await recordedAs(sandbox, 'larger', ({ members }) => ({ members: [...members, fourth] }));
     const { approvalBecause } = await etcd.rejected({ force: true, snapshot: larger });
     expect(approvalBecause).toContain('prod-4) must be gone for good');
+  });
+
+  it('with a snapshot of an earlier cluster of the same name, unless a person says so; the plan says what differs', async () => {
+    const snapshot = await recordedAs(sandbox, 'earlier', { clusterId: '7', serviceAccountKey: '0'.repeat(64) });
+    const { approvalBecause, preconditions } = await etcd.rejected({ force: true, snapshot });
+    expect(approvalBecause).toContain('its service-account key is not that of prod-1, prod-2, prod-3');
+    expect(preconditions.filter(({ detail }) => detail.includes('service-account key'))).toMatchObject([
+      { met: false, detail: expect.stringContaining('has another service-account key than the snapshot') },
+    ]);
   });
 
   it('with a snapshot from a bucket that the inventory does not name', async () => {
@@ -254,6 +265,27 @@ describe('with the data of every member damaged', () => {
       expect(await etcd.restored()).toMatchObject({ status: 'nothing-to-do', reason: 'etcd-healthy' });
     },
   );
+});
+
+it('a voter that never came and one broken member have cost the quorum: the advice of the refusal can be followed', async () => {
+  const first = hostDirectory(sandbox.context, etcdCluster, 1);
+  const ghost = ['member', 'add', 'ghost', '--peer-urls=https://127.0.0.1:1'];
+  // etcd takes a voter only when all others have been connected for some seconds.
+  await waitFor('the new voter', () => etcdctl(sandbox.context, first, ...ghost), { timeoutMs: 90_000 });
+  await sandbox.break('etcd-corrupt-member', { host: 'prod-2' });
+  await expect.poll(() => etcdctl(sandbox.context, first, 'endpoint', 'status')).toContain('no leader');
+  expect(await etcd.restored()).toMatchObject({
+    reason: 'hosts-missing',
+    next: expect.stringContaining('start again with `force`'),
+  });
+  const handle = await etcd.startRestore({ force: true });
+  const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+  expect(plan?.approvalBecause).toContain('https://127.0.0.1:1 must be gone for good');
+  await handle.executeUpdate(approveUpdate, {
+    args: [{ actor: 'tester', planHash: plan?.hash ?? '', decision: 'approve' }],
+  });
+  expect(await resultOf(handle, etcdPatienceMs)).toMatchObject({ status: 'recovered' });
+  expect((await etcdctl(sandbox.context, first, 'member', 'list')).trim().split('\n')).toHaveLength(3);
 });
 
 it('all these restores leave no key of a host and no Secret of the cluster anywhere', async () => {

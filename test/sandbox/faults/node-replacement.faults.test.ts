@@ -81,6 +81,20 @@ function notReady(ids: readonly string[]): Promise<unknown> {
   return waitFor(`nodes of ${ids.join(', ')} NotReady`, fallen, grace);
 }
 
+it('does not call the cluster healthy while a node that names no instance is not Ready', async () => {
+  const metadata = { name: 'nameless' };
+  await access.api.create(resources.nodes, {
+    metadata,
+    status: { conditions: [{ type: 'Ready', status: 'Unknown' }] },
+  });
+  const input = { cluster: 'prod', approval: 'automatic' } as const;
+  expect(await resultOf(await ground.start(workflowType, workflowId(input), input))).toMatchObject({
+    reason: 'nodes-unhealthy',
+    message: expect.stringContaining('names no EC2 instance: nameless'),
+  });
+  await access.api.delete(resources.nodes, metadata);
+});
+
 it('waits for capacity when a zone is down and nothing can be had there, and goes on once it is there', async () => {
   const before = await group(groupA);
   const dead = members(before);

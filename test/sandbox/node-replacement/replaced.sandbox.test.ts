@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { DeleteLifecycleHookCommand, EnterStandbyCommand, ResumeProcessesCommand } from '@aws-sdk/client-auto-scaling';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decideUpdate } from '../../../contracts/recovery/messages.ts';
+import { decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
 import {
   partitionedFile,
@@ -34,23 +35,27 @@ let hooked: NodeWorld;
 let mending: NodeWorld;
 let suspended: NodeWorld;
 let cutOff: NodeWorld;
+let hanging: NodeWorld;
 let cutOffInstance: string;
 
 // All are broken at once, so that one grace period of Kubernetes is waited for, not one for each.
 beforeAll(async () => {
   access = await openCluster(sandbox.context);
-  [twoZones, hooked, mending, suspended, cutOff, ground] = await Promise.all([
+  [twoZones, hooked, mending, suspended, cutOff, hanging, ground] = await Promise.all([
     nodeWorld(sandbox, access, `nodes-zones-${mark}`, { nodes: 4, zones: ['b', 'c'] }),
     nodeWorld(sandbox, access, `nodes-hook-${mark}`, { nodes: 3, zones: ['b'] }),
     nodeWorld(sandbox, access, `nodes-mends-${mark}`, { zones: ['c'] }),
     nodeWorld(sandbox, access, `nodes-suspended-${mark}`, { zones: ['c'] }),
     nodeWorld(sandbox, access, `nodes-cut-${mark}`, { zones: ['b'] }),
+    nodeWorld(sandbox, access, `nodes-hanging-${mark}`, { nodes: 3, zones: ['b'] }),
     openRecoveryGround(sandbox, `nodes-${mark}`),
   ]);
   cutOffInstance = cutOff.instances[0] ?? '';
   writePartitioned(file, [...readPartitioned(file), cutOffInstance]);
   const cutOffNotReady = async () => (await cutOff.nodes()).filter(isReady).length === 1;
+  await access.front.endInstance(hanging.instances[1] ?? '', 'stopping');
   await Promise.all([
+    hanging.kill(1),
     twoZones.kill(2),
     hooked.kill(2),
     mending.kill(1),
@@ -65,11 +70,16 @@ afterAll(async () => {
     file,
     [...readPartitioned(file)].filter((id) => id !== cutOffInstance),
   );
-  await Promise.all([twoZones, hooked, mending, suspended, cutOff].map((world) => world?.remove()));
+  await Promise.all([twoZones, hooked, mending, suspended, cutOff, hanging].map((world) => world?.remove()));
 });
 
 function start(world: NodeWorld, input: Partial<NodeReplacementInput> = {}) {
   return ground.start(workflowType, workflowId(world.input), { ...world.input, ...input });
+}
+
+function reportReadiness(name: string, ready: object) {
+  const status = { conditions: [{ type: 'Ready', ...ready }] };
+  return access.api.patch(resources.nodes, { name }, { status }, { subresource: 'status', type: 'strategic' });
 }
 
 async function withoutCapacity(zone: string, work: () => Promise<void>): Promise<void> {
@@ -156,6 +166,21 @@ describe('dead nodes', () => {
     expect(calls.flatMap(({ denied }) => denied ?? [])).toEqual([]);
   });
 
+  it('are replaced beside an instance that has been stopping for an hour, which is left alone and named', async () => {
+    const [dead = '', stuck = ''] = hanging.instances;
+    await expect.poll(async () => (await hanging.nodes()).filter(isReady), { timeout: 170_000 }).toHaveLength(1);
+    await reportReadiness(hanging.nodeOf(stuck), { lastTransitionTime: new Date(Date.now() - 3_600_000) });
+    const after = await access.front.journalMark();
+    const handle = await start(hanging);
+    expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
+    const { plan } = await handle.query(progressQuery);
+    expect(plan?.warnings.join()).toMatch(
+      new RegExp(`left alone: .*${stuck}, stopping, not Ready since .*force the stop`),
+    );
+    expect(await wronglyEnded(access, hanging.group, after, [dead])).toEqual([]);
+    expect((await hanging.nodes()).filter(isReady)).toHaveLength(2);
+  });
+
   it('are not touched where somebody suspended the launch of replacements', async () => {
     await launchSuspended.break(sandbox, { group: suspended.group, processes: 'Launch' });
     const before = await suspended.read();
@@ -180,6 +205,18 @@ describe('nodes that are cut off while EC2 finds their instances well', () => {
 });
 
 describe('nodes where none is dead', () => {
+  it('are not called healthy while a kubelet reports that its network is down', async () => {
+    const name = cutOff.nodeOf(cutOffInstance);
+    const leases = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases', namespaced: true };
+    const spec = { renewTime: new Date().toISOString().replace('Z', '000Z') };
+    await access.api.patch(leases, { namespace: 'kube-node-lease', name }, { spec });
+    await reportReadiness(name, { status: 'False', reason: 'KubeletNotReady', message: 'cni plugin not initialized' });
+    expect(await resultOf(await start(cutOff))).toMatchObject({
+      reason: 'nodes-unhealthy',
+      message: expect.stringContaining(`${name} reports: cni plugin not initialized`),
+    });
+  });
+
   it('are only added when more capacity is asked for, beyond the former maximum', async () => {
     const before = await twoZones.read();
     const wanted = (before.DesiredCapacity ?? 0) + 1;

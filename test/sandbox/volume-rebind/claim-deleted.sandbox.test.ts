@@ -38,6 +38,30 @@ describe('a claim that was deleted', () => {
     expect(await ground.rows(database)).toEqual(database.table);
   });
 
+  it('gets a volume that holds its request, whatever the unit', async () => {
+    const namespace = ground.namespace('size');
+    const {
+      claims: [claim],
+    } = await deployDatabase(ground.access, { namespace });
+    // Its template was enlarged after the snapshot, which takes a new StatefulSet.
+    const { spec } = await ground.statefulSet(namespace);
+    for (const template of spec?.volumeClaimTemplates ?? [])
+      Object.assign(template.spec ?? {}, { resources: { requests: { storage: '500G' } } });
+    const metadata = { namespace, name: 'db' };
+    await ground.access.api.delete(resources.statefulSets, metadata, { propagationPolicy: 'Orphan' });
+    await expect.poll(() => ground.access.api.find(resources.statefulSets, metadata)).toBeUndefined();
+    await ground.access.api.create(resources.statefulSets, { metadata, spec });
+    await expect.poll(async () => (await ground.statefulSet(namespace)).status?.readyReplicas).toBe(1);
+    await ground.loseEverything(namespace, claim.name, claim.volumeName);
+
+    const ended = await ground.recover({ namespace, pvc: claim.name });
+
+    expect(ended.result.status).toBe('recovered');
+    expect(await ground.access.cloud.volumes({ 'tag:rekindle.io/recovery': ended.recoveryId })).toMatchObject([
+      { Size: 466 },
+    ]);
+  });
+
   it('is recreated by the template of its StatefulSet, whose pod still names it', async () => {
     const namespace = ground.namespace('template');
     const database = await deployDatabase(ground.access, { namespace });
