@@ -14,3 +14,8 @@ export function callActivitiesBy(next: Call): void {
 export function proxyActivities(): object {
   return new Proxy({}, { get: (_target, name) => (input: unknown) => call(String(name), input) });
 }
+
+/** A plain program has no history: it always takes the newest way. */
+export function patched(): boolean {
+  return true;
+}

@@ -72,7 +72,8 @@ export async function openRestoreBench(
       ...maps,
     ]);
   } else await takeBackup(port, namespace, [namespace], {}, patience.timeoutMs / 1000);
-  let limits: 'default' | 'raised' = 'default';
+  // Unknown: Velero still runs as the size before left it.
+  let limits: 'default' | 'raised' | null = null;
   let restores = 0;
 
   const remove = async () => {
