@@ -1,5 +1,12 @@
 import { PassThrough } from 'node:stream';
-import { Exec, KubeConfig, type V1Node, type V1PersistentVolume, type V1Pod } from '@kubernetes/client-node';
+import {
+  Exec,
+  KubeConfig,
+  type V1Node,
+  type V1PersistentVolume,
+  type V1Pod,
+  type V1VolumeAttachment,
+} from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
@@ -121,24 +128,6 @@ describe('a database whose EBS volume is deleted', () => {
     expect(server && isRunning(server)).toBe(false);
   });
 
-  test('does not start in a new pod either, since the volume cannot be attached', async () => {
-    const { namespace, claims } = workload;
-    const spec = {
-      containers: [{ name: 'main', image: 'pause' }],
-      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: claims[0].name } }],
-    };
-    const metadata = { namespace, name: 'second' };
-    await access.api.create(resources.pods, { metadata, spec });
-    const seen = () => access.api.get<V1Pod>(resources.pods, metadata);
-    await expect.poll(async () => (await seen()).spec?.nodeName).toBeDefined();
-    // A pod without a volume that came later is the measure of how long a start takes.
-    const later = { namespace, name: 'later' };
-    await access.api.create(resources.pods, { metadata: later, spec: { containers: spec.containers } });
-    await expect.poll(async () => isReadyPod(await access.api.get<V1Pod>(resources.pods, later))).toBe(true);
-    expect(isReadyPod(await seen())).toBe(false);
-    for (const pod of [metadata, later]) await access.api.delete(resources.pods, pod, { gracePeriodSeconds: 0 });
-  });
-
   test('has its rows back once a volume from the snapshot was put under the same claim by hand', async () => {
     const id = await swapVolumeByHand(access, workload, await zoneOf(workload));
     const bound = await boundVolume(access.api, workload.namespace, workload.claims[0].name);
@@ -224,4 +213,34 @@ test('controllers that were killed find the running database again and leave it 
   // The new process answers for the pod: its database goes with it.
   await access.api.delete(resources.statefulSets, { name: 'db', namespace });
   await waitFor('the database to end', () => podServer(sandbox.context, pod) === undefined, { timeoutMs: 60_000 });
+});
+
+test('a pod whose volume cannot be attached does not become ready', async () => {
+  const { api } = access;
+  const namespace = ownNamespace('unattached');
+  const [volume, size] = [{ name: namespace }, { storage: '1Gi' }];
+  const both = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
+  const csi = { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-0ffffffffffffffff' };
+  await api.ensure(resources.namespaces, { metadata: { name: namespace } });
+  await api.create(resources.volumes, { metadata: volume, spec: { ...both, csi, capacity: size } });
+  const claim = { ...both, volumeName: volume.name, resources: { requests: size } };
+  await api.create(resources.claims, { metadata: { namespace, name: 'data' }, spec: claim });
+  const containers = [{ name: 'main', image: 'pause' }];
+  // A new namespace takes pods once it has its service account.
+  const start = (name: string, volumes: object[]) =>
+    waitFor(name, () => api.create(resources.pods, { metadata: { namespace, name }, spec: { containers, volumes } }), {
+      timeoutMs: 60_000,
+    });
+  const ready = async (name: string) => isReadyPod(await api.get<V1Pod>(resources.pods, { namespace, name }));
+  const attachError = async () =>
+    (await api.list<V1VolumeAttachment>(resources.attachments)).items.find(
+      ({ spec }) => spec.source.persistentVolumeName === volume.name,
+    )?.status?.attachError;
+  await start('first', [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]);
+  await expect.poll(attachError).toBeDefined();
+  // The measure of how long a start takes.
+  await start('later', []);
+  await expect.poll(() => ready('later')).toBe(true);
+  expect(await ready('first')).toBe(false);
+  await api.delete(resources.volumes, volume);
 });
