@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
-import { NativeConnection, Worker } from '@temporalio/worker';
+import { bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
 import type { ApiFinding, EtcdActivities } from '../../../activities/etcd/contract.ts';
 import type { HostActivities, Rewind } from '../../../activities/hosts/contract.ts';
@@ -9,7 +9,6 @@ import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { BackupMemory, BackupWork } from '../../../workflows/etcd-backup/work.ts';
 import type { ReplaceWork, RestoreMemory, SnapshotWork, VeleroWork } from '../../../workflows/etcd-restore/work.ts';
 import { clientUrl, etcdOf, hostOf, names, record } from '../../unit/etcd/members-world.ts';
-import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { fail } from '../engine/ladder-run.ts';
 import type { verifyBackup, verifyRestore } from './verify-alone.ts';
 
@@ -123,7 +122,8 @@ beforeAll(async () => {
   const native = await NativeConnection.connect({ address });
   client = new Client({ connection });
   taskQueue = cluster;
-  const workflowBundle = await bundledWorkflows(new URL('./verify-alone.ts', import.meta.url));
+  const workflowsPath = new URL('./verify-alone.ts', import.meta.url).pathname;
+  const workflowBundle = await bundleWorkflowCode({ workflowsPath });
   const workers = await Promise.all([
     Worker.create({ connection: native, taskQueue, workflowBundle, activities: ofWorker }),
     ...names.map((name) =>
