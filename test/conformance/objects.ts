@@ -1,6 +1,7 @@
 /** What an API server holds, and manifests that are put into one. */
 import { CustomObjectsApi, KubeConfig } from '@kubernetes/client-node';
 import { parseAllDocuments } from 'yaml';
+import { groupOf } from '../../activities/kubernetes/discovery.ts';
 import type { Kind } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
 import { resourceOf } from '../../activities/restores/objects/live-kinds.ts';
@@ -47,7 +48,9 @@ export async function createAll(
   const uids = new Map<string, string>();
   let known: readonly Kind[] = (await port.discover()).kinds;
   const kindOf = (object: KubernetesObject) =>
-    known.find(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind);
+    known.find(
+      ({ apiVersion, kind }) => groupOf(apiVersion) === groupOf(object.apiVersion ?? '') && kind === object.kind,
+    );
   for (const object of objects) {
     const told = `${object.kind} ${object.metadata.name}`;
     const served = async () => {
@@ -55,7 +58,8 @@ export async function createAll(
       return kindOf(object) !== undefined;
     };
     await waitFor(`the kind of ${told}`, served, { timeoutMs: 30_000 });
-    const kind = kindOf(object) as Kind;
+    // Discovery names one version of a kind, and a manifest may be written in another.
+    const kind = { ...kindOf(object), apiVersion: object.apiVersion } as Kind;
     const owners = object.metadata.ownerReferences?.map((owner) => ({
       ...owner,
       uid: uids.get(`${owner.kind} ${owner.name}`) ?? owner.uid,
