@@ -56,14 +56,17 @@ it('a server that is killed has done what it acknowledged, and another one does 
     if (acknowledged.has(pvc)) expect(started).toEqual(acknowledged.get(pvc));
     acknowledged.set(pvc, started);
   };
-  const first = await Promise.allSettled(
-    pvcs.map(async (pvc) => {
+  // Four at a time: sent all at once, they may all be answered before the kill arrives.
+  const unsent = pvcs.values();
+  const send = async () => {
+    for (const pvc of unsent) {
       await start(pvc);
-      if (acknowledged.size === pvcs.length / 4) await server.kill();
-    }),
-  );
-  // It was killed in the middle of its work.
-  expect(new Set(first.map(({ status }) => status))).toEqual(new Set(['fulfilled', 'rejected']));
+      if (acknowledged.size === 4) await server.kill();
+    }
+  };
+  await Promise.allSettled(Array.from({ length: 4 }, send));
+  expect(acknowledged.size).toBeGreaterThanOrEqual(4);
+  expect(acknowledged.size).toBeLessThan(pvcs.length);
   server = await serve();
   await Promise.all(pvcs.map(start));
   const count = () => world.client.workflow.count(`RekindleCluster = "${world.cluster}"`);

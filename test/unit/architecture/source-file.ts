@@ -79,7 +79,7 @@ export function parseSource(path: string, text: string): SourceFile {
   return { path, imports, strings, fields, readsEnvironment, exportsEverything, exportedValues };
 }
 
-const notOurs = new Set(['node_modules', 'dist', 'coverage']);
+const notOurs = new Set(['node_modules', 'dist', 'coverage', 'screenshots']);
 
 function walk(directory: string): string[] {
   return readdirSync(join(repositoryRoot, directory), { withFileTypes: true }).flatMap((entry) => {
