@@ -15,9 +15,9 @@ export async function everyObject(
 ): Promise<Map<string, KubernetesObject>> {
   const found = new Map<string, KubernetesObject>();
   const served = (await port.discover()).kinds;
-  const lists = await Promise.all(served.map(async (kind) => ({ kind, list: await port.list(kind) })));
-  for (const { kind, list } of lists) {
-    for (const object of list) {
+  // One after another: the first list of a custom kind has the API server set up its storage, and seventy at once take too long.
+  for (const kind of served) {
+    for (const object of await port.list(kind)) {
       const { namespace = '' } = object.metadata;
       if (namespaces.length === 0 || namespaces.includes(namespace)) found.set(keyOf(resourceOf(kind), object), object);
     }
