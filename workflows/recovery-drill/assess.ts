@@ -1,4 +1,4 @@
-import { isCancellation } from '@temporalio/workflow';
+import { isCancellation, patched } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../activities/inventory/contract.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { Verdict } from '../../contracts/recovery/plan.ts';
@@ -88,20 +88,27 @@ async function planRestore(
   input: RecoveryDrillInput,
   { names, store, recoveryId }: Wanted,
   context: ScenarioContext,
+  empty: readonly string[] = [],
 ): Promise<Verdict<CrossWork>> {
   const { cluster: fromCluster, drillCluster: toCluster } = input;
   const namespaces = Object.keys(names);
   const renamed = Object.fromEntries(Object.entries(names).filter(([from, to]) => from !== to));
+  const drawn = input.backup === 'random' ? await randomBackup(store, namespaces, recoveryId, empty) : null;
   const wanted: CrossClusterRestoreInput = {
     ...{ cluster: toCluster, fromCluster, toCluster, namespaces },
-    backup: input.backup === 'random' ? await randomBackup(store, namespaces, recoveryId) : (input.backup ?? 'latest'),
+    backup: drawn ?? input.backup ?? 'latest',
     ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
     modifiers: heldBack,
   };
   const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };
   const admitted = (await admitRecovery(request)) as Admitted<CrossClusterRestoreInput>;
   const facts = await crossClusterRestore.assess(admitted, { ...context, settings: admitted.settings });
-  return crossClusterRestore.decide(admitted, facts, Date.now());
+  const verdict = crossClusterRestore.decide(admitted, facts, Date.now());
+  // A backup of all namespaces may be older than these: only its content shows that.
+  const holdsNothing = verdict.kind !== 'proceed' && verdict.code === 'nothing-selected';
+  if (!holdsNothing || drawn === null || drawn === 'latest' || !patched('random-draws-again')) return verdict;
+  context.report(`${drawn} holds nothing of ${namespaces.join(', ')}: another backup is drawn`);
+  return planRestore(input, { names, store, recoveryId }, context, [...empty, drawn]);
 }
 
 /** No backup is called so: Velero takes names of Kubernetes, and asked for it the newest are named instead. */
@@ -112,12 +119,14 @@ async function randomBackup(
   { region, bucket, prefix }: BackupStoreFacts,
   namespaces: readonly string[],
   recoveryId: string,
+  empty: readonly string[],
 ): Promise<string> {
   const store = { region, bucket: bucket ?? '', ...(prefix !== undefined && { prefix }) };
   const from = { store, namespaces };
   const { others } = await findStoredBackup({ ...from, backup: unknownBackup });
   const start = others.length === 0 ? 0 : Number.parseInt(recoveryId.slice(-8), 16) % others.length;
   for (const name of [...others.slice(start), ...others.slice(0, start)]) {
+    if (empty.includes(name)) continue;
     const found = await findStoredBackup({ ...from, backup: name });
     if (isUsable(found) && !found.lacks) return name;
   }
