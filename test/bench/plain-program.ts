@@ -26,7 +26,7 @@ const activities = createAllActivities(loadSettings(), { client });
 function call(name: string, input: unknown): Promise<unknown> {
   const activity = activities[name] as ((input: unknown) => Promise<unknown>) | undefined;
   if (activity === undefined) throw new Error(`no activity ${name}`);
-  return new MockActivityEnvironment().run(activity, input);
+  return new MockActivityEnvironment({ startToCloseTimeoutMs: 0, scheduleToCloseTimeoutMs: 0 }).run(activity, input);
 }
 
 const recover = {

@@ -102,10 +102,17 @@ export function inTheMiddle({ steps }: Progress): boolean {
   return steps.length > 0 && done >= steps.length / 2;
 }
 
-/** The result, however often the server goes away while it is awaited. */
-export function resultOf(handle: WorkflowHandle, timeoutMs = 300_000): Promise<RecoveryResult> {
-  return waitFor(`the result of ${handle.workflowId}`, () => handle.result() as Promise<RecoveryResult>, {
-    timeoutMs,
-    intervalMs: 500,
-  });
+/** The result, however often the server goes away while it is awaited. Where it does not come in time, the error says where the run stands. */
+export async function resultOf(handle: WorkflowHandle, timeoutMs = 300_000): Promise<RecoveryResult> {
+  const { client } = handle;
+  const deadline = Date.now() + timeoutMs;
+  const result = () => client.withDeadline(deadline, () => handle.result() as Promise<RecoveryResult>);
+  try {
+    return await waitFor(`the result of ${handle.workflowId}`, result, { timeoutMs, intervalMs: 500 });
+  } catch (cause) {
+    const stands = await client
+      .withDeadline(Date.now() + 10_000, () => handle.query(progressQuery))
+      .then(whereItStands, () => 'no answer');
+    throw new Error(`${cause instanceof Error ? cause.message : cause}\n${stands}`, { cause });
+  }
 }

@@ -2,6 +2,7 @@
 import type { KubernetesObject } from '@kubernetes/client-node';
 import type { Resource } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
+import type { Sandbox } from '../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 
 function velero(kind: string, plural: string): Resource {
@@ -52,4 +53,10 @@ export async function plainBackup(
 /** A whole backup of the namespace `production` from before. */
 export async function ensureFormerBackup(access: ClusterAccess): Promise<void> {
   await plainBackup(access, 'former', { includedNamespaces: ['production'] });
+}
+
+/** Velero looks for kinds when it starts, and then every five minutes. While it knows one that is gone, its backups are PartiallyFailed. */
+export async function rediscoverKinds(sandbox: Sandbox): Promise<void> {
+  await sandbox.break('velero-down');
+  await sandbox.heal('velero-down');
 }

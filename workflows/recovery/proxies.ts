@@ -10,5 +10,6 @@ export const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
 export const { acquireScopes } = proxyActivities<CoordinationActivities>(changing);
 export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing);
 export const { findLostRun } = proxyActivities<CheckpointActivities>(soon);
+export const { findLostRun: findLostRunPatiently } = proxyActivities<CheckpointActivities>(reading);
 export const { saveCheckpoint } = proxyActivities<CheckpointActivities>(changing);
 export const { saveReport } = proxyActivities<S3Activities>(changing);

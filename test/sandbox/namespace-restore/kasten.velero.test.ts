@@ -11,6 +11,7 @@ import { approveWhenAsked } from '../../matrix/approve.ts';
 import { kastenBackup, restoreStates, validProfile } from '../../worlds/kasten-world.ts';
 import { progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restore-world.ts';
+import { rediscoverKinds } from '../../worlds/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { claimsOf, restoreGround } from './restore-ground.ts';
 
@@ -24,6 +25,7 @@ beforeAll(() => kasten.start(sandbox.context));
 afterAll(async () => {
   await removeKasten(sandbox.context, 'prod');
   await Promise.all(made.map((name) => ground.port.remove(kinds.namespace, { name })));
+  await rediscoverKinds(sandbox);
 });
 
 function named(word: string): string {

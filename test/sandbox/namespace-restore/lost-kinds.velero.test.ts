@@ -3,6 +3,7 @@ import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restore-world.ts';
+import { rediscoverKinds } from '../../worlds/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { restoreGround } from './restore-ground.ts';
 
@@ -23,12 +24,6 @@ let shop = '';
 let night = '';
 let hourly = '';
 let ports: unknown;
-
-/** Velero looks for kinds when it starts, and else every five minutes. */
-async function lookAgain(): Promise<void> {
-  await sandbox.break('velero-down');
-  await sandbox.heal('velero-down');
-}
 
 async function loseKind(): Promise<void> {
   await ground.port.remove(kinds.definition, definitionName);
@@ -65,7 +60,7 @@ beforeAll(async () => {
     },
   });
   const gold = await waitFor('the new kind', makeGold, { timeoutMs: 90_000, intervalMs: 250 });
-  await lookAgain();
+  await rediscoverKinds(sandbox);
   const { apiVersion, kind } = subscription;
   const owner = { apiVersion, kind, name: 'gold', uid: gold.metadata.uid ?? '' };
   await ground.port.create<KubernetesObject>(secret, {
@@ -80,8 +75,7 @@ afterAll(async () => {
   await ground.port?.remove(apiService, metrics);
   if (shop !== '') await deleteNamespace(ground.port, shop);
   await loseKind();
-  // Otherwise the backups of the next tests ask for a kind that is gone, and are PartiallyFailed.
-  await lookAgain();
+  await rediscoverKinds(sandbox);
 });
 
 it('a namespace comes back whole from the last whole backup, past a narrow one, with its kinds, and past an API that is broken', async () => {
