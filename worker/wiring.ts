@@ -143,7 +143,7 @@ export function createAllActivities(
     }),
     kasten: createKastenActivities({ clusters }),
     kastenRestores: createKastenRestoreActivities(restoring),
-    backups: createBackupActivities({ clusters, files }),
+    backups: createBackupActivities({ clusters, files, keys }),
     backupStores: createBackupStoreActivities(restoring),
     velero: createVeleroActivities({ clusters, files }),
     restores: createRestoreActivities(restoring),

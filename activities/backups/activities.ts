@@ -1,3 +1,4 @@
+import type { KeyRing } from '../../config/keys/key-ring.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/kinds.ts';
 import type { KubernetesClusters } from '../kubernetes/port.ts';
@@ -25,6 +26,7 @@ export type { BackupActivities } from './contract.ts';
 export interface BackupDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   readonly files: SignedFiles;
+  readonly keys: () => KeyRing | null;
   readonly pace?: Pace;
 }
 
@@ -32,8 +34,14 @@ export interface BackupDependencies {
 const longestMessages = 50;
 const longestText = 400;
 
-export function createBackupActivities({ clusters, files, pace = activityPace }: BackupDependencies): BackupActivities {
+export function createBackupActivities({
+  clusters,
+  files,
+  keys,
+  pace = activityPace,
+}: BackupDependencies): BackupActivities {
   const sourcesOf = (cluster: string) => ({ cluster: clusters.cluster(cluster), files, pace });
+  const storeOf = (cluster: string) => ({ cluster: clusters.cluster(cluster), keys: keys() });
 
   async function savedVolumes(input: ReadFilesInput) {
     const kind: FileKind = 'BackupVolumeInfos';
@@ -71,11 +79,10 @@ export function createBackupActivities({ clusters, files, pace = activityPace }:
       keepLastCopies(clusters.cluster(input.cluster), input, (name) => savedVolumes({ ...input, name })),
 
     /** Safe to retry: reads only. */
-    readRestoreTests: ({ cluster, veleroNamespace }) =>
-      readTests(clusters.cluster(cluster), veleroNamespace, pace.signal()),
+    readRestoreTests: ({ cluster, veleroNamespace }) => readTests(storeOf(cluster), veleroNamespace, pace.signal()),
 
     /** Safe to retry: replaces the entry of the claim. */
-    recordRestoreTest: (input) => recordTest(clusters.cluster(input.cluster), input),
+    recordRestoreTest: (input) => recordTest(storeOf(input.cluster), input),
 
     /** Safe to retry: a ConfigMap that says what is wanted is left as it is. */
     ensureVolumePolicy: async ({ text, veleroNamespace: namespace, cluster, name, policy, ...holder }) => {

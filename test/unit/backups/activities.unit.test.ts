@@ -26,6 +26,7 @@ beforeEach(() => {
   backups = createBackupActivities({
     clusters: cluster.clusters,
     files: { open: async () => null },
+    keys: () => null,
     pace: new TestPace(),
   });
 });

@@ -113,7 +113,12 @@ it('file copies are those of claims, with what Velero says of them', async () =>
   const metadata = { namespace: 'velero', name: 'one', annotations: { 'velero.io/pvc-name': 'data' } };
   cluster.add(backupKinds.podVolumeBackup, { metadata, spec, status } as KubernetesObject);
   add(backupKinds.podVolumeBackup, 'velero', 'of-no-claim', { spec, status });
-  const backups = createBackupActivities({ clusters: cluster.clusters, files: { open: async () => null }, pace });
+  const backups = createBackupActivities({
+    clusters: cluster.clusters,
+    files: { open: async () => null },
+    keys: () => null,
+    pace,
+  });
   expect((await backups.listFileCopies(place)).copies).toEqual([
     {
       ...{ namespace: 'shop', claim: 'data', backup, phase: 'Completed', message: null, handle: 'k-1' },

@@ -93,7 +93,7 @@ export class LookedAt implements AnsweringActivities {
     this.#usual = {
       ...createInventoryActivities({ inventory, inputSchemas }),
       ...createEtcdActivities({ inventory, pace } as unknown as EtcdDependencies),
-      ...createBackupActivities({ ...deps, pace }),
+      ...createBackupActivities({ ...deps, keys: () => null, pace }),
       ...createRestoreActivities(deps),
       ...createEc2Activities({ regions: this.ec2.regions, pace }),
       ...createSnapshotActivities({ clusters: cluster.clusters, pace }),

@@ -62,6 +62,7 @@ export function judgeRun(
     ...(lacking.length === 0 ? [] : [`no usable new restore point of ${lacking.slice(0, 20).join(', ')}`]),
   ];
   if (faults.length > 0) return { outcome: 'disproved', detail: faults.join('; '), next };
+  if (made.length === 0) return { outcome: 'unknown', detail: 'no namespace was named to look for', next };
   return {
     outcome: 'proved',
     detail: `restore points ${made
