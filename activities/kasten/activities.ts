@@ -4,6 +4,7 @@ import { activityPace, type Pace } from '../pace.ts';
 import type { S3Regions } from '../s3/port.ts';
 import { cancelAction, watchAction } from './action-state.ts';
 import type { KastenActivities, KastenRestoreActivities } from './contract.ts';
+import { withHeldClaims } from './held-claims.ts';
 import { actionKinds, kastenKinds, profileKind } from './kinds.ts';
 import { policyFacts, startRun } from './policies.ts';
 import { findRestored, startRestore } from './restore-action.ts';
@@ -29,7 +30,11 @@ export function createKastenActivities({ clusters, pace = activityPace }: Kasten
         cluster.list(toolKinds.kastenPolicy, {}, pace.signal()),
       ]);
       const found = kastenPoints(points, contents, profiles);
-      return { ...found, policies: policies.map((one) => policyFacts(one, found.points, pace.now())) };
+      return {
+        ...found,
+        ...(input.withClaims && { points: await withHeldClaims(cluster, found.points, pace.signal()) }),
+        policies: policies.map((one) => policyFacts(one, found.points, pace.now())),
+      };
     },
     /** Safe to retry: the action is looked for by its name first. */
     startKastenRun: (input) => startRun(clusters.cluster(input.cluster), input, pace),

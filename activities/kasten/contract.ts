@@ -22,6 +22,8 @@ export interface KastenPoint {
   readonly imported?: true;
   /** Why the profile of an export cannot be used; absent where it can, and for a snapshot. */
   readonly obstacle?: string;
+  /** Names of the claims that it holds; absent where they were not read. */
+  readonly claims?: readonly string[];
 }
 
 /** Never its spec, which holds the key to its exports. */
@@ -57,7 +59,7 @@ export interface KastenPoints {
 }
 
 export interface KastenActivities {
-  listKastenPoints(input: { readonly cluster: string }): Promise<KastenPoints>;
+  listKastenPoints(input: { readonly cluster: string; readonly withClaims?: boolean }): Promise<KastenPoints>;
   /** Returns when the RunAction was created, by the clock of the cluster. */
   startKastenRun(input: KastenRunInput): Promise<string>;
   watchKastenRun(input: ActionInput): Promise<ActionState>;

@@ -20,7 +20,7 @@ import type { KastenActivities, KastenRestoreActivities } from './contract.ts';
 const action = { ...ofCluster, namespace: name, name: objectName, limitSeconds: seconds } as const;
 
 export const kastenInputs = inputsOf<KastenActivities>()({
-  listKastenPoints: z.strictObject(ofCluster),
+  listKastenPoints: z.strictObject({ ...ofCluster, withClaims: z.boolean().exactOptional() }),
   startKastenRun: z.strictObject({
     ...ofCluster,
     ...identity,

@@ -111,6 +111,8 @@ function usedElsewhere(
       ...(found === mark ? [] : [`the volume in dr holds ${found}`]),
       ...unlike('readiness', ready, /"source":"[^"]*-export"/, /"recoverable":"yes","fresh":"yes"/),
       ...unlike('the list', listed, /"usable":false,"because":"profile \S+ does not exist/),
+      ...unlike('the exposed claims', listed, new RegExp(`"exposed":\\[\\{"claim":"${namespace}/${name}","domain":"`)),
+      ...unlike('the copies of the claim', listed, new RegExp(`k10-restore-point[^}]*"claim":"${namespace}/${name}"`)),
     ];
   });
 }

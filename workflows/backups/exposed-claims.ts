@@ -46,8 +46,9 @@ function nothing({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], fac
   const silent = silentSources(facts).map(({ source }) => source);
   const unsure = silent.length === 0 ? '' : `; not read: ${silent.join(', ')}`;
   const { kasten } = facts;
-  const inKasten = kasten.kind === 'answer' && kasten.answer.points.some((point) => point.namespace === namespace);
-  // Which volumes a restore point has is told by K10 for each of them alone.
+  const inKasten =
+    kasten.kind === 'answer' &&
+    kasten.answer.points.some((point) => point.namespace === namespace && point.claims === undefined);
   const perhaps = inKasten ? '; it may be in the restore points that Kasten K10 has of its namespace' : '';
   const found =
     newest === undefined

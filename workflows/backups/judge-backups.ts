@@ -52,7 +52,7 @@ export function judgeBackups(
 /** Backups of Velero are those of the namespace already. */
 function isOf(namespace: string, { kind, claim, namespaces, name }: FoundPoint): boolean {
   if (kind === 'velero-backup') return true;
-  return kind === 'k10-restore-point' ? namespaces.includes(namespace) : (claim ?? name).startsWith(`${namespace}/`);
+  return namespaces.includes(namespace) || (claim ?? name).startsWith(`${namespace}/`);
 }
 
 function ageOf({ takenAt }: Pick<FoundPoint, 'takenAt'>, now: number): number | null {

@@ -1,13 +1,19 @@
 import type { InstalledTool } from '../../activities/backup-tools/contract.ts';
 import type { KastenPoint } from '../../activities/kasten/contract.ts';
 import type { PointFacts } from './facts.ts';
-import { type FoundPoint, nowhere } from './found-point.ts';
+import { type FoundPoint, inLifeOf, nowhere } from './found-point.ts';
 
 const mostNamed = 5;
 
-/** Restore points of Kasten K10: of namespaces, with whatever its policies save of their volumes. Pure. */
-export function kastenPoints({ kasten }: PointFacts): readonly FoundPoint[] {
-  return kasten.kind === 'answer' ? kasten.answer.points.map(pointOf) : [];
+/** Restore points of Kasten K10: each for its namespace, and again for each claim that it is known to hold. Pure. */
+export function kastenPoints({ kasten, standing }: PointFacts): readonly FoundPoint[] {
+  const inLife = inLifeOf(standing.claims);
+  return (kasten.kind === 'answer' ? kasten.answer.points : []).flatMap((point) => {
+    const whole = pointOf(point);
+    const ofClaim = (name: string) =>
+      inLife({ ...whole, claim: `${point.namespace}/${name}`, namespaces: [], sizeBytes: null, because: null });
+    return [whole, ...(point.claims ?? []).map(ofClaim)];
+  });
 }
 
 function pointOf(point: KastenPoint): FoundPoint {

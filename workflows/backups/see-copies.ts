@@ -38,7 +38,7 @@ export async function seeCopies(looked: Looked): Promise<CopyFacts> {
   const [files, held, kasten, tools] = await Promise.all([
     asked(async () => (velero ? listFileCopies(place) : { copies: [], omitted: 0 })),
     asked(() => surveyClusterSnapshots({ cluster: place.cluster })),
-    asked(() => listKastenPoints({ cluster: place.cluster })),
+    asked(() => listKastenPoints({ cluster: place.cluster, withClaims: true })),
     asked(() => findBackupTools({ cluster: place.cluster })),
   ]);
   const snapshotIds = ebsSnapshots([

@@ -249,6 +249,17 @@ describe('a claim is exposed', () => {
     expect(found.unread).toEqual([expect.stringMatching(/^storage locations of Velero: /)]);
   });
 
+  it('by what a restore point of Kasten K10 holds, once that was read', () => {
+    const point = { namespace: 'production', name: 'p', listed: true, content: 'c', exported: false, sizeBytes: null };
+    const holding = (...claims: string[]) =>
+      exposed({
+        ebs: survey([]),
+        kasten: answer({ points: [{ ...point, takenAt: '2026-01-01T03:00:00Z', claims }], omitted: 0, skipped: [] }),
+      });
+    expect(holding('data')).toEqual([['production/data', 'storage', expect.any(String)]]);
+    expect(holding('other')).toEqual([['production/data', null, expect.not.stringContaining('may be in')]]);
+  });
+
   it('although Kasten K10 may have its volume, which is told; and so is a K10 that is away', () => {
     const point = { namespace: 'production', name: 'p', listed: true, content: 'c', exported: true };
     const kasten = answer({ points: [{ ...point, takenAt: null, sizeBytes: null }], omitted: 0, skipped: [] });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { copyConditions } from '../../../workflows/cluster-backup/copy-conditions.ts';
+import { copyConditions, toolConditions } from '../../../workflows/cluster-backup/copy-conditions.ts';
 import type { BackupFacts } from '../../../workflows/cluster-backup/facts.ts';
 import { facts, onCeph } from '../backups/point-facts.ts';
 import { claim, health } from './facts.ts';
@@ -28,4 +28,22 @@ it('claims without any copy are all counted, and twenty are named', () => {
   const [usable] = conditionsWith(21);
   expect(usable).toMatchObject({ met: false, detail: expect.stringMatching(/^1 of 22 claims/) });
   expect(usable?.detail.split('; ')).toHaveLength(20);
+});
+
+it('each namespace is named with the tools that protect it; an import or an unusable point protects nothing', () => {
+  const points = [
+    { namespace: 'production', content: 'c' },
+    { namespace: 'shop', content: 'c' },
+    { namespace: 'blog', content: 'c', imported: true },
+    { namespace: 'wiki', content: null },
+  ];
+  const backups = facts.standing.backups.map((one) => ({
+    ...one,
+    namespaces: { included: ['production'], excluded: [] },
+  }));
+  const standing = { ...facts.standing, backups, namespaces: points.map(({ namespace }) => namespace) };
+  const copies = { kasten: { kind: 'answer', answer: { points } } };
+  expect(toolConditions({ standing, copies } as unknown as BackupFacts)).toMatchObject([
+    { met: false, detail: 'Velero and Kasten K10 (1): production; Kasten K10 (1): shop; none (2): blog, wiki' },
+  ]);
 });
