@@ -3,13 +3,14 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { demandContent } from '../velero/approved-content.ts';
 import { downloadIfThere } from '../velero/download.ts';
 import { parseResults, type RunMessage } from '../velero/results.ts';
+import { closePlan } from './apply/opened-plan.ts';
 import type { AppliedObject, JudgeInput, Judgement, PlannedObject } from './contract.ts';
 import type { RestoreDependencies } from './dependencies.ts';
 import { autoscaledIn } from './objects/created-object.ts';
 import { judgeObjects, mentions } from './objects/judge-objects.ts';
 import { LiveKinds } from './objects/live-kinds.ts';
 import { indexMessages, type MessageIndex } from './objects/message-index.ts';
-import { keyOf } from './objects/saved-objects.ts';
+import { savedByPlan } from './objects/saved-objects.ts';
 import { nameOf } from './objects/summarize.ts';
 import { readModifiers } from './prepared/modifiers.ts';
 import { openSaved } from './saved/open-saved.ts';
@@ -29,26 +30,25 @@ const pauseMs = 10_000;
 export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput): Promise<Judgement> {
   const { regions, pace } = deps;
   const cluster = deps.clusters.cluster(input.cluster);
+  closePlan(input.recoveryId);
   const planned = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
   // Velero read it after we had compared it.
   const { objects, content, infos } = await openSaved(deps, { ...input, content: undefined });
   if (input.content !== undefined) demandContent(content, input.backup, input.content);
-  const saved = new Map(objects.map((one) => [keyOf(one), one]));
+  const savedOf = savedByPlan(objects, {});
   const messages = [...(await refusalsOf(deps, input)), ...(await messagesOf(deps, input))];
   const index = indexMessages(messages);
-  const mapping = Object.fromEntries(
-    planned.flatMap(({ from, namespace }) => (from !== null && namespace !== null ? [[from, namespace]] : [])),
-  );
+  const mapping = mappingOf(planned);
   const { modifiers, nodePorts = false } = input;
   const context = {
     ...{ mapping, nodePorts, modifiers: readModifiers(modifiers) },
-    autoscaled: autoscaledIn(saved.values()),
+    autoscaled: autoscaledIn(objects),
   };
   const unfilled = await unfilledClaims(cluster, fileVolumes(planned, infos, input.backup), input, pace.signal());
   const until = pace.now() + adoptionSeconds * 1000;
   for (;;) {
     const live = await LiveKinds.of(cluster, pace.signal());
-    const seen = await judgeObjects({ planned, saved, messages: index, live, context });
+    const seen = await judgeObjects({ planned, savedOf, messages: index, live, context });
     if (seen.withoutOwner === 0 || pace.now() >= until) {
       const judgement = await summed(
         deps,
@@ -61,6 +61,12 @@ export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput
     pace.report(`${seen.withoutOwner} objects wait for their owners to take them back`);
     await pace.sleep(pauseMs);
   }
+}
+
+function mappingOf(planned: readonly PlannedObject[]): Record<string, string> {
+  const mapping = new Map<string, string>();
+  for (const { from, namespace } of planned) if (from !== null && namespace !== null) mapping.set(from, namespace);
+  return Object.fromEntries(mapping);
 }
 
 /** The messages that name no object of the plan. */

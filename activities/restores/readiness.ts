@@ -36,8 +36,9 @@ function filledClaims(planned: readonly PlannedObject[], withoutData: readonly s
 /** Waits until every claim is bound and every workload has its ready replicas; at the limit names those that are not. */
 export async function waitRestoredReady(deps: RestoreDependencies, input: ReadinessInput): Promise<Readiness> {
   const { regions, pace } = deps;
-  const all = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
-  const planned = toBeThere(all);
+  const canBeAsked = ({ resource }: PlannedObject) =>
+    resource === 'persistentvolumeclaims' || Object.hasOwn(workloadKinds, resource);
+  const planned = toBeThere(await readList(regions, input.lists.region, input.list, pace.signal(), canBeAsked));
   let last: Omit<Readiness, 'filledClaims'> | null = null;
   try {
     last = await poll(pace, input.limitSeconds, 'not-yet', async () => {

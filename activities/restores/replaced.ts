@@ -93,9 +93,8 @@ export async function putBackReplaced(
   return { detail: `${back.length} made again${back.length === 0 ? '' : `: ${back.slice(0, 10).join(', ')}`}`, left };
 }
 
-async function toRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
-  const planned = await readList<PlannedObject>(regions, lists.region, list, pace.signal());
-  return planned.filter(({ action }) => action === 'recreate');
+function toRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
+  return readList<PlannedObject>(regions, lists.region, list, pace.signal(), ({ action }) => action === 'recreate');
 }
 
 const goneSeconds = 60;

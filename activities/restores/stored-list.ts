@@ -1,8 +1,15 @@
 import { createHash } from 'node:crypto';
+import { Readable } from 'node:stream';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { s3Uri } from '../s3/keys.ts';
 import type { S3Regions } from '../s3/port.ts';
+import { demandReadable } from '../s3/text-body.ts';
 import type { ListPlace, StoredList } from './contract.ts';
+
+/** A list of more objects is streamed to S3. */
+const mostInMemory = 20_000;
+const linesOfPart = 500;
 
 /** Beside the report of the same run; the content decides the name, so that a repeat meets its own object. */
 function keyOf({ workflowId, recoveryId }: RecoveryIdentity, what: string, sha256: string): string {
@@ -17,40 +24,68 @@ export async function storeList(
   what: string,
   objects: readonly unknown[],
 ): Promise<StoredList> {
-  const body = objects.map((object) => `${JSON.stringify(object)}\n`).join('');
-  const sha256 = createHash('sha256').update(body, 'utf8').digest('hex');
+  const digest = createHash('sha256');
+  for (const part of partsOf(objects)) digest.update(part);
+  const sha256 = digest.digest('hex');
   const { bucket } = place;
   const key = keyOf(holder, what, sha256);
-  await regions.region(place.region).putIfAbsent({
+  const about = {
     bucket,
     key,
-    body,
     contentType: 'application/x-ndjson',
     metadata: { sha256, objects: String(objects.length) },
-  });
+  };
+  const store = regions.region(place.region);
+  if (objects.length > mostInMemory)
+    await store.upload({ ...about, body: Readable.from(partsOf(objects), { objectMode: false }) });
+  else await store.putIfAbsent({ ...about, body: [...partsOf(objects)].join('') });
   return { bucket, key, sha256, objects: objects.length };
 }
 
-/** @throws RekindleError `definitions-damaged` when the list is gone or its bytes are others */
+function* partsOf(objects: readonly unknown[]): Generator<string> {
+  for (let from = 0; from < objects.length; from += linesOfPart)
+    yield objects
+      .slice(from, from + linesOfPart)
+      .map((object) => `${JSON.stringify(object)}\n`)
+      .join('');
+}
+
+/**
+ * The objects of a list that are `wanted`. Its text is never whole in memory, and nothing is returned before all of it has matched its digest.
+ * @throws RekindleError `definitions-damaged` when the list is gone or its bytes are others; `object-too-large`
+ */
 export async function readList<T>(
   regions: S3Regions,
   region: string,
-  { bucket, key, sha256 }: StoredList,
+  { bucket, key, sha256, objects }: StoredList,
   signal: AbortSignal,
+  wanted: (one: T) => boolean = () => true,
 ): Promise<readonly T[]> {
-  const stored = await regions.region(region).get(bucket, key, signal);
-  const body = stored?.body ?? '';
-  if (stored === null || createHash('sha256').update(body, 'utf8').digest('hex') !== sha256) {
-    throw new RekindleError(
-      'definitions-damaged',
-      `s3://${bucket}/${key} is not the list that the plan was made with`,
-      {
-        details: { uri: `s3://${bucket}/${key}` },
-      },
-    );
+  const uri = s3Uri(bucket, key);
+  const damaged = () =>
+    new RekindleError('definitions-damaged', `${uri} is not the list that the plan was made with`, {
+      details: { uri },
+    });
+  const stored = await regions.region(region).download(bucket, key, signal);
+  if (stored === null) throw damaged();
+  demandReadable(stored.body, stored.bytes, uri);
+  const digest = createHash('sha256');
+  const kept: T[] = [];
+  let [rest, count] = ['', 0];
+  for await (const part of stored.body.setEncoding('utf8') as AsyncIterable<string>) {
+    digest.update(part);
+    const lines = part.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    count += lines.length;
+    // Sealed objects are one line, however few they are.
+    if (count > Math.max(1, objects)) throw damaged();
+    try {
+      for (const one of lines.map((line) => JSON.parse(line) as T)) if (wanted(one)) kept.push(one);
+    } catch {
+      throw damaged();
+    }
   }
-  return body
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as T);
+  if (digest.digest('hex') !== sha256) throw damaged();
+  return kept;
 }

@@ -13,8 +13,14 @@ interface Answer {
  * @throws RekindleError `object-too-large`
  */
 export async function textOf({ Body, ContentLength = 0 }: Answer, uri: string): Promise<string> {
-  if (ContentLength <= longest) return (await Body?.transformToString('utf-8')) ?? '';
-  Body?.destroy?.();
-  const message = `${uri} has ${ContentLength} bytes; at most ${longest} are read`;
-  throw new RekindleError('object-too-large', message, { details: { uri, bytes: ContentLength } });
+  demandReadable(Body, ContentLength, uri);
+  return (await Body?.transformToString('utf-8')) ?? '';
+}
+
+/** Closes a body whose content would not fit in memory. @throws RekindleError `object-too-large` */
+export function demandReadable(body: { destroy?: () => unknown } | undefined, bytes: number, uri: string): void {
+  if (bytes <= longest) return;
+  body?.destroy?.();
+  const message = `${uri} has ${bytes} bytes; at most ${longest} are read`;
+  throw new RekindleError('object-too-large', message, { details: { uri, bytes } });
 }

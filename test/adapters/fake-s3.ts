@@ -20,6 +20,8 @@ export class FakeS3Region implements S3Region {
   readonly objects = new Map<string, NewObject & { readonly storedAt: string }>();
   /** Keys in the order in which they were written. */
   readonly written: string[] = [];
+  /** Paths of what was written as text, which is UTF-8 in a bucket. */
+  readonly #texts = new Set<string>();
   readonly #buckets: ReadonlySet<string>;
   #clock = Date.parse('2026-01-01T00:00:00Z');
 
@@ -32,6 +34,7 @@ export class FakeS3Region implements S3Region {
     this.#clock += 1_000;
     this.objects.set(`${object.bucket}/${object.key}`, { ...object, storedAt: new Date(this.#clock).toISOString() });
     this.written.push(object.key);
+    this.#texts.add(`${object.bucket}/${object.key}`);
   }
 
   async putIfAbsent(object: NewObject): Promise<'stored' | 'already-there'> {
@@ -52,12 +55,13 @@ export class FakeS3Region implements S3Region {
     const chunks: Buffer[] = [];
     for await (const chunk of body) chunks.push(Buffer.from(chunk as Uint8Array));
     await this.put({ ...object, body: Buffer.concat(chunks).toString('latin1') });
+    this.#texts.delete(`${object.bucket}/${object.key}`);
   }
 
   async download(bucket: string, key: string) {
     const body = await this.getText(bucket, key);
     if (body === null) return null;
-    const bytes = Buffer.from(body, 'latin1');
+    const bytes = Buffer.from(body, this.#texts.has(`${bucket}/${key}`) ? 'utf8' : 'latin1');
     return {
       body: Readable.from([bytes]),
       bytes: bytes.length,

@@ -29,15 +29,17 @@ export async function applyObject(
   sources: ApplySources,
 ): Promise<AppliedObject> {
   const { resource, kind, namespace, name } = planned;
-  const about = { resource, kind, namespace, name };
-  if (saved === undefined)
-    return { ...about, ...failed('definitions-damaged', 'the backup does not hold it any more') };
+  return { resource, kind, namespace, name, ...(await endOf(planned, saved, sources)) };
+}
+
+function endOf(planned: PlannedObject, saved: SavedObject | undefined, sources: ApplySources): End | Promise<End> {
+  if (saved === undefined) return failed('definitions-damaged', 'the backup does not hold it any more');
   const prepared = sources.prepare(saved);
-  if (prepared.kind === 'skip') return { ...about, outcome: 'left', why: prepared.why };
-  if (prepared.kind === 'refuse') return { ...about, ...failed('rejected-by-api', prepared.why) };
+  if (prepared.kind === 'skip') return { outcome: 'left', why: prepared.why };
+  if (prepared.kind === 'refuse') return failed('rejected-by-api', prepared.why);
   const served = sources.kinds.kindOf(saved);
-  if (served === null) return { ...about, ...failed('not-found', 'the cluster does not serve its kind') };
-  return { ...about, ...(await settle(planned, served, prepared, sources)) };
+  if (served === null) return failed('not-found', 'the cluster does not serve its kind');
+  return settle(planned, served, prepared, sources);
 }
 
 async function settle(planned: PlannedObject, kind: Kind, prepared: Ready, sources: ApplySources): Promise<End> {

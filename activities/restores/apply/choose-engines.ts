@@ -7,6 +7,7 @@ import type { EngineChoice, EngineShare, ModifierRule, PlannedObject } from '../
 import { definitionResource } from '../objects/definitions.ts';
 import { asksForHooks, leftAlone } from '../objects/left-alone.ts';
 import { changingActions } from '../objects/namespaces.ts';
+import { changedTo } from '../objects/planned-as.ts';
 import type { SavedObject } from '../objects/saved-objects.ts';
 import { onlyHooks } from '../prepared/skipped.ts';
 import type { VolumeData } from '../velero/volume-infos.ts';
@@ -47,7 +48,7 @@ export function chooseEngines(
   const objects = planned.map((one) => {
     if (!changingActions.has(one.action)) return one;
     const because = becauseOf(one);
-    return because === null ? direct(one, facts) : { ...one, engine: 'velero' as const, engineWhy: because };
+    return because === null ? direct(one, facts) : changedTo(one, { engine: 'velero', engineWhy: because });
   });
   const ours = objects.filter(({ engine }) => engine === 'direct');
   return {
@@ -68,7 +69,7 @@ export function chooseEngines(
 function direct(planned: PlannedObject, { savedOf, passedOver }: EngineFacts): PlannedObject {
   const saved = savedOf(planned);
   const why = saved === undefined ? null : (leftAlone(saved, { usesCsiSnapshots: false }) ?? passedOver(saved));
-  return why === null ? { ...planned, engine: 'direct' } : { ...planned, action: 'leave', why };
+  return changedTo(planned, why === null ? { engine: 'direct' } : { action: 'leave', why });
 }
 
 /** Why nothing of it can be restored without Velero, or null. */

@@ -4,7 +4,7 @@ import type { KubernetesPort } from '../../kubernetes/port.ts';
 import type { Pace } from '../../pace.ts';
 import type { DryRunFindings, PlannedObject } from '../contract.ts';
 import type { LiveKinds } from '../objects/live-kinds.ts';
-import { keyOf, type SavedObject, savedByPlan } from '../objects/saved-objects.ts';
+import { type SavedObject, savedByPlan } from '../objects/saved-objects.ts';
 import { nameOf } from '../objects/summarize.ts';
 import { type PrepareContext, prepareObject } from '../prepared/prepare-object.ts';
 import { Lanes } from './lanes.ts';
@@ -33,13 +33,13 @@ export async function dryRunCreations(
 ): Promise<DryRunFindings> {
   const wanted = planned.filter(({ action }) => action === 'create' || action === 'recreate');
   const absent = new Set(wanted.flatMap(({ resource, name }) => (resource === 'namespaces' ? name : [])));
-  const byKey = savedByPlan(sources.saved, sources.context.mapping);
+  const savedOf = savedByPlan(sources.saved, sources.context.mapping);
   const lanes = new Lanes(sources.pace);
   const refusals: string[] = [];
   const untried = new Map<string, number>();
   let accepted = 0;
   await lanes.all(wanted, async (one) => {
-    const saved = byKey.get(keyOf({ ...one, namespace: one.from }));
+    const saved = savedOf(one);
     const why = obstacle(one, absent);
     const trial = why === null ? await tryCreation(saved, lanes, sources) : { untried: why };
     if (trial === 'accepted') accepted += 1;

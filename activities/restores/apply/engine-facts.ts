@@ -1,10 +1,10 @@
 import { breaks } from '../../breaks.ts';
 import { kinds } from '../../kubernetes/kinds.ts';
-import type { KubernetesPort } from '../../kubernetes/port.ts';
+import type { KubernetesObject, KubernetesPort, ObjectMeta } from '../../kubernetes/port.ts';
 import { missingRights, type Right } from '../../kubernetes/rights.ts';
 import type { EngineShare, PlannedObject, SurveyInput } from '../contract.ts';
 import { changingActions } from '../objects/namespaces.ts';
-import { keyOf, type SavedObject, savedByPlan } from '../objects/saved-objects.ts';
+import { type SavedObject, savedByPlan } from '../objects/saved-objects.ts';
 import { wantsStatus } from '../prepared/prepare-object.ts';
 import { whySkipped } from '../prepared/skipped.ts';
 import { restoredVolumes } from '../prepared/volumes.ts';
@@ -23,11 +23,10 @@ export async function shareOut(
   // A run of an earlier version goes on as it began.
   if (engine === undefined) return { objects: planned };
   const asked = engine === 'velero' || onlyVelero !== null;
-  const byKey = savedByPlan(saved, input.namespaceMapping);
   const restored = restoredVolumes(saved, volumes);
   const { savedOf, withStatus } = await readOnce(
     planned,
-    (one) => byKey.get(keyOf({ ...one, namespace: one.from })),
+    savedByPlan(saved, input.namespaceMapping),
     input.restoreStatus,
   );
   return chooseEngines(planned, {
@@ -55,7 +54,7 @@ async function readOnce(
   savedOf: (planned: PlannedObject) => SavedObject | undefined,
   restoreStatus: readonly string[] = [],
 ): Promise<Pick<EngineFacts, 'savedOf'> & { readonly withStatus: ReadonlySet<string> }> {
-  const read = new Map<PlannedObject, SavedObject>();
+  const marked = new Map<SavedObject, Marks>();
   const withStatus = new Set<string>();
   const pause = breaks();
   for (const one of planned) {
@@ -65,20 +64,27 @@ async function readOnce(
     const { resource, object } = saved;
     if (one.action === 'create' && object.status !== undefined && wantsStatus(resource, object, { restoreStatus }))
       withStatus.add(resource);
-    read.set(one, lookedInto.test(one.resource) ? saved : withMarksAlone(saved));
+    const marks = marksOf(object);
+    if (Object.keys(marks).length > 0) marked.set(saved, marks);
   }
-  return { savedOf: (one) => read.get(one), withStatus };
+  const withMarksAlone = (one: PlannedObject) => {
+    const saved = savedOf(one);
+    if (saved === undefined || lookedInto.test(one.resource)) return saved;
+    const { resource, namespace, name } = saved;
+    return { resource, namespace, name, object: { metadata: { name, ...marked.get(saved) } } };
+  };
+  return { savedOf: withMarksAlone, withStatus };
 }
 
-function withMarksAlone({ resource, namespace, name, object }: SavedObject): SavedObject {
+type Marks = Pick<ObjectMeta, 'annotations' | 'ownerReferences'>;
+
+function marksOf(object: KubernetesObject): Marks {
   const { annotations = {}, ownerReferences } = object.metadata;
   const asked = Object.keys(annotations).filter((key) => key.includes('velero.io/'));
-  const metadata = {
-    name,
+  return {
     ...(asked.length > 0 && { annotations: Object.fromEntries(asked.map((key) => [key, ''])) }),
     ...(ownerReferences !== undefined && { ownerReferences }),
   };
-  return { resource, namespace, name, object: { metadata } };
 }
 
 /** Velero's plugins for images and storage classes change what is restored, by ConfigMaps in its namespace. */

@@ -1,6 +1,6 @@
 import type { DirectInput, PlannedObject } from '../contract.ts';
 import type { RestoreDependencies } from '../dependencies.ts';
-import { keyOf, type SavedObject, savedByPlan } from '../objects/saved-objects.ts';
+import { type SavedOf, savedByPlan } from '../objects/saved-objects.ts';
 import { type RestoredVolumes, restoredVolumes } from '../prepared/volumes.ts';
 import { openSaved } from '../saved/open-saved.ts';
 import { readList } from '../stored-list.ts';
@@ -9,14 +9,19 @@ import { type Wave, wavesOf } from './order.ts';
 
 export interface OpenedPlan {
   readonly waves: readonly Wave[];
-  readonly savedOf: (planned: PlannedObject) => SavedObject | undefined;
+  readonly savedOf: SavedOf;
   readonly volumes: RestoredVolumes;
 }
 
 /** Between two chunks of one restore pass milliseconds; after that the next one opens the backup again. */
 const keptMs = 30_000;
 
-let kept: { readonly key: string; readonly plan: Promise<OpenedPlan>; readonly drop: NodeJS.Timeout } | null = null;
+let kept: {
+  readonly key: string;
+  readonly recoveryId: string;
+  readonly plan: Promise<OpenedPlan>;
+  readonly drop: NodeJS.Timeout;
+} | null = null;
 
 /** The plan and the backup of a restore, opened once for all of its chunks that come to this worker. */
 export function openedPlan(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
@@ -25,9 +30,14 @@ export function openedPlan(deps: RestoreDependencies, input: DirectInput): Promi
   if (kept !== null) clearTimeout(kept.drop);
   const drop = setTimeout(forget, keptMs, key);
   drop.unref();
-  kept = { key, plan, drop };
+  kept = { key, recoveryId: input.recoveryId, plan, drop };
   plan.catch(() => forget(key));
   return plan;
+}
+
+/** Frees the plan of a recovery that has applied it, before its judgement needs the memory. */
+export function closePlan(recoveryId: string): void {
+  if (kept?.recoveryId === recoveryId) kept = null;
 }
 
 function forget(key: string): void {
@@ -36,13 +46,12 @@ function forget(key: string): void {
 
 async function open(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
   const { regions, pace } = deps;
-  const all = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
+  const ours = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal(), isDirect);
   const { objects: saved, infos } = await openSaved(deps, input);
-  const byKey = savedByPlan(saved, input.namespaceMapping);
   const data = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
   return {
-    waves: wavesOf(all.filter(isDirect), input.priorities),
-    savedOf: (planned) => byKey.get(keyOf({ ...planned, namespace: planned.from })),
+    waves: wavesOf(ours, input.priorities),
+    savedOf: savedByPlan(saved, input.namespaceMapping),
     volumes: restoredVolumes(saved, data),
   };
 }

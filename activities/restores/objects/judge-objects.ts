@@ -9,7 +9,7 @@ import { type CreatedContext, lostFields, notCompared } from './created-object.t
 import type { LiveKinds } from './live-kinds.ts';
 import type { MessageIndex } from './message-index.ts';
 import { ownerPath } from './owners.ts';
-import { keyOf, type SavedObject } from './saved-objects.ts';
+import type { SavedObject, SavedOf } from './saved-objects.ts';
 import { nameOf } from './summarize.ts';
 
 /** Kinds whose objects are read at once. */
@@ -17,7 +17,7 @@ const kindsAtOnce = 6;
 
 export interface JudgingSources {
   readonly planned: readonly PlannedObject[];
-  readonly saved: ReadonlyMap<string, SavedObject>;
+  readonly savedOf: SavedOf;
   readonly messages: MessageIndex;
   readonly live: LiveKinds;
   readonly context: CreatedContext;
@@ -51,9 +51,9 @@ export async function judgeObjects(sources: JudgingSources) {
 function judgeOne(
   object: PlannedObject,
   found: SavedObject['object'] | null,
-  { saved, context, messages, live }: JudgingSources,
+  { savedOf, context, messages, live }: JudgingSources,
 ) {
-  const kept = saved.get(keyOf({ ...object, namespace: object.from }));
+  const kept = savedOf(object);
   const differs = found === null || kept === undefined ? [] : stillDiffers(object, found, kept, context);
   const failure = failureOf(object, found !== null, differs, messages(object), live.silence(object.resource));
   const why = found === null || kept === undefined ? 'under another name' : notCompared(kept, found, context);

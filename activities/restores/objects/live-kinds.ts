@@ -1,4 +1,3 @@
-import { grouped } from '../../../contracts/grouped.ts';
 import { breaks } from '../../breaks.ts';
 import { brokenAlone, type Discovery, type SilentGroup } from '../../kubernetes/discovery.ts';
 import type { Kind } from '../../kubernetes/kinds.ts';
@@ -19,8 +18,20 @@ export interface NamedObject {
 /** So many namespaces are listed one by one: beyond them the lists cost more than the objects that nobody asked for. */
 const fewNamespaces = 4;
 
-function placeOf({ namespace, name }: NamedObject): string {
-  return `${namespace ?? ''}/${name}`;
+/** Finds the positions of a name among `wanted`: several, where namespaces become one. Keeps two numbers for each object. */
+function positionsIn(wanted: readonly NamedObject[]): (namespace: string | null, name: string) => number[] {
+  const last = new Map<string | null, Map<string, number>>();
+  const before = wanted.map(({ namespace, name }, position) => {
+    const names = last.get(namespace) ?? new Map<string, number>();
+    const earlier = names.get(name);
+    last.set(namespace, names.set(name, position));
+    return earlier;
+  });
+  return (namespace, name) => {
+    const positions: number[] = [];
+    for (let at = last.get(namespace)?.get(name); at !== undefined; at = before[at]) positions.unshift(at);
+    return positions;
+  };
 }
 
 /** The kinds of a cluster by Velero's names, and its objects, each list read once. */
@@ -98,13 +109,12 @@ export class LiveKinds {
     wanted: readonly T[],
     judge: (one: T, found: KubernetesObject | null) => Promise<Answer> | Answer,
   ): Promise<readonly Answer[]> {
-    /** Several of one name: where namespaces become one. */
-    const places = grouped(wanted, placeOf);
-    const answers = new Map<T, Answer>();
+    const positionsOf = positionsIn(wanted);
+    let answers = new Array<Answer>(wanted.length);
     const meet = async (found: KubernetesObject) => {
       if (found.metadata.deletionTimestamp !== undefined) return;
-      const place = placeOf({ namespace: found.metadata.namespace ?? null, name: found.metadata.name });
-      for (const one of places.get(place) ?? []) answers.set(one, await judge(one, found));
+      for (const at of positionsOf(found.metadata.namespace || null, found.metadata.name))
+        answers[at] = await judge(wanted[at] as T, found);
     };
     const kind = this.kind(resource);
     const pause = breaks();
@@ -121,12 +131,12 @@ export class LiveKinds {
         await Promise.all(judging);
       });
     // Of a list that broke off, what was met says nothing of the rest.
-    if (this.silence(resource) !== null) answers.clear();
-    for (const one of wanted) {
-      if (!answers.has(one)) answers.set(one, await judge(one, null));
+    if (this.silence(resource) !== null) answers = [];
+    for (const [at, one] of wanted.entries()) {
+      if (!(at in answers)) answers[at] = await judge(one, null);
       await pause();
     }
-    return wanted.map((one) => answers.get(one) as Answer);
+    return answers;
   }
 
   /** The whole kind at once, or by namespace where there are few of them. */

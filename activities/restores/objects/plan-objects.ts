@@ -11,6 +11,7 @@ import type { VolumeData } from '../velero/volume-infos.ts';
 import { againstLive, type Comparing, type Decided, unservedBecause, type Wanted } from './against-live.ts';
 import { excludedKinds, leftAlone } from './left-alone.ts';
 import type { LiveKinds } from './live-kinds.ts';
+import { plannedAs } from './planned-as.ts';
 import type { SavedObject } from './saved-objects.ts';
 
 export interface PlanSources {
@@ -93,16 +94,15 @@ async function planKind(
     const { namespace, name } = saved;
     const target = namespace === null ? null : (ownValue(mapping, namespace) ?? namespace);
     const called = resource === 'namespaces' ? (ownValue(mapping, name) ?? name) : name;
-    const about = { resource, kind: saidKind, from: namespace, namespace: target, name: called };
+    const wanted = { resource, kind: saidKind, from: namespace, namespace: target, name: called, saved };
     const known = withoutLooking(saved, planning);
-    if (known === null) open.push({ ...about, saved });
-    else done.push({ ...about, ...known });
+    if (known === null) open.push(wanted);
+    else done.push(plannedAs(wanted, known));
   }
   if (open.length === 0) return done;
-  const judged = await live.judge(resource, open, async (wanted, found) => {
-    const { saved, ...about } = wanted;
-    return { ...about, ...(await againstLive(wanted, found, planning)) };
-  });
+  const judged = await live.judge(resource, open, async (wanted, found) =>
+    plannedAs(wanted, await againstLive(wanted, found, planning)),
+  );
   return [...done, ...judged];
 }
 

@@ -1,5 +1,6 @@
 import { ownValue } from '../../../contracts/own-value.ts';
 import type { KubernetesObject } from '../../kubernetes/port.ts';
+import type { PlannedObject } from '../contract.ts';
 
 /** One object as the backup has it. */
 export interface SavedObject {
@@ -17,19 +18,19 @@ export function keyOf({ resource, namespace, name }: Pick<SavedObject, 'resource
   return `${resource} ${namespace ?? ''} ${name}`;
 }
 
-/** By the keys of the plan, which knows a namespace by the name that it gets. */
-export function savedByPlan(
-  saved: readonly SavedObject[],
-  mapping: Readonly<Record<string, string>>,
-): ReadonlyMap<string, SavedObject> {
-  const called = ({ resource, name }: SavedObject) =>
-    resource === 'namespaces' ? (ownValue(mapping, name) ?? name) : name;
-  return new Map(
-    saved.map((one) => {
-      const { resource, namespace } = one;
-      return [keyOf({ resource, namespace, name: called(one) }), one];
-    }),
-  );
+export type SavedOf = (planned: Pick<PlannedObject, 'resource' | 'from' | 'name'>) => SavedObject | undefined;
+
+/** Finds the saved object of a planned one. The plan knows a namespace by the name that it gets. */
+export function savedByPlan(saved: readonly SavedObject[], mapping: Readonly<Record<string, string>>): SavedOf {
+  // By folder and then by name: a joined key for each object would take more memory than the object.
+  const folders = new Map<string, Map<string, SavedObject>>();
+  for (const one of saved) {
+    const { resource, namespace, name } = one;
+    const folder = `${resource} ${namespace ?? ''}`;
+    const called = resource === 'namespaces' ? (ownValue(mapping, name) ?? name) : name;
+    folders.set(folder, (folders.get(folder) ?? new Map()).set(called, one));
+  }
+  return ({ resource, from, name }) => folders.get(`${resource} ${from ?? ''}`)?.get(name);
 }
 
 export interface SavedFiles {
