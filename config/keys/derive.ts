@@ -12,9 +12,15 @@ const nonceBytes = 12;
 const tagBytes = 16;
 const algorithm = 'aes-256-gcm';
 
+/** Deriving a key costs more than encrypting a payload with it. */
+const derived = new WeakMap<MasterKey, Partial<Record<Purpose, Buffer>>>();
+
 /** HKDF-SHA256 of the master key. */
-function deriveKey({ bytes }: MasterKey, purpose: Purpose): Buffer {
-  return Buffer.from(hkdfSync('sha256', bytes, new Uint8Array(), `rekindle/${purpose}/v2`, keyBytes));
+function deriveKey(key: MasterKey, purpose: Purpose): Buffer {
+  const known = derived.get(key) ?? {};
+  derived.set(key, known);
+  known[purpose] ??= Buffer.from(hkdfSync('sha256', key.bytes, new Uint8Array(), `rekindle/${purpose}/v2`, keyBytes));
+  return known[purpose];
 }
 
 /** AES-256-GCM: nonce (12) + ciphertext + tag (16). Purpose, key and place are authenticated: elsewhere it does not open. */
