@@ -1,6 +1,6 @@
 import type { KubernetesObject } from '../../activities/kubernetes/port.ts';
 import { omit } from '../../activities/restores/prepared/fields.ts';
-import { isObject } from '../../contracts/plain-objects.ts';
+import { fieldsOf, isObject, objectsOf } from '../../contracts/plain-objects.ts';
 import type { ConformanceCase } from './cases.ts';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
@@ -37,7 +37,17 @@ function comparable({ metadata, ...object }: KubernetesObject, { keepNodePorts =
   );
   const own = omit(metadata, [...givenOut, 'ownerReferences']);
   const read = { ...own, labels: Object.fromEntries(labels), annotations: Object.fromEntries(annotations) };
-  return { ...(withoutGiven(object, keepNodePorts) as object), metadata: read };
+  return { ...(withoutGiven(withSortedConditions(object), keepNodePorts) as object), metadata: read };
+}
+
+/** The controllers of an API server add the conditions of a definition in any order. */
+function withSortedConditions(object: Omit<KubernetesObject, 'metadata'>): object {
+  if (object.kind !== 'CustomResourceDefinition') return object;
+  const status = fieldsOf(object.status);
+  const conditions = objectsOf(status.conditions).toSorted((one, other) =>
+    `${one.type}`.localeCompare(`${other.type}`),
+  );
+  return { ...object, status: { ...status, conditions } };
 }
 
 function withoutGiven(value: unknown, keepNodePorts: boolean): unknown {

@@ -6,8 +6,8 @@ import type { PlannedObject } from '../contract.ts';
 import { LiveKinds } from '../objects/live-kinds.ts';
 import type { SavedObject } from '../objects/saved-objects.ts';
 
-/** The API server accepts the names of a definition within its first loop. */
-const establishedSeconds = 30;
+/** The API server establishes one definition after another: seventy took a busy one longer than that. So this counts from the last. */
+const stalledMs = 30_000;
 
 /** Where each kind is served: looked at again once definitions have come back. */
 export class ServedKinds {
@@ -31,22 +31,30 @@ export class ServedKinds {
     return served === null ? null : { ...served, apiVersion: object.apiVersion ?? served.apiVersion };
   }
 
-  /** Waits until the definitions serve their kinds; one that does not is seen by its objects. */
+  /**
+   * Waits until the definitions serve their kinds, for as long as more of them do. One that never does hides none of the others: it is seen by
+   * its objects. @throws RekindleError `not-yet` where the activity's own time ends first
+   */
   async established(definitions: readonly PlannedObject[]): Promise<void> {
     const names = new Set(definitions.map(({ name }) => name));
-    await poll(this.#pace, establishedSeconds, 'not-yet', async () => {
-      const all = await this.#port.list(kinds.definition, {}, this.#pace.signal());
-      const waiting = all.filter((one) => names.has(one.metadata.name) && !isEstablished(one.status));
-      if (waiting.length > 0) return { missing: `${waiting.length} definitions are not established` };
-      // Each is called as its kind is, and discovery names a kind a moment after it is served.
-      this.#live = await LiveKinds.of(this.#port, this.#pace.signal());
-      const unnamed = [...names].filter((name) => this.#live.kind(name) === null);
-      return unnamed.length === 0 ? { done: true } : { missing: `${unnamed.length} kinds are not named by discovery` };
-    }).catch(async (error: unknown) => {
-      if (this.#pace.signal().aborted) throw error;
-      // One that never serves its kind hides none of the others.
-      this.#live = await LiveKinds.of(this.#port, this.#pace.signal());
+    let best = { waiting: names.size, at: this.#pace.now() };
+    await poll(this.#pace, Number.POSITIVE_INFINITY, 'not-yet', async () => {
+      const waiting = await this.#waiting(names);
+      if (waiting < best.waiting) best = { waiting, at: this.#pace.now() };
+      const over = waiting === 0 || this.#pace.now() - best.at >= stalledMs;
+      return over
+        ? { done: true }
+        : { missing: `${waiting} of ${names.size} definitions do not serve their kinds yet` };
     });
+  }
+
+  /** Discovery first: definitions are megabytes, and each is called as its kind is. */
+  async #waiting(names: ReadonlySet<string>): Promise<number> {
+    this.#live = await LiveKinds.of(this.#port, this.#pace.signal());
+    const unnamed = [...names].filter((name) => this.#live.kind(name) === null).length;
+    if (unnamed > 0) return unnamed;
+    const all = await this.#port.list(kinds.definition, {}, this.#pace.signal());
+    return all.filter((one) => names.has(one.metadata.name) && !isEstablished(one.status)).length;
   }
 }
 

@@ -83,6 +83,16 @@ describe('a definition that came back', () => {
     },
   );
 
+  it('among many is waited for as long as the API server makes progress', async () => {
+    const plurals = [...'abcdefghij'];
+    world.pace.onSleep = (elapsed) => {
+      for (const plural of plurals.slice(0, elapsed / 20_000)) cluster.add({ ...widget, plural }, objectOf('w'));
+    };
+    const served = await ServedKinds.of(cluster, world.pace);
+    await served.established(plurals.map((plural) => plannedAs(definitionResource, `${plural}.example.org`)));
+    expect(served.kindOf(savedAs('j.example.org', 'w'))).toMatchObject({ plural: 'j' });
+  });
+
   it('is followed by its objects in the same part, except those that are Velero’s', async () => {
     cluster.add(kinds.definition, { metadata: { name: 'others.example.org' } });
     world.save(kinds.definition, { metadata: { name } });
