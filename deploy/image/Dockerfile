@@ -29,6 +29,8 @@ COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=root:root /package /opt/rekindle
 # The user has no entry in /etc/passwd, where Node would look for its home.
 ENV NODE_ENV=production HOME=/tmp
+# Memory that was freed goes back to the system: docs/sizing.md.
+ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072 NODE_OPTIONS=--max-semi-space-size=4
 USER 10001:10001
 WORKDIR /tmp
 ENTRYPOINT ["node", "/opt/rekindle/bin/rekindle.js"]

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { type ClusterAccess, openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads } from '../../sandbox/seed/light-workloads.ts';
@@ -23,12 +24,22 @@ export interface BenchGround extends RecoveryGround {
   prove(world: ClaimWorld, handle: StartedRecovery): Promise<void>;
 }
 
+/** Workers are measured as the image runs them. A variable that is set already wins, so that other values can be tried. */
+function memorySettings(): Record<string, string> {
+  const image = readFileSync(new URL('../../deploy/image/Dockerfile', import.meta.url), 'utf8');
+  const settings = [...image.matchAll(/ (MALLOC_\w+|NODE_OPTIONS)=(\S+)/g)];
+  return Object.fromEntries(settings.map(([, name = '', value = '']) => [name, process.env[name] ?? value]));
+}
+
 export async function openBenchGround(
   sandbox: Sandbox,
   variables: Readonly<Record<string, string>> = {},
 ): Promise<BenchGround> {
   const access = await openCluster(sandbox.context);
-  const ground = await openRecoveryGround(sandbox, `bench-${randomUUID().slice(0, 6)}`, variables);
+  const ground = await openRecoveryGround(sandbox, `bench-${randomUUID().slice(0, 6)}`, {
+    ...memorySettings(),
+    ...variables,
+  });
   return {
     ...ground,
     sandbox,
