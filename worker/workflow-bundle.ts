@@ -23,8 +23,8 @@ export async function bundleWorkflows(workflowsPath: string): Promise<{ code: st
     logger: new DefaultLogger('WARN'),
     webpackConfigHook: ({ output, plugins = [], ...config }) => ({
       ...config,
-      // Every worker keeps the map for the places in its stack traces. The texts of the sources in it serve nobody, and cost it 15 MiB.
-      devtool: 'inline-nosources-source-map',
+      // Every worker keeps the map for the places in its stack traces. Lines will do: columns and the texts of the sources cost it 15 MiB each.
+      devtool: 'inline-nosources-cheap-module-source-map',
       output: {
         ...output,
         devtoolModuleFilenameTemplate: ({ absoluteResourcePath }: { absoluteResourcePath: string }) =>
