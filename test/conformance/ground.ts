@@ -1,9 +1,8 @@
 /** One backup that the real Velero takes of a cluster with controllers, and two empty API servers to restore it into. */
-import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
+import { CreateBucketCommand } from '@aws-sdk/client-s3';
 import { buckets } from '../../sandbox/aws/account.ts';
 import { awsFrontPart, motoPart } from '../../sandbox/aws/parts.ts';
 import type { SandboxContext } from '../../sandbox/context.ts';
-import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { controlPlanePart } from '../../sandbox/hosts/control-plane-part.ts';
 import { linkParts } from '../../sandbox/parts/binaries-directory.ts';
 import { stopProcess } from '../../sandbox/processes/detached-process.ts';
@@ -11,6 +10,7 @@ import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { findCluster } from '../../sandbox/topology.ts';
 import { installVelero, placePlugin, startVeleroServer, veleroPartName } from '../../sandbox/velero/velero-part.ts';
 import { takeBackup, veleroNamespace } from '../worlds/restore-world.ts';
+import { sandboxS3 } from '../worlds/sandbox-s3.ts';
 import { type ApiServer, emptyServer, sourceServer } from './api-servers.ts';
 
 export interface ConformanceGround {
@@ -76,12 +76,7 @@ export async function openConformanceGround(report: (line: string) => void = () 
 }
 
 async function makeBuckets(context: SandboxContext): Promise<void> {
-  const client = new S3Client({
-    endpoint: `http://127.0.0.1:${context.state.knownPort('aws-front')}`,
-    region: 'us-east-1',
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  const client = sandboxS3(`http://127.0.0.1:${context.state.knownPort('aws-front')}`);
   for (const Bucket of [findCluster(context, cluster).veleroBucket, buckets.artefacts.name]) {
     await client.send(new CreateBucketCommand({ Bucket }));
   }

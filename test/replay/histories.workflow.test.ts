@@ -1,13 +1,19 @@
 import { DeterminismViolationError } from '@temporalio/workflow';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { replay } from './replay.ts';
 import { recordedNames, recordedRun } from './stored-histories.ts';
 
 const names = recordedNames();
 
 describe('the workflows of today go on with', () => {
-  it.each(names)('the recorded run %s', async (name) => {
-    expect(await replay([recordedRun(name)])).toEqual([undefined]);
+  let errors: (Error | undefined)[];
+  // By one worker: its start takes longer than a replay.
+  beforeAll(async () => {
+    errors = await replay(names.map(recordedRun));
+  }, 300_000);
+
+  it.each(names)('the recorded run %s', (name) => {
+    expect(errors[names.indexOf(name)]).toBeUndefined();
   });
 });
 

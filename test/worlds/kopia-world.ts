@@ -1,14 +1,14 @@
 /** Velero's node agent and its repositories, as tests use and damage them. */
-import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import type { V1Pod } from '@kubernetes/client-node';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
-import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { podsOf } from '../../sandbox/seed/wait-for-workload.ts';
 import { findCluster } from '../../sandbox/topology.ts';
 import { removeNodeAgents, runNodeAgent } from '../../sandbox/velero/node-agent.ts';
+import { sandboxS3 } from './sandbox-s3.ts';
 
 /** They share the DaemonSet, which other tests must not meet. */
 let users = 0;
@@ -45,12 +45,7 @@ export async function tamper(
   prefix: string,
   at: (length: number) => number,
 ): Promise<void> {
-  const s3 = new S3Client({
-    endpoint: awsEndpoint,
-    region: 'us-east-1',
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  const s3 = sandboxS3(awsEndpoint);
   const Bucket = findCluster(context, 'prod').veleroBucket;
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket, Prefix: `kopia/${namespace}/${prefix}` }));
   for (const { Key } of Contents) {

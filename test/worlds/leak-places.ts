@@ -1,10 +1,10 @@
 /** Where `LeakSearch` needs a server to look. */
-import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
-import { sandboxCredentials } from '../../sandbox/environment-file.ts';
+import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import type { Run } from '../replay/replay.ts';
 import { decodedHistories } from './decoded-histories.ts';
 import type { LeakSearch } from './leak-search.ts';
+import { sandboxS3 } from './sandbox-s3.ts';
 
 /** Every payload of a Temporal namespace, as somebody with the codec keys reads it. Returns the runs. */
 export async function lookInHistories(search: LeakSearch, sandbox: Sandbox, namespace: string): Promise<Run[]> {
@@ -18,12 +18,7 @@ export async function lookInHistories(search: LeakSearch, sandbox: Sandbox, name
 
 /** Every object of a bucket, as it is stored. */
 export async function lookInBucket(search: LeakSearch, sandbox: Sandbox, Bucket: string): Promise<void> {
-  const s3 = new S3Client({
-    endpoint: sandbox.awsEndpoint,
-    region: 'us-east-1',
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  const s3 = sandboxS3(sandbox.awsEndpoint);
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket }));
   for (const { Key = '' } of Contents) {
     const { Body } = await s3.send(new GetObjectCommand({ Bucket, Key }));

@@ -1,14 +1,14 @@
 /** A backup that is in the bucket as Velero stores it, without any Velero that would have to take it. */
-import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
 import type { Kind } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
 import { resourceOf } from '../../activities/restores/objects/live-kinds.ts';
 import { veleroKinds } from '../../activities/velero/kinds.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { findCluster } from '../../sandbox/topology.ts';
 import { veleroNamespace } from './restore-world.ts';
+import { sandboxS3 } from './sandbox-s3.ts';
 import { type Member, storedFiles } from './tarball.ts';
 
 /** One object as a backup has it. */
@@ -31,12 +31,7 @@ export async function seedBackup(
   name: string,
   objects: readonly SeededObject[],
 ): Promise<void> {
-  const s3 = new S3Client({
-    endpoint: awsEndpoint,
-    region: 'us-east-1',
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  const s3 = sandboxS3(awsEndpoint);
   const { files, record } = storedFiles(name, objects.map(memberOf), {
     // An older one would lose more than anybody accepts unasked.
     startedAt: new Date().toISOString().replace(/\.\d+Z$/, 'Z'),

@@ -1,28 +1,17 @@
 /** The newest snapshot once more under another key, with a record that says something else of it. */
-import {
-  CopyObjectCommand,
-  GetObjectCommand,
-  ListObjectsV2Command,
-  PutObjectCommand,
-  S3Client,
-} from '@aws-sdk/client-s3';
+import { CopyObjectCommand, GetObjectCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import type { SnapshotRecord } from '../../activities/etcd/contract.ts';
 import { parseSnapshotRecord, recordKey, storedRecord } from '../../activities/etcd/snapshot-record.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
-import { buckets, homeRegion } from '../../sandbox/aws/account.ts';
-import { sandboxCredentials } from '../../sandbox/environment-file.ts';
+import { buckets } from '../../sandbox/aws/account.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
+import { sandboxS3 } from './sandbox-s3.ts';
 
 type Change = Partial<SnapshotRecord> | ((record: SnapshotRecord) => Partial<SnapshotRecord>);
 
 /** Its address. The copy lies outside of the folder in which `latest` is looked for. */
 export async function recordedAs(sandbox: Sandbox, name: string, change: Change): Promise<string> {
-  const s3 = new S3Client({
-    endpoint: sandbox.awsEndpoint,
-    region: homeRegion,
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  const s3 = sandboxS3(sandbox.awsEndpoint);
   const Bucket = buckets.etcd.name;
   try {
     const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket, Prefix: 'etcd/prod/snapshots/' }));

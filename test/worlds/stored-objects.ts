@@ -1,15 +1,10 @@
-import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
-import { sandboxCredentials } from '../../sandbox/environment-file.ts';
+import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
+import { sandboxS3 } from './sandbox-s3.ts';
 
 /** What recoveries have stored under a prefix of the artefact bucket, by key. */
 export async function storedObjects({ awsEndpoint }: Sandbox, prefix: string): Promise<ReadonlyMap<string, string>> {
-  const s3 = new S3Client({
-    endpoint: awsEndpoint,
-    region: 'us-east-1',
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  const s3 = sandboxS3(awsEndpoint);
   const Bucket = 'rekindle-artefacts';
   try {
     const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket, Prefix: prefix }));

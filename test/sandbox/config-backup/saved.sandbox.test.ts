@@ -3,18 +3,18 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Kind } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { ageIdentityPath } from '../../../sandbox/age-identity.ts';
-import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { type ConfigBackupInput, workflowId, workflowType } from '../../../workflows/config-backup/contract.ts';
 import { defineCalico, removeCalico } from '../../worlds/calico-definitions.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { openPort } from '../../worlds/restore-world.ts';
+import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { breakThem, plant, uproot, writtenOf } from './every-kind.ts';
 
@@ -38,12 +38,7 @@ const tools = { age: '', kubectl: '' };
 
 beforeAll(async () => {
   port = openPort(sandbox);
-  s3 = new S3Client({
-    endpoint: sandbox.awsEndpoint,
-    region: 'us-east-1',
-    credentials: sandboxCredentials,
-    forcePathStyle: true,
-  });
+  s3 = sandboxS3(sandbox.awsEndpoint);
   await port.create<KubernetesObject>(roleKind, {
     metadata: role,
     rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }],

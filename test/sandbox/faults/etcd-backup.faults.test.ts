@@ -7,20 +7,19 @@ import {
   HeadObjectCommand,
   ListObjectVersionsCommand,
   PutObjectCommand,
-  S3Client,
+  type S3Client,
 } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { SnapshotRecord } from '../../../activities/etcd/contract.ts';
 import { recordKey, snapshotPrefix } from '../../../activities/etcd/snapshot-record.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
-import { homeRegion } from '../../../sandbox/aws/account.ts';
-import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
 import { etcdctl, etcdctlEnvironment } from '../../../sandbox/hosts/etcdctl.ts';
 import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { workflowId, workflowType } from '../../../workflows/etcd-backup/contract.ts';
 import { fillEtcd } from '../../worlds/control-plane.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
@@ -33,12 +32,7 @@ let agents: HostAgent[] = [];
 
 beforeAll(async () => {
   await sandbox.up({ hosts: 3 });
-  s3 = new S3Client({
-    region: homeRegion,
-    endpoint: sandbox.awsEndpoint,
-    forcePathStyle: true,
-    credentials: sandboxCredentials,
-  });
+  s3 = sandboxS3(sandbox.awsEndpoint);
   ground = await openRecoveryGround(sandbox, 'etcd-backup');
   agents = await Promise.all(sandbox.hosts('prod').map((host) => startHostAgent(host, ground.temporal.env)));
 });

@@ -1,13 +1,12 @@
 /** What the tests of namespace-restore share: a worker in a Temporal namespace of its own, and looks from outside. */
 import { randomBytes } from 'node:crypto';
-import { GetObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { GetObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll } from 'vitest';
 import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
 import type { PlannedObject } from '../../../activities/restores/contract.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { type NamespaceRestoreInput, workflowId, workflowType } from '../../../workflows/namespace-restore/contract.ts';
@@ -18,6 +17,7 @@ import {
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
 import { openPort } from '../../worlds/restore-world.ts';
+import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 
 export interface Ended {
   readonly result: RecoveryResult;
@@ -69,12 +69,7 @@ export function restoreGround(sandbox: Sandbox, name: string) {
         .map((line) => /s3:\/\/([^/]+)\/(\S+)$/.exec(line))
         .find((found) => found !== null);
       const [, Bucket = '', Key = ''] = uri ?? [];
-      const client = new S3Client({
-        endpoint: `http://127.0.0.1:${sandbox.context.state.knownPort('aws-front')}`,
-        region: 'us-east-1',
-        credentials: sandboxCredentials,
-        forcePathStyle: true,
-      });
+      const client = sandboxS3(`http://127.0.0.1:${sandbox.context.state.knownPort('aws-front')}`);
       const answer = await client.send(new GetObjectCommand({ Bucket, Key }));
       const text = (await answer.Body?.transformToString()) ?? '';
       return text.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as PlannedObject)));

@@ -1,14 +1,13 @@
 import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import type { V1CronJob, V1NetworkPolicy, V1ServiceAccount } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Evidence } from '../../../client/evidence/evidence.ts';
 import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
-import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
@@ -30,6 +29,7 @@ import {
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
 import { everything, openPort } from '../../worlds/restore-world.ts';
+import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { storedObjects } from '../../worlds/stored-objects.ts';
 import { plainBackup } from '../../worlds/velero-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
@@ -276,10 +276,7 @@ describe('a drill is refused', () => {
   });
 
   it('from a backup that is damaged, whose name it says', async () => {
-    const s3 = new S3Client({
-      ...{ endpoint: sandbox.awsEndpoint, region: 'us-east-1', forcePathStyle: true },
-      credentials: sandboxCredentials,
-    });
+    const s3 = sandboxS3(sandbox.awsEndpoint);
     const at = { Bucket: 'rekindle-velero', Key: `backups/${backup}/${backup}.tar.gz` };
     const whole = (await (await s3.send(new GetObjectCommand(at))).Body?.transformToByteArray()) ?? '';
     await s3.send(new PutObjectCommand({ ...at, Body: randomBytes(4_096) }));
