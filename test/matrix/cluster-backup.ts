@@ -40,6 +40,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   extras: ['velero'],
   situations,
+  steeredIn: { situation: 'usual', activity: 'createBackup' },
   entries: {
     readBackupPolicy: everyTime,
     readVeleroHealth: everyTime,

@@ -30,5 +30,6 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'cluster-recovery',
   workflowType,
   situations,
+  steeredIn: { situation: 'volume-deleted', activity: 'acquireScopes' },
   entries: { findLosses: [{ situation: 'volume-deleted' }] },
 };

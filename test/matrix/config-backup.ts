@@ -104,6 +104,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'config-backup',
   workflowType,
   situations,
+  steeredIn: { situation: 'saved', activity: 'saveConfig' },
   entries: {
     readConfigSettings: saved,
     surveyConfig: saved,

@@ -71,6 +71,7 @@ export const matrix: ScenarioMatrix<'recorded' | 'other-databases'> = {
   slug: 'consistency-check',
   workflowType,
   situations: { recorded, 'other-databases': otherDatabases },
+  steeredIn: { situation: 'recorded', activity: 'saveBaseline' },
   entries: {
     locateChecks: everyTime,
     runCheck: [...everyTime, { situation: 'other-databases', points: ['effect'] }],

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import type { Info } from '@temporalio/activity';
 import type { Client } from '@temporalio/client';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { RekindleError } from '../../errors/rekindle-error.ts';
 import { onWrite } from './answered-writes.ts';
 import type { CrashOrder } from './crash-order.ts';
 
@@ -22,6 +23,7 @@ export function crashInterceptor(order: CrashOrder, connect: () => Promise<Clien
           await cancelled;
         }
         if (info.activityType !== order.activity) return next(input);
+        if (order.point === 'denied' && isFirst(order)) throw new RekindleError('forbidden', 'denied by the matrix');
         calls.add(info.activityId);
         if (calls.size !== order.call) return next(input);
         if (order.point === 'before') die(order);
@@ -39,13 +41,18 @@ function isStruck(ordered: string, workflowId: string): boolean {
   return ordered.endsWith('*') ? workflowId.startsWith(ordered.slice(0, -1)) : workflowId === ordered;
 }
 
-function die({ marker }: CrashOrder): void {
+/** Whether no process has carried out this order before. */
+function isFirst({ marker }: CrashOrder): boolean {
   try {
     writeFileSync(marker, '', { flag: 'wx' });
+    return true;
   } catch {
-    return; // it has died of this order before
+    return false;
   }
-  process.kill(process.pid, 'SIGKILL');
+}
+
+function die(order: CrashOrder): void {
+  if (isFirst(order)) process.kill(process.pid, 'SIGKILL');
 }
 
 /** Resolves when Temporal has recorded the completion of the activity. */

@@ -14,7 +14,8 @@ export interface CrashOrder {
   /** Only this run is struck, or those whose id begins so if it ends in `*`; another run on the same worker goes on. */
   readonly workflowId: string;
   readonly activity: string;
-  readonly point: CrashPoint;
+  /** `denied`: the worker lives, and the activity fails for good whenever the marker is missing. */
+  readonly point: CrashPoint | 'denied';
   /** Which call of the activity by the run, from 1; repeats of a call are not counted. */
   readonly call: number;
   /** Of `writing`: which request, as a regular expression on `POST /api/v1/namespaces/shop/secrets`. */

@@ -159,6 +159,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   extras: ['dr'],
   situations,
   storeLostIn: ['lost'],
+  steeredIn: { situation: 'lost', activity: 'ensureReadOnlyLocation' },
   entries: {
     readBackupStore: lost,
     findStoredBackup: lost,

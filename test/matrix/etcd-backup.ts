@@ -9,5 +9,6 @@ export const matrix: ScenarioMatrix<'healthy'> = {
   slug: 'etcd-backup',
   workflowType,
   situations: { healthy: withAgents({ workflowId, fits: ({ status }) => status === 'recovered' }) },
+  steeredIn: { situation: 'healthy', activity: 'pruneEtcdSnapshots' },
   entries: { readControlPlane: everyTime, listEtcdSnapshots: everyTime, pruneEtcdSnapshots: everyTime },
 };

@@ -152,6 +152,7 @@ export const matrix: ScenarioMatrix<'forced' | 'fenced' | 'fence-cancelled'> = {
     }),
   },
   storeLostIn: ['forced'],
+  steeredIn: { situation: 'forced', activity: 'makeRestoreToken' },
   entries: {
     makeRestoreToken: rewound,
     checkClusterApi: rewound,

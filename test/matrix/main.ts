@@ -1,4 +1,5 @@
 /** `npm run matrix`: kills the worker before, at the effect of and after every activity, and proves that each run still recovers. */
+import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { readOptions } from '../read-options.ts';
 import { crashPoints } from './crash-order.ts';
@@ -6,7 +7,8 @@ import type { CaseOutcome } from './lane.ts';
 import { describeCase, extrasOf, type MatrixCase, matrixCases } from './matrix-case.ts';
 import { defaultPatienceMs, runMatrix } from './run-matrix.ts';
 import { scenarioMatrices } from './scenarios.ts';
-import { describeStoreLoss, runStoreLoss, type StoreLoss, storeLosses, storeLost } from './store-loss.ts';
+import { describeSteering, runSteering, steered, steerings } from './steering.ts';
+import { describeStoreLoss, runStoreLoss, storeLosses, storeLost } from './store-loss.ts';
 import { runStorms } from './storms/run-storms.ts';
 import { describeStorm, type Storm, stormHosts } from './storms/storm.ts';
 import { chosenStorms } from './storms/storms.ts';
@@ -15,7 +17,8 @@ const usage = `npm run matrix [-- options]
 
   --scenario S     only that scenario: ${[...new Set(scenarioMatrices.map(({ slug }) => slug))].join(', ')}
   --activity A,B   only the activities of those names
-  --point P        only ${crashPoints.join(', ')}, writing; or ${storeLost}: Temporal's store is thrown away after each step
+  --point P        only ${crashPoints.join(', ')}, writing; or ${storeLost}: Temporal's store is thrown away after each step;
+                   or ${steered}: refused, cancelled, retried by a person, continued as new
   --situation S    only that situation of the scenario
   --storm TEXT     only the storms whose title has that text, and no case; none: only cases
   --lanes N        so many recoveries side by side (default 4)
@@ -40,19 +43,44 @@ const { values } = readOptions(
   usage,
 );
 
+type Placed = Pick<MatrixCase, 'matrix' | 'situation'>;
+
+/** A case with a Temporal server of its own. */
+interface Single extends Placed {
+  readonly title: string;
+  run(sandbox: Sandbox): Promise<CaseOutcome>;
+}
+
+const patienceMs = Number(values.patience) * 1000;
+
 async function main(): Promise<number> {
   const storms = chosenStorms(values);
   const matrices = values.storm === undefined || values.storm === 'none' ? scenarioMatrices : [];
   const cases = matrixCases(matrices, values);
-  const losses = storeLosses(matrices, values);
-  const count = cases.length + losses.length;
+  const singles = [
+    ...storeLosses(matrices, values).map(
+      (one): Single => ({
+        ...one,
+        title: describeStoreLoss(one),
+        run: (sandbox) => runStoreLoss(sandbox, one, patienceMs),
+      }),
+    ),
+    ...steerings(matrices, values).map(
+      (one): Single => ({
+        ...one,
+        title: describeSteering(one),
+        run: (sandbox) => runSteering(sandbox, one, patienceMs),
+      }),
+    ),
+  ];
+  const count = cases.length + singles.length;
   if (count + storms.length === 0) {
     console.error(`no case fits these options\n\n${usage}`);
     return 1;
   }
   if (values.list) {
     for (const planned of cases) console.log(describeCase(planned));
-    for (const loss of losses) console.log(describeStoreLoss(loss));
+    for (const { title } of singles) console.log(title);
     for (const storm of storms) console.log(`storm: ${describeStorm(storm)}`);
     console.log(`${count} cases, ${storms.length} storms`);
     return 0;
@@ -67,12 +95,12 @@ async function main(): Promise<number> {
     for (const problem of problems) console.log(`    ${problem.replaceAll('\n', '\n    ')}`);
   };
   const outcomes: CaseOutcome[] = [];
-  const groundOf = ({ matrix }: StoreLoss) => (matrix.apart ? matrix : matrix.hosts);
-  const grounds = new Set([...[...cases, ...losses].map(groundOf), ...(storms.length > 0 ? [stormHosts] : [])]);
+  const groundOf = ({ matrix }: Placed) => (matrix.apart ? matrix : matrix.hosts);
+  const grounds = new Set([...[...cases, ...singles].map(groundOf), ...(storms.length > 0 ? [stormHosts] : [])]);
   for (const ground of grounds) {
     const hosts = typeof ground === 'object' ? ground.hosts : ground;
-    const here = (one: StoreLoss) => groundOf(one) === ground;
-    outcomes.push(...(await onGround(cases.filter(here), losses.filter(here), hosts, storms, done)));
+    const here = (one: Placed) => groundOf(one) === ground;
+    outcomes.push(...(await onGround(cases.filter(here), singles.filter(here), hosts, storms, done)));
   }
   const failed = outcomes.filter(({ problems }) => problems.length > 0).length;
   const minutes = ((Date.now() - began) / 60_000).toFixed(1);
@@ -83,22 +111,21 @@ async function main(): Promise<number> {
 /** Cases that share a sandbox: all that need none for themselves, or those that need so many hosts. */
 async function onGround(
   cases: readonly MatrixCase[],
-  losses: readonly StoreLoss[],
+  singles: readonly Single[],
   hosts: number | undefined,
   storms: readonly Storm[],
   done: (outcome: CaseOutcome) => void,
 ): Promise<readonly CaseOutcome[]> {
   const report = (line: string) => console.log(`sandbox: ${line}`);
   const { sandbox, remove } = temporarySandbox('matrix', report, values.sandbox);
-  const extras = [...new Set([...cases, ...losses].flatMap(extrasOf))];
+  const extras = [...new Set([...cases, ...singles].flatMap(extrasOf))];
   const lanes = hosts === undefined ? Number(values.lanes) : 1;
   try {
     await sandbox.up({ extras, ...(hosts !== undefined && { hosts }) });
     if (cases.length > 0) console.log(`${cases.length} cases, ${lanes} at a time`);
-    const outcomes =
-      cases.length === 0 ? [] : await runMatrix(sandbox, cases, lanes, done, Number(values.patience) * 1000);
-    for (const loss of losses) {
-      const outcome = await runStoreLoss(sandbox, loss, Number(values.patience) * 1000);
+    const outcomes = cases.length === 0 ? [] : await runMatrix(sandbox, cases, lanes, done, patienceMs);
+    for (const single of singles) {
+      const outcome = await single.run(sandbox);
       outcomes.push(outcome);
       done(outcome);
     }

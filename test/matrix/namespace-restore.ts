@@ -197,6 +197,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   extras: ['velero'],
   situations,
   storeLostIn: ['namespace-gone', 'by-velero', 'immutable'],
+  steeredIn: { situation: 'namespace-gone', activity: 'applyObjects' },
   entries: {
     readVeleroSettings: gone,
     readVeleroHealth: gone,

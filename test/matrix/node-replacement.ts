@@ -64,6 +64,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   situations,
   storeLostIn: ['node-dead', 'node-drained'],
+  steeredIn: { situation: 'node-dead', activity: 'raiseCapacity' },
   entries: {
     readNodes: everyTime,
     readGroups: everyTime,

@@ -30,6 +30,7 @@ export const matrix: ScenarioMatrix = {
     'cancelled-isolating': rehearsing({ end, cancelledIn: 'isolateNamespaces' }),
     ...cancelled,
   },
+  steeredIn: { situation: 'rehearsed', activity: 'acquireScopes' },
   entries: {
     surveyDrillGround: rehearsed,
     findEarlierDrills: rehearsed,

@@ -64,6 +64,8 @@ export interface ScenarioMatrix<SituationName extends string = string> {
   readonly situations: Readonly<Record<SituationName, Situation>>;
   /** Situations that are also recovered with Temporal's store lost after each step. */
   readonly storeLostIn?: readonly SituationName[];
+  /** Where a run is made to wait for a person, who cancels it once and retries it once. */
+  readonly steeredIn?: { readonly situation: SituationName; readonly activity: string };
   /** By activity. Every activity that a worker registers is an entry of some scenario: a unit test sees to it. */
   readonly entries: Readonly<Record<string, readonly MatrixEntry<SituationName>[]>>;
 }

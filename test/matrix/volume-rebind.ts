@@ -138,6 +138,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType: 'volumeRebind',
   situations,
   storeLostIn: ['volume-deleted', 'claim-deleted', 'ceph', 'cancelled-late'],
+  steeredIn: { situation: 'volume-deleted', activity: 'holdWorkload' },
   entries: {
     admitRecovery: everyTime,
     findLostRun: everyTime,
