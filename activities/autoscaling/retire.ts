@@ -115,7 +115,12 @@ async function requireDead(
   ]);
   const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayLive(machine));
   if (alive.length === 0) return;
-  const told = alive.map(({ instanceId, state, checks }) => `${instanceId} (${state}, checks ${checks})`).join(', ');
+  const told = alive
+    .map(
+      ({ instanceId, state, checks }) =>
+        `${instanceId} (${state}, checks ${checks}${ready.has(instanceId) ? ', its node is Ready' : ''})`,
+    )
+    .join(', ');
   throw new RekindleError('machine-alive', `nothing was ended: ${told}`);
 }
 

@@ -179,16 +179,10 @@ containerStatuses:
 /** The stages, and the rule that `exec` into a pod without rules of its own runs in an empty directory of the host. */
 export function kwokConfiguration(workDir: string): object[] {
   return [
+    // The Lease is the heartbeat. A delayed stage for the status would still fire after a node has died, and make it Ready.
     stage('node-start', 'Node', [{ key: readyStatus, operator: 'NotIn', values: ['True'] }], {
       statusTemplate: nodeStart,
     }),
-    stage(
-      'node-heartbeat',
-      'Node',
-      [{ key: readyStatus, operator: 'In', values: ['True'] }],
-      { statusTemplate: nodeConditions },
-      { durationMilliseconds: 300_000, jitterDurationMilliseconds: 310_000 },
-    ),
     stage(
       'pod-start',
       'Pod',

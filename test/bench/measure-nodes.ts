@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
+import { grouped } from '../../contracts/grouped.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import { type Fleet, makeFleet, reached } from '../../sandbox/seed/fleet.ts';
 import { type NodeReplacementInput, workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
@@ -100,6 +101,7 @@ async function measureFleet(
   const seconds = (performance.now() - started) / 1000;
   clearInterval(watch);
   tell(`${count} dead nodes: ${result.status} after ${seconds.toFixed(1)} s`);
+  await tellShares(handle);
   const workerBytes = memory.stop();
   if (result.status !== 'recovered') throw new Error(`${count} nodes: ended ${JSON.stringify(result)}`);
   const ready = async () => (await fleet.ready()).length;
@@ -163,14 +165,25 @@ async function deadFleet({ sandbox, access }: BenchGround, name: string, size: n
   return fleet;
 }
 
+/** Seconds in each kind of step, over all waves. */
+async function tellShares(handle: StartedRecovery): Promise<void> {
+  const { steps } = await handle.query(progressQuery);
+  for (const [kind, ofKind] of grouped(steps, ({ id }) => id.replace(/-\d+$/, ''))) {
+    const milliseconds = ofKind.reduce((sum, { startedAt, endedAt }) => sum + (endedAt ?? 0) - (startedAt ?? 0), 0);
+    tell(`${kind}: ${(milliseconds / 1000).toFixed(0)} s`);
+  }
+}
+
 /** A line now and then: which step, and how long it still may take. */
 function tellProgress(handle: StartedRecovery): NodeJS.Timeout {
   return setInterval(() => {
-    const told = handle.query(progressQuery).then(({ steps, etaSeconds }) => {
+    const told = handle.query(progressQuery).then(({ steps, etaSeconds, operatorRequest }) => {
       const done = steps.filter(({ state }) => state === 'done').length;
       const [running] = steps.filter(({ state }) => state === 'running');
-      const left = etaSeconds === null ? 'a person is asked' : `${Math.round(etaSeconds)} s expected`;
+      const left = operatorRequest?.message ?? `${Math.round(etaSeconds ?? 0)} s expected`;
       tell(`${done} of ${steps.length} steps done, now ${running?.id ?? 'none'}, ${left}`);
+      // A run that waits for a person measures nothing.
+      return operatorRequest === null ? undefined : handle.cancel();
     });
     told.catch(() => {}); // a worker that is busy answers later
   }, tellEveryMs);

@@ -26,7 +26,7 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
           row(
             `one recovery, Rekindle : plain program (medians of ${one.rounds})`,
             ratio(one.rekindleSeconds, one.plainSeconds, 2),
-            '<= 1.3',
+            '<= 1.05',
           ),
           row('events of a recovery', `${one.events} for ${one.activities} activities`, ''),
           row('history of a recovery', `${(one.historyBytes / 1024).toFixed(0)} KiB`, ''),
@@ -37,12 +37,12 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
           row(
             `SIGKILL of a worker until the interrupted activity runs on a second one (median, longest of ${kill.rounds})`,
             `**${seconds(kill.secondWorker.median)}**, ${seconds(kill.secondWorker.longest)}`,
-            '<= 5 s',
+            '<= 3 s',
           ),
           row(
             'the same with one worker that is started again at once',
             `**${seconds(kill.restarted.median)}**, ${seconds(kill.restarted.longest)}`,
-            '<= 5 s',
+            '<= 3 s',
           ),
         ]),
     ...(many === undefined
@@ -51,7 +51,7 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
           row(
             `${many.count} volumes lost at once, Rekindle : plain program one after another`,
             ratio(many.rekindleSeconds, many.plainSeconds, 3),
-            '<= 0.1',
+            '<= 0.05',
           ),
           '',
           `The plain program's ${seconds(many.plainSeconds)} are the mean of ${many.plainSample} recoveries times ${many.count}.`,
