@@ -65,7 +65,7 @@ function ratioRow({ snapshotBytes, rekindleSeconds, plainSeconds }: RestoreFigur
   const rounds = rekindleSeconds.length;
   return (
     `| restore of three members from ${mebibytes(snapshotBytes)} MiB, Rekindle : script (${rounds === 1 ? '1 round' : `medians of ${rounds}`}) | ` +
-    `**${(ours / theirs).toFixed(2)}** (${ours.toFixed(1)} s : ${theirs.toFixed(1)} s) | <= 1.5 |`
+    `**${(ours / theirs).toFixed(2)}** (${ours.toFixed(1)} s : ${theirs.toFixed(1)} s) | <= ${snapshotBytes > 100 * 1024 ** 2 ? '0.8' : '1.0'} |`
   );
 }
 
