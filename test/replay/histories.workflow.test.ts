@@ -1,5 +1,6 @@
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { slugs } from '../../contracts/catalogue.ts';
 import { replay } from './replay.ts';
 import { recordedNames, recordedRun } from './stored-histories.ts';
 
@@ -15,6 +16,11 @@ describe('the workflows of today go on with', () => {
   it.each(names)('the recorded run %s', (name) => {
     expect(errors[names.indexOf(name)]).toBeUndefined();
   });
+});
+
+it.each(slugs)('%s has a recording of each end', (slug) => {
+  const ends = ['recovered', 'refused', 'cancelled', 'parked', 'continued'];
+  expect(ends.filter((end) => !names.some((name) => name.startsWith(slug) && name.includes(`-${end}`)))).toEqual([]);
 });
 
 it('a workflow that would call another activity than the recorded one is found', async () => {

@@ -52,5 +52,10 @@ function endOf({ events }: RecordedHistory): string | null {
 }
 
 export function store(name: string, history: RecordedHistory): void {
-  writeFileSync(join(folder, `${name}${ending}`), gzipSync(History.encode(history).finish(), { level: 9 }));
+  const bytes = Buffer.from(History.encode(history).finish());
+  // Stack traces name the checkout. Overwritten in place, so that every length in the encoding stays right.
+  const checkout = Buffer.from(join(folder, '..', '..', '..', '/'));
+  for (let at = bytes.indexOf(checkout); at >= 0; at = bytes.indexOf(checkout, at + 1))
+    bytes.fill('.', at, at + checkout.length - 1);
+  writeFileSync(join(folder, `${name}${ending}`), gzipSync(bytes, { level: 9 }));
 }
