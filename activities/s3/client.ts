@@ -240,7 +240,7 @@ class AwsS3Region implements S3Region {
   protection(bucket: string, signal?: AbortSignal): Promise<BucketProtection> {
     return this.#call('S3 GetBucketVersioning', bucket, false, async () => {
       const { Status } = await this.#client.send(new GetBucketVersioningCommand({ Bucket: bucket }), during(signal));
-      return { versioning: Status === 'Enabled', objectLock: await this.#hasObjectLock(bucket, signal) };
+      return { versioning: Status === 'Enabled', ...(await this.#objectLock(bucket, signal)) };
     });
   }
 
@@ -258,14 +258,17 @@ class AwsS3Region implements S3Region {
     });
   }
 
-  async #hasObjectLock(bucket: string, signal?: AbortSignal): Promise<boolean> {
+  async #objectLock(bucket: string, signal?: AbortSignal): Promise<Omit<BucketProtection, 'versioning'>> {
     try {
       const command = new GetObjectLockConfigurationCommand({ Bucket: bucket });
       const answer = await this.#client.send(command, during(signal));
-      return answer.ObjectLockConfiguration?.ObjectLockEnabled === 'Enabled';
+      const { ObjectLockEnabled, Rule } = answer.ObjectLockConfiguration ?? {};
+      const { Days, Years } = Rule?.DefaultRetention ?? {};
+      const retentionDays = Days || (Years ?? 0) * 365;
+      return { objectLock: ObjectLockEnabled === 'Enabled', ...(retentionDays > 0 && { retentionDays }) };
     } catch (error) {
       if (awsErrorName(error) !== 'ObjectLockConfigurationNotFoundError') throw error;
-      return false;
+      return { objectLock: false };
     }
   }
 

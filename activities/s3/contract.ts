@@ -75,7 +75,7 @@ export interface S3Activities {
   readBucketProtection(input: {
     readonly region: string;
     readonly bucket: string;
-  }): Promise<{ readonly objectLock: boolean }>;
+  }): Promise<{ readonly objectLock: boolean; readonly retentionDays?: number }>;
   saveDefinitions(input: SaveDefinitionsInput): Promise<SavedDefinitions>;
   readDefinitions(input: ReadDefinitionsInput): Promise<ReadDefinitionsResult>;
   saveReport(input: SaveReportInput): Promise<SavedReport>;

@@ -41,6 +41,8 @@ export interface BucketProtection {
   readonly versioning: boolean;
   /** Versions can be locked against deletion; it implies versioning, and can be had only when a bucket is made or by request. */
   readonly objectLock: boolean;
+  /** For how long a new version is locked without its writer asking for it; absent: not at all. */
+  readonly retentionDays?: number;
 }
 
 /** S3 in one region, as narrow as the recoveries need. Every method throws `RekindleError` alone (or a cancellation). */

@@ -76,17 +76,21 @@ export function requiredChecks(work: BackupWork, memory: BackupMemory): Check[] 
     );
   }
   if (locked !== undefined) {
-    const judge = async (): Promise<Judged> =>
-      (await readBucketProtection(locked)).objectLock
-        ? { outcome: 'proved', detail: 'it is enabled; the retention period was not read' }
-        : {
-            outcome: 'disproved',
-            detail: 'it is not enabled',
-            next: 'Enable object lock on the bucket, with a default retention.',
-          };
+    const judge = async () => judgeLock(await readBucketProtection(locked));
     checks.push(check(`object lock of s3://${locked.bucket}`, 'S3 GetObjectLockConfiguration', judge));
   }
   return checks;
+}
+
+/** Velero asks for no lock itself: only a default retention protects what it writes. Pure. */
+export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<typeof readBucketProtection>>): Judged {
+  if (objectLock && retentionDays !== undefined)
+    return { outcome: 'proved', detail: `new objects are locked for ${retentionDays} days` };
+  return {
+    outcome: 'disproved',
+    detail: objectLock ? 'it has no default retention, so no backup is locked' : 'it is not enabled',
+    next: 'Enable object lock on the bucket, with a default retention.',
+  };
 }
 
 /** Pure. */

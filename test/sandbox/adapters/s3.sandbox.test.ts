@@ -1,3 +1,4 @@
+import { CreateBucketCommand, DeleteBucketCommand, PutObjectLockConfigurationCommand } from '@aws-sdk/client-s3';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createS3Activities } from '../../../activities/s3/activities.ts';
 import { awsS3Regions } from '../../../activities/s3/client.ts';
@@ -5,6 +6,7 @@ import { homeRegion } from '../../../sandbox/aws/account.ts';
 import { frontAdmin } from '../../../sandbox/aws/parts.ts';
 import { s3Conformance } from '../../adapters/s3-conformance.ts';
 import { realPace } from '../../adapters/test-pace.ts';
+import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const bucket = 'rekindle-artefacts';
@@ -29,6 +31,24 @@ afterAll(() => {
 
 describe('S3 through the SDK', () => {
   s3Conformance(async () => ({ region: regions.region(homeRegion), bucket }), `run${Date.now()}`);
+});
+
+it('the default retention of a bucket is read in days', async () => {
+  const [s3, Bucket] = [sandboxS3(sandbox.awsEndpoint), caller];
+  await s3.send(new CreateBucketCommand({ Bucket, ObjectLockEnabledForBucket: true }));
+  try {
+    const Rule = { DefaultRetention: { Mode: 'COMPLIANCE', Days: 7 } } as const;
+    await s3.send(
+      new PutObjectLockConfigurationCommand({
+        Bucket,
+        ObjectLockConfiguration: { ObjectLockEnabled: 'Enabled', Rule },
+      }),
+    );
+    expect(await regions.region(homeRegion).protection(Bucket)).toMatchObject({ objectLock: true, retentionDays: 7 });
+  } finally {
+    await s3.send(new DeleteBucketCommand({ Bucket }));
+    s3.destroy();
+  }
 });
 
 describe('definitions', () => {

@@ -5,7 +5,7 @@ import type { BackupObject } from '../../../activities/velero/objects.ts';
 import { marks } from '../../../contracts/marks.ts';
 import type { RestorePoint } from '../../../workflows/backups/contract.ts';
 import { nextSample } from '../../../workflows/cluster-backup/restore-test.ts';
-import { judgeOffsite } from '../../../workflows/cluster-backup/safeguards.ts';
+import { judgeLock, judgeOffsite } from '../../../workflows/cluster-backup/safeguards.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { now, saved } from '../readiness/facts.ts';
 
@@ -65,4 +65,12 @@ it('only the last backup of the policy with a claim is kept, however many follow
   expect(await keep(ago(-5))).toEqual(['last']);
   const last = await cluster.read<BackupObject>(veleroKinds.backup, { namespace: 'velero', name: 'last' });
   expect(last?.status?.expiration).toBe(ago(-10));
+});
+
+it.each([
+  [{ objectLock: false }, 'disproved'],
+  [{ objectLock: true }, 'disproved'],
+  [{ objectLock: true, retentionDays: 7 }, 'proved'],
+])('the lock of a bucket with %j is %s', (protection, outcome) => {
+  expect(judgeLock(protection).outcome).toBe(outcome);
 });
