@@ -1,8 +1,10 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { brokenAlone } from '../kubernetes/discovery.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import { limitConcurrency } from '../limit-concurrency.ts';
 import { claims, readHoldings } from './artifacts.ts';
 import type { KastenPoint } from './contract.ts';
+import { kastenKinds } from './kinds.ts';
 
 /** Each is a call whose answer has every object of a namespace. */
 const mostRead = 200;
@@ -12,7 +14,7 @@ const inTurn = limitConcurrency(4);
 
 /**
  * Adds their claims to the newest usable snapshot and the newest usable export of each namespace. `points`: newest first. A point whose
- * details are forbidden or not understood stays without `claims`.
+ * details are forbidden, broken or not understood stays without `claims`.
  */
 export async function withHeldClaims(
   cluster: KubernetesPort,
@@ -43,7 +45,8 @@ async function claimsOf(cluster: KubernetesPort, content: string, signal: AbortS
     const { artifacts } = await readHoldings(cluster, content, signal);
     return artifacts.filter(({ resource }) => resource === claims).map(({ name }) => name);
   } catch (error) {
-    if (error instanceof RekindleError && !error.retryable) return null;
+    const broken = brokenAlone(kastenKinds.restorePointContent.apiVersion, error) !== null;
+    if (broken || (error instanceof RekindleError && !error.retryable)) return null;
     throw error;
   }
 }

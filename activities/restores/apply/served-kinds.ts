@@ -39,7 +39,11 @@ export class ServedKinds {
     const names = new Set(definitions.map(({ name }) => name));
     let best = { waiting: names.size, at: this.#pace.now() };
     await poll(this.#pace, Number.POSITIVE_INFINITY, 'not-yet', async () => {
-      const waiting = await this.#waiting(names);
+      const waiting = await this.#waiting(names).catch((error: unknown) => {
+        // An API server that is down establishes nothing: that time does not count.
+        best.at = this.#pace.now();
+        throw error;
+      });
       if (waiting < best.waiting) best = { waiting, at: this.#pace.now() };
       const over = waiting === 0 || this.#pace.now() - best.at >= stalledMs;
       return over

@@ -11,6 +11,7 @@ import { takeBackCreated } from '../../../../activities/restores/apply/take-back
 import type { PlannedObject } from '../../../../activities/restores/contract.ts';
 import { definitionResource } from '../../../../activities/restores/objects/definitions.ts';
 import type { Code } from '../../../../errors/codes.ts';
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { holder, lists, place, SavedBackup } from '../../../worlds/saved-backup.ts';
 import { failingWith, objectOf, plannedAs, savedAs } from '../objects-of.ts';
@@ -91,6 +92,18 @@ describe('a definition that came back', () => {
     const served = await ServedKinds.of(cluster, world.pace);
     await served.established(plurals.map((plural) => plannedAs(definitionResource, `${plural}.example.org`)));
     expect(served.kindOf(savedAs('j.example.org', 'w'))).toMatchObject({ plural: 'j' });
+  });
+
+  it('is not given up because the API server was down for a minute', async () => {
+    const served = await ServedKinds.of(cluster, world.pace);
+    const discover = cluster.discover.bind(cluster);
+    cluster.discover = () => Promise.reject(new RekindleError('unavailable', 'it is down'));
+    world.pace.onSleep = (elapsed) => {
+      if (elapsed > 60_000) cluster.discover = discover;
+      if (elapsed > 70_000) cluster.add(widget, objectOf('w'));
+    };
+    await served.established([plannedAs(definitionResource, name)]);
+    expect(served.kindOf(savedAs(name, 'w'))).not.toBeNull();
   });
 
   it('is followed by its objects in the same part, except those that are Velero’s', async () => {
