@@ -3,13 +3,13 @@ import type { CheckpointActivities } from '../../activities/checkpoints/contract
 import type { CoordinationActivities } from '../../activities/coordination/contract.ts';
 import type { InventoryActivities } from '../../activities/inventory/contract.ts';
 import type { S3Activities } from '../../activities/s3/contract.ts';
-import { changing, reading, soon, undoing } from './retries.ts';
+import { changing, reading, undoing } from './retries.ts';
 
 /** The activities that the lifecycle itself calls. */
 export const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
 export const { acquireScopes } = proxyActivities<CoordinationActivities>(changing);
 export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing);
-export const { findLostRun } = proxyActivities<CheckpointActivities>(soon);
-export const { findLostRun: findLostRunPatiently } = proxyActivities<CheckpointActivities>(reading);
+/** Without its answer a person is asked, so it must outlast a burst of throttling. */
+export const { findLostRun } = proxyActivities<CheckpointActivities>(reading);
 export const { saveCheckpoint } = proxyActivities<CheckpointActivities>(changing);
 export const { saveReport } = proxyActivities<S3Activities>(changing);

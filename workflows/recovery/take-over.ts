@@ -9,7 +9,7 @@ import { doing } from './current-step.ts';
 import { AbortRequested, failureFacts } from './failure.ts';
 import { hashJson } from './plan-hash.ts';
 import { planOf } from './plan-of.ts';
-import { findLostRun, findLostRunPatiently, saveCheckpoint } from './proxies.ts';
+import { findLostRun, saveCheckpoint } from './proxies.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import type { Scenario, Step } from './scenario.ts';
 import type { UndoStack } from './undo-stack.ts';
@@ -78,12 +78,7 @@ async function firstLook(run: RecoveryRun, settings: RunSettings): Promise<Found
   run.journal.enter('assessing');
   doing(title);
   try {
-    const found = await findLostRun(placeOf(run, settings)).catch((error: unknown) => {
-      // A bucket that throttles is alive, and will answer sooner than a person.
-      if (isCancellation(error) || failureFacts(error).code !== 'throttled') throw error;
-      if (!patched('lost-run-outlasts-throttling')) throw error;
-      return findLostRunPatiently(placeOf(run, settings));
-    });
+    const found = await findLostRun(placeOf(run, settings));
     run.journal.state.checkpoints = 'kept';
     return found;
   } catch (error) {

@@ -1,5 +1,4 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { ApplicationFailure } from '@temporalio/common';
 import { describe, expect, inject, it } from 'vitest';
 import { createCheckpointActivities } from '../../../activities/checkpoints/activities.ts';
 import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
@@ -166,18 +165,6 @@ it('a run that cannot read the checkpoints does nothing until a person has ruled
     expect(world.calls).toEqual([]);
     expect(await (await answer(next)).result()).toMatchObject({ status: 'recovered' });
   }));
-
-it('asks nobody because S3 throttles for longer than its first look', async () => {
-  const world = new CheckpointedWorld();
-  const { findLostRun } = world.checkpoints;
-  const failures = [ApplicationFailure.nonRetryable('the last attempt was throttled too', 'throttled')];
-  world.checkpoints.findLostRun = (place) =>
-    failures.length > 0 ? Promise.reject(failures.pop()) : findLostRun(place);
-  await withLadder(address, world, async (start) => {
-    expect(await (await start({ approval: 'automatic' })).result()).toMatchObject({ status: 'recovered' });
-  });
-  expect(failures).toEqual([]);
-});
 
 it('begins no step whose checkpoint cannot be saved, until an operator gives checkpoints up', async () => {
   const world = new CheckpointedWorld();
