@@ -1,5 +1,5 @@
 import type { WorkflowExecutionInfo } from '@temporalio/client';
-import { recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
+import { type ListedMemo, recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
 
 export interface StartedRecovery {
   readonly workflowId: string;
@@ -18,6 +18,8 @@ export interface ListedRecovery extends StartedRecovery {
   readonly result: string | null;
   readonly startedAt: Date;
   readonly closedAt: Date | null;
+  /** Keys of the restore points that it proved; absent for none. */
+  readonly restoredFrom?: readonly string[];
 }
 
 export interface ListFilter {
@@ -33,7 +35,7 @@ export interface BoundFilter extends ListFilter {
   readonly within?: readonly { readonly cluster: string | null; readonly scenario: string | null }[];
 }
 
-type Seen = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes'> & {
+type Seen = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes' | 'memo'> & {
   readonly status: { readonly name: string };
   readonly closeTime?: Date | undefined;
 };
@@ -60,18 +62,21 @@ function where({ cluster, scenario }: { cluster?: string | null | undefined; sce
 /** Of a listing or of a description. */
 export function listedRecovery(info: Seen): ListedRecovery {
   const { typedSearchAttributes: attributes } = info;
+  // Whoever starts a workflow writes its memo.
+  const { target, restoredFrom }: { readonly [field in keyof ListedMemo]?: unknown } = info.memo ?? {};
   return {
     workflowId: info.workflowId,
     runId: info.runId,
     scenario: attributes.get(recoveryAttributes.scenario) ?? '',
     cluster: attributes.get(recoveryAttributes.cluster) ?? '',
-    target: attributes.get(recoveryAttributes.target) ?? '',
+    target: typeof target === 'string' ? target : (attributes.get(recoveryAttributes.target) ?? ''),
     status: info.status.name.toLowerCase(),
     phase: attributes.get(recoveryAttributes.phase) ?? null,
     waitingFor: attributes.get(recoveryAttributes.waitingFor) ?? null,
     result: attributes.get(recoveryAttributes.result) ?? null,
     startedAt: info.startTime,
     closedAt: info.closeTime ?? null,
+    ...(Array.isArray(restoredFrom) && { restoredFrom: restoredFrom.filter((key) => typeof key === 'string') }),
   };
 }
 

@@ -7,9 +7,15 @@ export const repository = fileURLToPath(new URL('..', import.meta.url));
 /** All workflows of Rekindle in one file, as `npm run build` makes it. */
 export const builtWorkflows = join(repository, 'dist', 'workflows.js');
 /** Modules of interceptors that belong into every bundle of recoveries. */
-const workflowInterceptorModules = ['summaries.ts', 'authenticity.ts'].map((file) =>
+const workflowInterceptorModules = ['summaries.ts', 'authenticity.ts', 'live-page.ts'].map((file) =>
   join(repository, 'workflows', 'recovery', file),
 );
+
+/**
+ * The SDK records a stack trace for every promise by constructing `globalThis.Error`, and records none where that yields no stack. The bundle
+ * keeps the real class under its name, so errors have their stacks: docs/decisions/no-stack-trace-for-each-promise.md.
+ */
+const withoutPromiseStacks = 'const Error = globalThis.Error; globalThis.Error = function () {};';
 
 /** The exports of a module as workflows of a worker, and the absolute paths of the files that the bundle is made of. */
 export async function bundleWorkflows(workflowsPath: string): Promise<{ code: string; madeOf: readonly string[] }> {
@@ -33,10 +39,12 @@ export async function bundleWorkflows(workflowsPath: string): Promise<{ code: st
       plugins: [
         ...plugins,
         {
-          apply: ({ hooks }) =>
-            hooks.done.tap('inputs', ({ compilation }) => {
+          apply(compiler) {
+            new compiler.webpack.BannerPlugin({ banner: withoutPromiseStacks, raw: true }).apply(compiler);
+            compiler.hooks.done.tap('inputs', ({ compilation }) => {
               madeOf = [...compilation.fileDependencies].filter((path) => /\.c?[jt]s$/.test(path)); // else folders as well
-            }),
+            });
+          },
         },
       ],
     }),

@@ -38,10 +38,11 @@ export class BackupsClient extends LookClient<BackupsQuestion, ClusterBackups> {
 
 /** What was restored from what, by the recoveries that ended well. Pure. */
 export function restoreProofs(cluster: string, recoveries: readonly ListedRecovery[]): readonly RestoreProof[] {
-  return restored(cluster, recoveries).map(({ runId: recoveryId, target, at }) => ({
+  return restored(cluster, recoveries).map(({ runId: recoveryId, target, at, restoredFrom }) => ({
     recoveryId,
     at,
     backup: restoredBackup(target),
     namespaces: restoredWhole(target),
+    ...(restoredFrom !== undefined && { points: restoredFrom }),
   }));
 }

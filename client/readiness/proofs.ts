@@ -26,12 +26,12 @@ export async function listRestores(recoveries: Recoveries, cluster: string): Pro
 
 /** Those that ended well and restored something of that very cluster, with when they did. Pure. */
 export function restored(cluster: string, recoveries: readonly ListedRecovery[]) {
-  return recoveries.flatMap(({ scenario, target, result, closedAt, runId }) =>
+  return recoveries.flatMap(({ scenario, target, result, closedAt, runId, restoredFrom }) =>
     result !== 'recovered' ||
     closedAt === null ||
     (scenario === 'cross-cluster-restore' && !target.endsWith(` of ${cluster}`))
       ? []
-      : [{ scenario, target, runId, at: closedAt.toISOString() }],
+      : [{ scenario, target, runId, restoredFrom, at: closedAt.toISOString() }],
   );
 }
 

@@ -81,6 +81,7 @@ export const listed = z.object({
       result: z.string().nullable(),
       startedAt: time,
       closedAt: time.nullable(),
+      restoredFrom: z.array(z.string()).optional().describe('The restore points that it has proved.'),
     }),
   ),
   next: z.string().nullable().describe('`cursor` of the next page; null on the last.'),

@@ -10,3 +10,14 @@ export const recoveryAttributes = {
   result: defineSearchAttributeKey('RekindleResult', SearchAttributeType.KEYWORD),
   incident: defineSearchAttributeKey('RekindleIncident', SearchAttributeType.KEYWORD),
 } as const;
+
+/** Characters: the width of a keyword's column in Temporal's SQL stores. A value of more than 2 KiB is refused by any store. */
+export const longestKeyword = 255;
+
+/** What a recovery adds to its memo, which is listed with it, encrypted, and not limited as a search attribute is. */
+export interface ListedMemo {
+  /** The whole target, where the search attribute has only its beginning. */
+  readonly target?: string;
+  /** Keys of the restore points that it read (`contracts/restore-point-key.ts`); written once everything was proved. */
+  readonly restoredFrom?: readonly string[];
+}

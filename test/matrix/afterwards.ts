@@ -1,5 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { restoreProofs } from '../../client/backups/backups.ts';
+import { listedRecovery } from '../../client/listed-recovery.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
+import type { ClusterBackups, PointKind } from '../../workflows/backups/contract.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
 import { openRecoveryGround } from '../worlds/recovery-in-namespace.ts';
 import { describeProgress, within } from './lane.ts';
@@ -24,4 +28,19 @@ export async function afterwards<T>({ sandbox }: Ground, namespace: string, use:
   } finally {
     await ground.close();
   }
+}
+
+/** Problems unless `rekindle backups` calls exactly these kinds of restore points of the namespace proved, by the recovery of that workflow id. */
+export async function unlessProved(
+  ground: Ground,
+  { workflowId, namespace }: { readonly workflowId: string; readonly namespace: string },
+  kinds: readonly PointKind[],
+): Promise<string[]> {
+  const recovery = listedRecovery(await ground.temporal.client.workflow.getHandle(workflowId).describe());
+  const input = { cluster: 'prod', namespace, claim: null, proofs: restoreProofs('prod', [recovery]) };
+  const { points } = await afterwards(ground, namespace, (run) => run<ClusterBackups>('clusterBackups', input));
+  const proved = points.filter(({ provedAt }) => provedAt !== null).map(({ kind }) => kind);
+  return isDeepStrictEqual(proved.toSorted(), kinds.toSorted())
+    ? []
+    : [`proved are ${JSON.stringify(proved)} of ${JSON.stringify(points)}, by ${JSON.stringify(input.proofs)}`];
 }

@@ -8,12 +8,12 @@ import { whenBound } from '../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../workflows/cluster-backup/contract.ts';
 import type { ClusterReadiness } from '../../workflows/readiness/contract.ts';
 import { stagingProblems } from '../worlds/claim-problems.ts';
-import { changedWorkload } from '../worlds/claim-sources.ts';
+import { changedWorkload, markedSnapshot } from '../worlds/claim-sources.ts';
 import { kastenPolicy } from '../worlds/kasten-world.ts';
 import { backupsOf, plainBackup, veleroNamespace, veleroResources } from '../worlds/velero-world.ts';
 import { afterwards, type Run } from './afterwards.ts';
 import { damagedBackup } from './damaged-backup.ts';
-import { unlike } from './expectations.ts';
+import { reportOf, unlike } from './expectations.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
@@ -153,6 +153,19 @@ const situations = {
         : [`the last good backup expires at ${status.expiration}`];
     },
   }),
+  'copied-elsewhere': situation({
+    inventory: (name) => ({
+      policies: { backups: { [name]: { namespaces: [name], require: ['other-region'] } } },
+      snapshotCopies: { regions: ['eu-west-1'], accounts: [] },
+    }),
+    async before({ access }, app) {
+      await markedSnapshot(access, app, { region: 'eu-west-1', volumeId: 'vol-ffffffff' });
+    },
+    async after(ground, { namespace: policy }) {
+      const { evidence } = await reportOf(ground, workflowId({ cluster, policy }));
+      return unlike('the evidence', evidence, /copies in another region[^}]*"proved"[^}]*1 of 1 claims/);
+    },
+  }),
   'kasten-export': situation(exported),
   'kasten-import': situation({ ...exported, after: usedElsewhere }),
 };
@@ -174,6 +187,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     watchStaging: [once('restore-test-fails')],
     recordRestoreTest: [once('restore-test')],
     keepLastCopies: [once('last-good-copy')],
+    surveySnapshots: [{ ...once('copied-elsewhere'), call: 2 }],
     readBucketProtection: [once('last-good-copy')],
     startKastenRun: [once('kasten-export'), { ...once('kasten-import'), call: 2 }],
     watchKastenRun: [once('kasten-export')],

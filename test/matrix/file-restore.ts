@@ -1,4 +1,5 @@
 /** A local volume that was lost with its node comes back from real kopia bytes; from altered ones no database starts. */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { V1Pod } from '@kubernetes/client-node';
 import { backupKinds } from '../../activities/backups/kinds.ts';
@@ -11,6 +12,7 @@ import { workflowId } from '../../workflows/namespace-restore/contract.ts';
 import { nodeOfPod, tamper, tamperWithPacks } from '../worlds/kopia-world.ts';
 import { lostLocalDatabase } from '../worlds/local-database.ts';
 import { type VeleroRun, veleroNamespace } from '../worlds/velero-world.ts';
+import { unlessProved } from './afterwards.ts';
 import type { Ground, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
@@ -41,9 +43,10 @@ function situation({ damage, end, verifyFiles }: Variant): Situation {
             return podServer(sandbox.context, pod) === undefined ? [] : ['a database runs on damaged files'];
           const { spec } = await access.api.get<V1Pod>(resources.pods, pod);
           const found = { ...(await readOrders(podDatabase(sandbox.context, pod))), node: spec?.nodeName };
-          return isDeepStrictEqual(found, { ...table, node: survivor })
-            ? []
-            : [`what came back is ${JSON.stringify(found)}`];
+          if (!isDeepStrictEqual(found, { ...table, node: survivor }))
+            return [`what came back is ${JSON.stringify(found)}`];
+          const recovery = { workflowId: workflowId({ cluster, namespaces: [namespace] }), namespace };
+          return unlessProved(ground, recovery, ['velero-backup', 'file-copy']);
         },
       };
     },

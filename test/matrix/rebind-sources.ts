@@ -1,4 +1,5 @@
 /** A lost volume whose newest data is not in a snapshot at hand. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { accountId } from '../../sandbox/aws/account.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
@@ -6,6 +7,7 @@ import type { LightWorkload } from '../../sandbox/seed/light-workloads.ts';
 import { readOrders } from '../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../sandbox/seed/pod-database.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
+import type { PointKind } from '../../workflows/backups/contract.ts';
 import type { VolumeRebindInput } from '../../workflows/volume-rebind/contract.ts';
 import { recoveredProblems, stagingProblems, undoneProblems } from '../worlds/claim-problems.ts';
 import { changedWorkload, markedSnapshot, saveFiles } from '../worlds/claim-sources.ts';
@@ -13,6 +15,7 @@ import { inputOf, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world
 import { kastenBackup } from '../worlds/kasten-world.ts';
 import { tamperWithPacks } from '../worlds/kopia-world.ts';
 import { lostLocalDatabase } from '../worlds/local-database.ts';
+import { unlessProved } from './afterwards.ts';
 import { approveWhenAsked } from './approve.ts';
 import { reportOf, unlike } from './expectations.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
@@ -26,9 +29,11 @@ interface Shape extends Pick<Situation, 'extras' | 'cancelledIn'> {
   readonly end?: RegExp;
   /** Snapshots that carry the tag of the recovery afterwards. */
   readonly copies?: number;
+  /** The restore point that is listed as proved afterwards. */
+  readonly proves?: PointKind;
 }
 
-function situation({ save, plan, end = /"status":"recovered"/, copies = 0, ...rest }: Shape): Situation {
+function situation({ save, plan, end = /"status":"recovered"/, copies = 0, proves, ...rest }: Shape): Situation {
   const byTool = rest.extras !== undefined;
   return {
     ...rest,
@@ -61,6 +66,7 @@ function situation({ save, plan, end = /"status":"recovered"/, copies = 0, ...re
             ...unlike('the plan', (await reportOf(ground, workflowIdOf(world))).plan, plan),
             ...(made.length === copies ? [] : [`${made.length} copies of the snapshot exist`]),
             ...(await stagingProblems(access, recoveryId)),
+            ...(proves ? await unlessProved(ground, { workflowId: workflowIdOf(world), namespace }, [proves]) : []),
             ...(result.status === 'recovered'
               ? await recoveredProblems(access, world, recoveryId, { sameClaim: !byTool, ebs: !byTool })
               : [
@@ -138,14 +144,14 @@ const situations = {
   }),
   shared: situation({ ...shared, copies: 1 }),
   'copy-cancelled': situation({ ...shared, cancelledIn: 'waitVolumeAvailable', end: undone }),
-  'newer-files': situation(files),
+  'newer-files': situation({ ...files, proves: 'file-copy' }),
   'damaged-files': situation({
     ...files,
     save: (ground, app) => files.save(ground, app).finally(() => tamperWithPacks(ground.sandbox, app.namespace)),
     end: /"status":"refused".*copy-not-restorable.*(checksum|decrypt)/,
   }),
   'lost-node': lostNode,
-  'kasten-claim': situation(kasten),
+  'kasten-claim': situation({ ...kasten, proves: 'k10-restore-point' }),
   'kasten-claim-cancelled': situation({ ...kasten, cancelledIn: 'waitClaimBound', end: undone }),
 };
 

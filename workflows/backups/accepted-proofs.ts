@@ -10,12 +10,11 @@ export function acceptedProofs(given: unknown, now: number): readonly RestorePro
 
 function isProof(value: unknown): value is RestoreProof {
   if (typeof value !== 'object' || value === null) return false;
-  const { recoveryId, backup, namespaces, at } = value as Partial<Record<keyof RestoreProof, unknown>>;
+  const { recoveryId, backup, namespaces, points = [], at } = value as Partial<Record<keyof RestoreProof, unknown>>;
   return (
     typeof recoveryId === 'string' &&
     (backup === null || typeof backup === 'string') &&
-    Array.isArray(namespaces) &&
-    namespaces.every((name) => typeof name === 'string') &&
+    [namespaces, points].every((names) => Array.isArray(names) && names.every((name) => typeof name === 'string')) &&
     typeof at === 'string'
   );
 }

@@ -1,6 +1,8 @@
 /** What a cluster could be restored from, over all tools that save it: what is asked, and what is answered. Nothing here is a recovery. */
+
 import type { InstalledTool } from '../../activities/backup-tools/contract.ts';
 import type { SnapshotMaker } from '../../contracts/snapshot-maker.ts';
+import { boundedId } from '../recovery/bounded-id.ts';
 
 export interface BackupsInput {
   readonly cluster: string;
@@ -19,6 +21,8 @@ export interface RestoreProof {
   readonly backup: string | null;
   /** That came back whole. */
   readonly namespaces: readonly string[];
+  /** Keys of the restore points that it read, also where it chose them itself; absent for runs of earlier releases. */
+  readonly points?: readonly string[];
   /** ISO 8601 */
   readonly at: string;
 }
@@ -105,5 +109,5 @@ export const workflowType = 'clusterBackups';
 
 /** One look at the same thing at a time: whoever asks meanwhile gets the same answer. */
 export function workflowId({ cluster, namespace, claim }: Omit<BackupsInput, 'proofs'>): string {
-  return ['backups', cluster, namespace, claim].filter((part) => part !== null).join('/');
+  return boundedId(['backups', cluster, namespace, claim].filter((part) => part !== null).join('/'));
 }

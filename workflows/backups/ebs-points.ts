@@ -1,6 +1,7 @@
 import type { SnapshotSurvey, SurveyedSnapshot } from '../../activities/ec2/contract.ts';
 import type { HeldSnapshot } from '../../activities/snapshots/contract.ts';
 import { agreedName } from '../../contracts/cluster-tags.ts';
+import { snapshotKey } from '../../contracts/restore-point-key.ts';
 import { copyAdvice, snapshotObstacle } from '../volumes/snapshot-obstacle.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './facts.ts';
@@ -87,6 +88,7 @@ function pointOf(
       claim: known ?? (tagged === null ? null : pathOf(tagged)),
       domain: place === home ? 'region' : 'elsewhere',
       isCopy,
+      keys: [snapshotKey(snapshotId)],
       ofVolume: owners.claims.has(volumeId ?? ''),
       usable: obstacle === null,
       because: notes.length === 0 ? null : notes.join('. '),

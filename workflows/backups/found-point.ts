@@ -9,6 +9,8 @@ export interface FoundPoint extends Omit<RestorePoint, 'ageSeconds'> {
   readonly ofVolume?: boolean;
   /** Whether `takenAt` says when it was copied: its data is older. Default: false. */
   readonly isCopy?: boolean;
+  /** Under which a recovery records that it has read it (`contracts/restore-point-key.ts`). Default: none. */
+  readonly keys?: readonly string[];
 }
 
 export const nowhere = { region: null, account: null, bucket: null, driver: null } as const;

@@ -1,5 +1,6 @@
 import type { InstalledTool } from '../../activities/backup-tools/contract.ts';
 import type { KastenPoint } from '../../activities/kasten/contract.ts';
+import { kastenKey } from '../../contracts/restore-point-key.ts';
 import type { PointFacts } from './facts.ts';
 import { type FoundPoint, inLifeOf, nowhere } from './found-point.ts';
 
@@ -9,10 +10,11 @@ const mostNamed = 5;
 export function kastenPoints({ kasten, standing }: PointFacts): readonly FoundPoint[] {
   const inLife = inLifeOf(standing.claims);
   return (kasten.kind === 'answer' ? kasten.answer.points : []).flatMap((point) => {
-    const whole = pointOf(point);
-    const ofClaim = (name: string) =>
-      inLife({ ...whole, claim: `${point.namespace}/${name}`, namespaces: [], sizeBytes: null, because: null });
-    return [whole, ...(point.claims ?? []).map(ofClaim)];
+    const keysOf = (claim: string | null) => (point.content === null ? [] : [kastenKey(point.content, claim)]);
+    const whole = { ...pointOf(point), keys: keysOf(null) };
+    const ofClaim = (claim: string) =>
+      inLife({ ...whole, claim, namespaces: [], sizeBytes: null, because: null, keys: keysOf(claim) });
+    return [whole, ...(point.claims ?? []).map((name) => ofClaim(`${point.namespace}/${name}`))];
   });
 }
 

@@ -1,10 +1,12 @@
 import type { FileCopy, SavedVolume, StandingBackup } from '../../activities/backups/contract.ts';
 import { isEbsSnapshot } from '../../contracts/ebs-handle.ts';
+import { snapshotKey, veleroKey } from '../../contracts/restore-point-key.ts';
 import { backupObstacle, unsavedBecause } from '../velero/coverage.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './facts.ts';
 import { driverOf, type FoundPoint, inLifeOf, lastOf, newestFirst, nowhere } from './found-point.ts';
 import { kastenPoints } from './kasten-points.ts';
+import { provedBy } from './proved-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
 
 /** Every restore point of every tool, newest first. `proofs`: recoveries that ended well. Pure. */
@@ -22,7 +24,7 @@ export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): re
   const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>
     (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)).map(inLife),
   );
-  return [...points, ...byVelero].toSorted(newestFirst);
+  return [...points, ...byVelero].map(provedBy(proofs, facts)).toSorted(newestFirst);
 }
 
 function backupPoint(backup: StandingBackup, facts: PointFacts, proofs: readonly RestoreProof[]): FoundPoint {
@@ -39,6 +41,7 @@ function backupPoint(backup: StandingBackup, facts: PointFacts, proofs: readonly
     ...placeOf(storageLocation, facts),
     ...{ usable: because === null, because, certain: true },
     provedAt: lastOf(proved),
+    keys: [veleroKey(name)],
   };
 }
 
@@ -52,6 +55,7 @@ function fileCopyPoint(copy: FileCopy, facts: PointFacts): FoundPoint {
     ...{ kind: 'file-copy', name: backup, maker: null, claim: `${namespace}/${claim}`, namespaces: [] },
     ...{ takenAt: startedAt, sizeBytes, usable: because === null, because, certain: true, provedAt: null },
     ...placeOf(storageLocation, facts),
+    keys: [veleroKey(backup, `${namespace}/${claim}`), ...(handle === null ? [] : [snapshotKey(handle)])],
   };
 }
 
@@ -74,6 +78,7 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
         ? placeOf(source?.storageLocation ?? '', facts)
         : { ...nowhere, domain: 'storage', driver: driverOf(own) }),
       ...{ sizeBytes: null, usable: because === null, because, certain: true, provedAt: null },
+      keys: [snapshotKey(handle)],
     },
   ];
 }

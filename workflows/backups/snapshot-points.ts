@@ -1,6 +1,7 @@
 import type { ScopeClaim } from '../../activities/backups/contract.ts';
 import type { HeldSnapshot } from '../../activities/snapshots/contract.ts';
 import { isEbsSnapshot } from '../../contracts/ebs-handle.ts';
+import { snapshotKey } from '../../contracts/restore-point-key.ts';
 import type { RestoreProof } from './contract.ts';
 import { ebsPoints } from './ebs-points.ts';
 import type { PointFacts } from './facts.ts';
@@ -30,6 +31,7 @@ function heldPoint(held: HeldSnapshot, { standing, region, ebs }: PointFacts): F
       ? { domain: 'region', region }
       : { domain: 'storage', driver: driver ?? driverOf(behind) }),
     ...{ usable: because === null, because, certain: true, ofVolume: behind !== undefined, provedAt: null },
+    keys: handle === null ? [] : [snapshotKey(handle)],
   };
 }
 

@@ -1,5 +1,7 @@
 /** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+
 import { restoreTarget } from '../../contracts/restore-target.ts';
+import { restoredFromVelero } from '../namespace-restore/part.ts';
 import type { Scenario } from '../recovery/scenario.ts';
 import { assess } from './assess.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
@@ -34,4 +36,5 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossWork,
   }),
   steps,
   verify,
+  restoredFrom: (work, memory) => (work.kind === 'restore' ? restoredFromVelero(work.restore, memory) : []),
 };

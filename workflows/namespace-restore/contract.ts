@@ -1,6 +1,7 @@
 import type { KastenTransform } from '../../activities/kasten/contract.ts';
 import { ownValue } from '../../contracts/own-value.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { boundedId } from '../recovery/bounded-id.ts';
 import type { RestoreSelection } from '../velero/selection.ts';
 
 /** Objects of a Velero backup or a Kasten K10 restore point that are to come back. */
@@ -30,5 +31,5 @@ export function workflowId({
 }: Pick<NamespaceRestoreInput, 'cluster' | 'namespaces' | 'namespaceMapping'>): string {
   if (namespaces === undefined) return `namespace-restore/${cluster}`;
   const targets = [...new Set(namespaces.map((name) => ownValue(namespaceMapping, name) ?? name))].sort();
-  return `namespace-restore/${cluster}/${targets.join(',')}`;
+  return boundedId(`namespace-restore/${cluster}/${targets.join(',')}`);
 }

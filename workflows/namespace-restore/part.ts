@@ -1,10 +1,12 @@
 /** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+
 import { restoreTarget } from '../../contracts/restore-target.ts';
 import type { Scenario } from '../recovery/scenario.ts';
 import type { NamespaceRestoreInput } from './contract.ts';
 import type { ToolFacts } from './facts.ts';
 import { kastenSteps } from './kasten/steps.ts';
 import { kastenChecks } from './kasten/verify.ts';
+import { restoredFromKasten, restoredFromVelero } from './restored-from.ts';
 import { steps } from './steps.ts';
 import { assessTools } from './tools/assess.ts';
 import { chooseTool } from './tools/choose.ts';
@@ -15,6 +17,7 @@ export { assess, type RestoringInput } from './assess.ts';
 export { decide } from './decide.ts';
 export type { RestoreFacts } from './facts.ts';
 export { directName } from './restore-object.ts';
+export { restoredFromVelero } from './restored-from.ts';
 export { needsVelero, steps } from './steps.ts';
 export { checks } from './verify.ts';
 export type { RestoreMemory, RestoreWork } from './work.ts';
@@ -30,4 +33,6 @@ export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestoreWork | 
   memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),
   steps: (work, ...rest) => ('points' in work ? kastenSteps(work, ...rest) : steps(work, ...rest)),
   verify: (work, ...rest) => ('points' in work ? kastenChecks(work, ...rest) : checks(work, ...rest)),
+  restoredFrom: (work, memory) =>
+    'points' in work ? restoredFromKasten(work, memory) : restoredFromVelero(work, memory),
 };

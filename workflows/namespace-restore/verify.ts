@@ -11,19 +11,27 @@ const hopeless = { ready: 10, database: 10 };
 /** Restored object by object, then claims bound, workloads ready, databases consistent. */
 export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
   const patience = memory.judgement?.filesMissing ? hopeless : limits;
-  return [restored(work, memory), ...failedObjects(memory), ...known(work), ...runningChecks(work, context, patience)];
+  return [
+    restored(work, memory),
+    ...failedObjects(memory),
+    ...known(work),
+    ...runningChecks(work, memory, context, patience),
+  ];
 }
 
 /** Bound, ready and consistent: the same whichever tool restored. */
 export function runningChecks(
   work: RestoredWork,
+  memory: RestoreMemory,
   context: ScenarioContext,
   patience: typeof hopeless = limits,
 ): readonly Check[] {
-  const state = once(() => {
+  const state = once(async () => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData } = work;
     const lists = { region, bucket };
-    return waitRestoredReady({ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready });
+    const seen = await waitRestoredReady({ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready });
+    memory.filledClaims = seen.filledClaims;
+    return seen;
   });
   const { claims, workloads } = work.expected;
   return [

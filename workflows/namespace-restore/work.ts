@@ -118,6 +118,8 @@ export interface RestoreMemory {
   volumeTries?: Record<string, number>;
   /** Of the direct engine: up to where the plan is applied, what each part has done, and in all. */
   applied?: AppliedUntilNow;
+  /** Claims that came back with data, as `namespace/name` in the cluster; known once they are checked. */
+  filledClaims?: readonly string[];
   /** Of K10: how the last action of each point ended, by the name of the action. */
   actions?: Record<string, ActionState>;
 }

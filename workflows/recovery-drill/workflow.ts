@@ -31,6 +31,7 @@ const scenario: Scenario<RecoveryDrillInput, DrillFacts, DrillWork, DrillMemory>
   }),
   steps,
   verify,
+  restoredFrom: (work, memory) => crossClusterRestore.restoredFrom?.(work.restore, memory.restore) ?? [],
 };
 
 export async function recoveryDrill(input: RecoveryDrillInput, carry?: Carry): Promise<RecoveryResult> {

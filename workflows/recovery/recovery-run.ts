@@ -1,4 +1,4 @@
-import { CancellationScope, setCurrentDetails, upsertSearchAttributes, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, workflowInfo } from '@temporalio/workflow';
 import type { ActorProof } from '../../contracts/recovery/actor-proof.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
@@ -8,7 +8,6 @@ import type { Plan } from '../../contracts/recovery/plan.ts';
 import type { Progress, Standstill } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { Acting } from './acting.ts';
 import { proofOf } from './actor-proofs.ts';
@@ -20,6 +19,8 @@ import { etaSeconds, lateSeconds } from './eta.ts';
 import type { EndedByStep } from './failure.ts';
 import { Gate } from './gate.ts';
 import { Journal, type JournalState, newJournal } from './journal.ts';
+import { Listing } from './listing.ts';
+import { showInTemporalUi } from './live-page.ts';
 import { Parts } from './parts.ts';
 import { renderDetails } from './render/details.ts';
 import type { ReportAddition, ScenarioContext } from './scenario.ts';
@@ -45,12 +46,12 @@ export class RecoveryRun {
   /** What the scenario adds to the report; set once it has something to add. */
   addition: () => ReportAddition = () => ({});
   readonly #parts = new Parts();
+  readonly #listing = new Listing();
   /** The cluster whose lease holds the scopes. */
   leased: string;
   readonly #slug: string;
   #input: RecoveryInput;
   #cancelledBy: Acted | null = null;
-  #published = '';
 
   constructor(slug: string, input: RecoveryInput, carried: JournalState | null) {
     const { workflowId, firstExecutionRunId } = workflowInfo();
@@ -67,6 +68,7 @@ export class RecoveryRun {
     this.announcements = new Announcements(this.journal, () => this.#announced());
     this.journal.state.takenMessages ??= [];
     this.messages = new TakenMessages(firstExecutionRunId, this.journal.state.takenMessages);
+    showInTemporalUi(() => renderDetails(this.progress()));
   }
 
   get cluster(): string {
@@ -241,25 +243,15 @@ export class RecoveryRun {
     };
   }
 
-  /** Updates the Temporal UI. Attributes are written only when they change: each write is an event of the history. */
+  /** Called at each change of the journal. */
   #publish(): void {
-    setCurrentDetails(renderDetails(this.progress()));
     this.answers.changed();
     this.announcements.changed();
     const { phase, result, target } = this.journal.state;
-    const standstill = this.#standstill();
-    const published = [phase, standstill, result?.status, target].join(' ');
-    if (published === this.#published || phase === 'admitting') return;
-    this.#published = published;
-    const { incident } = this.#input;
-    upsertSearchAttributes([
-      { key: recoveryAttributes.scenario, value: this.#slug },
-      { key: recoveryAttributes.cluster, value: this.cluster },
-      { key: recoveryAttributes.target, value: target },
-      { key: recoveryAttributes.phase, value: phase },
-      { key: recoveryAttributes.waitingFor, value: standstill },
-      { key: recoveryAttributes.result, value: result?.status ?? null },
-      { key: recoveryAttributes.incident, value: incident ?? null },
-    ]);
+    if (phase === 'admitting') return;
+    this.#listing.write({
+      ...{ scenario: this.#slug, cluster: this.cluster, target, phase, waitingFor: this.#standstill() },
+      ...{ result: result?.status ?? null, incident: this.#input.incident ?? null },
+    });
   }
 }

@@ -15,6 +15,7 @@ import { close, closeAfter } from './close.ts';
 import { doing } from './current-step.ts';
 import { executeSteps } from './execute.ts';
 import { listen } from './listen.ts';
+import { listRestoredFrom } from './listing.ts';
 import { acquireScopes, admitRecovery } from './proxies.ts';
 import { RecoveryRun } from './recovery-run.ts';
 import type { Scenario } from './scenario.ts';
@@ -140,9 +141,9 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     `Verified: ${evidence.filter(({ outcome }) => outcome === 'proved').length} of ${evidence.length} claims proved`,
   );
   const { problems, plan } = run.journal.state;
-  return problems.length > 0
-    ? { status: 'partial', problems: [...problems] }
-    : { status: 'recovered', summary: plan?.summary ?? '' };
+  if (problems.length > 0) return { status: 'partial', problems: [...problems] };
+  listRestoredFrom(scenario.restoredFrom?.(work, memory) ?? []);
+  return { status: 'recovered', summary: plan?.summary ?? '' };
 }
 
 async function claimScopes(scopes: readonly string[], run: RecoveryRun): Promise<RecoveryResult | null> {

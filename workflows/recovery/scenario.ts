@@ -109,6 +109,8 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   memory(work: Work): Memory;
   steps(work: Work, memory: Memory, context: ScenarioContext): readonly Step[];
   verify(work: Work, memory: Memory, context: ScenarioContext): readonly Check[];
+  /** Keys of the restore points that were read (`contracts/restore-point-key.ts`); asked once everything is proved. Pure. */
+  restoredFrom?(work: Work, memory: Memory): readonly string[];
   /** Pure. `startedAt`: of the recovery, milliseconds since the epoch. */
   report?(work: Work, memory: Memory, startedAt: number): ReportAddition;
 }

@@ -1,4 +1,5 @@
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { boundedId } from '../recovery/bounded-id.ts';
 
 /** A claim whose volume is lost, and how it is to come back. */
 export interface VolumeRebindInput extends RecoveryInput {
@@ -29,5 +30,5 @@ export function workflowId({
   namespace,
   pvc,
 }: Pick<VolumeRebindInput, 'cluster' | 'namespace' | 'pvc'>): string {
-  return `volume-rebind/${cluster}/${namespace}/${pvc}`;
+  return boundedId(`volume-rebind/${cluster}/${namespace}/${pvc}`);
 }

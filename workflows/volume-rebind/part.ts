@@ -1,4 +1,5 @@
 /** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+import { kastenKey, snapshotKey } from '../../contracts/restore-point-key.ts';
 import type { Scenario } from '../recovery/scenario.ts';
 import { assess } from './assess.ts';
 import type { VolumeRebindInput } from './contract.ts';
@@ -28,4 +29,21 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindWork, Rebi
   }),
   steps,
   verify: checks,
+  restoredFrom,
 };
+
+function restoredFrom({ source, namespace, claim }: RebindWork): readonly string[] {
+  switch (source.kind) {
+    case 'ebs-volume':
+      return [];
+    case 'ebs-snapshot':
+      return [snapshotKey(source.volume.snapshotId)];
+    case 'csi-snapshot':
+      return [snapshotKey(source.snapshot.snapshotHandle)];
+    case 'tool-copy': {
+      const { from } = source.staging;
+      if (from.kind === 'kasten') return [kastenKey(from.content, `${namespace}/${claim}`)];
+      return [snapshotKey(from.kind === 'snapshot' ? from.snapshotHandle : from.snapshotId)];
+    }
+  }
+}

@@ -15,6 +15,9 @@ export interface LadderInput extends RecoveryInput {
   readonly rungs: readonly string[];
   readonly suspend?: string;
   readonly noReturnAt?: string;
+  readonly name?: string;
+  /** A fault of the scenario's own code. */
+  readonly brokenSteps?: true;
 }
 
 export interface LadderFacts {
@@ -47,7 +50,7 @@ const { climb, descend } = proxyActivities<LadderActivities>(bounded);
 const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[] }> = {
   slug: 'volume-rebind',
   checkpointed: true,
-  target: (input) => `ladder of ${input.rungs.length}`,
+  target: (input) => input.name ?? `ladder of ${input.rungs.length}`,
   assess: (admitted) => inspect({ cluster: admitted.input.cluster }),
   decide: (admitted, facts) =>
     facts.broken
@@ -66,7 +69,11 @@ const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[]
         }
       : { kind: 'nothing-to-do', code: 'volume-not-lost', message: 'the ladder stands' },
   scopes: (work) => [`ladders/${work.input.cluster}`],
-  memory: () => ({ climbed: [] }),
+  memory: ({ input }) => {
+    if (input.brokenSteps) throw new Error('the ladder has no rungs');
+    return { climbed: [] };
+  },
+  restoredFrom: (_work, { climbed }) => climbed,
   steps: ({ input }, memory, { recoveryId }) =>
     input.rungs.map(
       (rung): Step => ({

@@ -24,7 +24,7 @@ export function kastenChecks(work: KastenWork, memory: RestoreMemory, context: S
     detail: `they were left out; s3://${work.list.bucket}/${work.list.key} names them`,
     next: 'Install what defines these kinds, then start again.',
   }));
-  return [...namespaces, ...(work.unserved > 0 ? [unserved] : []), ...runningChecks(work, context)];
+  return [...namespaces, ...(work.unserved > 0 ? [unserved] : []), ...runningChecks(work, memory, context)];
 }
 
 function restored(target: string, judge: () => Promise<Judged>): Check {

@@ -2,7 +2,7 @@ import type { Progress, StepProgress } from '../../../contracts/recovery/progres
 import { markdown, markdownLine } from '../../../contracts/shown-text.ts';
 import { resultLine, table } from './markdown.ts';
 
-/** Steps that the page shows at once, and how many of them lie behind the current one. The page is written at every change. */
+/** Steps that the page shows at once, and how many of them lie behind the current one. */
 const mostSteps = 40;
 const stepsBehind = 10;
 
