@@ -12,7 +12,7 @@ export interface Pace {
    */
   began(): number;
   /**
-   * The last moment at which the activity can still report the state itself: soon after it Temporal ends the attempt, and tells no
+   * The last moment at which the activity can still report the state itself: soon after it Temporal ends the attempt, and gives no
    * reason. Milliseconds since the epoch; absent: never.
    */
   ends?(): number;

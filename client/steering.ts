@@ -115,7 +115,7 @@ export class Steering {
     if (status === 'running') return;
     const message =
       `${what}: ${workflowId} is over (${result ?? status}); nothing was sent. ` +
-      `\`rekindle report ${workflowId}\` tells how it went.`;
+      `\`rekindle report ${workflowId}\` shows how it went.`;
     throw new ClientError('over', message);
   }
 }

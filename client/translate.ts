@@ -73,7 +73,7 @@ export function translateClientError(error: unknown, asked: Asked): unknown {
     const code = cause instanceof ApplicationFailure && cause.type ? `${cause.type}: ` : '';
     const message =
       `${workflowId} failed: ${code}${cause?.message ?? error.message}. ` +
-      `\`rekindle report ${workflowId}\` tells what happened.`;
+      `\`rekindle report ${workflowId}\` shows what happened.`;
     return new ClientError('failed', message, options);
   }
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return noWorker(asked, options);

@@ -8,7 +8,7 @@ export const repository = fileURLToPath(new URL('..', import.meta.url));
 export const builtWorkflows = join(repository, 'dist', 'workflows.js');
 /** Modules of interceptors that belong into every bundle of recoveries. */
 const workflowInterceptorModules = ['summaries.ts', 'authenticity.ts', 'live-page.ts'].map((file) =>
-  join(repository, 'workflows', 'recovery', file),
+  join(repository, 'workflows', 'recovery', 'interceptors', file),
 );
 
 /**

@@ -8,7 +8,7 @@ export interface CheckpointPlace {
   readonly workflowId: string;
 }
 
-/** `basis` and `position` are JSON that only the lifecycle reads (`workflows/recovery/checkpoints.ts`). */
+/** `basis` and `position` are JSON that only the lifecycle reads (`workflows/recovery/survival/checkpoints.ts`). */
 export interface SaveCheckpointInput extends CheckpointPlace, RecoveryIdentity {
   /** What stays the same throughout a run, and may be large: sent with its first checkpoint only. */
   readonly basis?: string;

@@ -27,7 +27,7 @@ export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInpu
   const { cluster, region, bucket, recoveryId, part } = input;
   const keys = deps.keys();
   if (keys === null)
-    throw new RekindleError('precondition-unmet', 'without a codec key no digest could be recorded that tells nothing');
+    throw new RekindleError('precondition-unmet', 'without a codec key any recorded digest would reveal something');
   const { records } = await readRecords(deps, input);
   // An unsigned one may be anybody's, planted so that nothing is saved.
   const own = records.find(

@@ -31,7 +31,7 @@ const report = z.object({
 
 export interface ReportStore {
   readonly regions: S3Regions;
-  /** Keys of the codec; null: there are none, and nothing tells a forged report. */
+  /** Keys of the codec; null: there are none, and a forged report cannot be recognised. */
   readonly keys: () => KeyRing | null;
 }
 

@@ -10,7 +10,7 @@ import type { BackupObject, StorageLocationObject } from '../velero/objects.ts';
 import type { DrillVolume, RemoveRemainsInput } from './contract.ts';
 
 const provisionedBy = 'pv.kubernetes.io/provisioned-by';
-/** Those that make pods anew; what they own goes with them. */
+/** Those that recreate pods; what they own goes with them. */
 const workloads = [
   kinds.cronJob,
   kinds.job,

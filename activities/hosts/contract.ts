@@ -3,9 +3,6 @@ import type { SnapshotRecord } from '../etcd/contract.ts';
 import type { RaftLog } from './data/raft-log.ts';
 import type { StaticPodName } from './static-pod.ts';
 
-/** Task queue of a host's agent. */
-export type HostTaskQueue = `host/${string}/${string}`;
-
 /** A bounded list: every object counts, the first are named. */
 export interface CountedNames {
   readonly count: number;

@@ -15,7 +15,7 @@ const mostLeft = 10_000;
 
 /** Somebody who logged in. */
 export interface ConsoleSession {
-  /** The token of the API that was shown: what it may do is asked anew at each page. Or who it is, by the identity provider. */
+  /** The token of the API that was shown: what it may do is checked again at each page. Or who it is, by the identity provider. */
   readonly proof: string | Caller;
   /** Known to pages of this session alone; also tells sessions apart. */
   readonly secret: string;

@@ -20,7 +20,7 @@ type Listed = Omit<ListedRecovery, 'startedAt' | 'closedAt'> & {
   readonly closedAt: string | null;
 };
 
-/** Recoveries as `rekindle server` tells them: who asks is who the token names. */
+/** Recoveries as `rekindle server` reports them: who asks is who the token names. */
 export class RemoteRecoveries implements RecoverySource {
   readonly #server: ServerClient;
 

@@ -30,7 +30,7 @@ export interface ByHand {
 /** What the runbook says about a scenario, for one cluster. Pure. */
 export interface Procedure {
   /** Whether it repairs something; the others keep it repairable. */
-  readonly mends: boolean;
+  readonly repairs: boolean;
   /** How to recognise that this is the scenario; or when it is due. */
   symptom(cluster: NamedCluster): string;
   starts(cluster: NamedCluster): readonly Start[];
@@ -51,7 +51,7 @@ export function renderProcedure(
   return [
     `## ${slug}`,
     `${summary}.`,
-    `**${procedure.mends ? 'How to recognise it' : 'When'}.** ${procedure.symptom(cluster)}`,
+    `**${procedure.repairs ? 'How to recognise it' : 'When'}.** ${procedure.symptom(cluster)}`,
     ...(starts.length === 0 ? [] : ['### With Rekindle']),
     ...starts.flatMap((start) => [`${start.when}:`, codeBlock(startCommand(slug, start))]),
     ...procedure

@@ -44,7 +44,7 @@ export function makeRunbook({ inventory, cluster: name, inventorySha256, now, pl
     ...(plans ? [livePlans(plans)] : []),
     preparation(cluster),
     ...[...known]
-      .sort((left, right) => Number(right.procedure.mends) - Number(left.procedure.mends))
+      .sort((left, right) => Number(right.procedure.repairs) - Number(left.procedure.repairs))
       .map(({ scenario, procedure }) => renderProcedure(scenario, procedure, cluster)),
     verification(cluster),
     ownRecovery(cluster),

@@ -69,7 +69,7 @@ export interface Operation {
   readonly summary: string;
   /** The weakest role that may call it. */
   readonly role: Role;
-  /** It tells of every cluster at once: a role that is bound to some of them is not enough. */
+  /** It covers every cluster at once: a role that is bound to some of them is not enough. */
   readonly everywhere: boolean;
   /** Calls of it are written to the audit log. */
   readonly changes: boolean;

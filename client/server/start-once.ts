@@ -51,7 +51,7 @@ export class StartOnce {
     return { workflowId, runId, repeated: false };
   }
 
-  /** Not part of what a key stands for: a repeat is signed anew. */
+  /** Not part of what a key stands for: a repeat gets a new signature. */
   #signed(workflowId: string, input: RecoveryInput): RecoveryInput {
     const { requestedBy: actor } = input;
     if (this.#signer === null || actor === undefined) return input;

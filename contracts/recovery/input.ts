@@ -29,7 +29,7 @@ export interface Admitted<I extends RecoveryInput> {
 }
 
 export interface RunSettings {
-  /** Public keys of the servers whose word on an actor counts. Absent where the inventory has none, and in runs of before. */
+  /** Public keys of the servers whose word on an actor counts. Absent where the inventory has none, and in runs of earlier releases. */
   readonly actorKeys?: readonly string[];
   /** Whether only an approval by an actor whom a server has authenticated counts. */
   readonly requireProof?: boolean;

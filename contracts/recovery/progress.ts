@@ -35,7 +35,7 @@ export interface TimelineEntry {
   readonly at: number;
   readonly what: string;
   readonly actor: string | null;
-  /** Who vouches for the actor; absent where none is set, and in runs of before. */
+  /** Who vouches for the actor; absent where none is set, and in runs of earlier releases. */
   readonly actorProof?: ActorProof;
 }
 

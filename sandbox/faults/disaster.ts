@@ -1,7 +1,7 @@
 import { openCluster } from '../seed/cluster-access.ts';
-import { fault as etcdCorruptAll } from './etcd-corrupt-all.ts';
+import { fault as etcdCorruptAll } from './etcd/etcd-corrupt-all.ts';
 import type { Fault } from './fault.ts';
-import { fault as nodesDead } from './nodes-dead.ts';
+import { fault as nodesDead } from './nodes/nodes-dead.ts';
 import { fault as volumeDeleted } from './volume-deleted.ts';
 
 /** From the top down: once etcd is gone nobody can ask which volume belongs to a claim. */

@@ -14,7 +14,7 @@ import { groupName, launchTemplateName } from '../aws/seed.ts';
 import { resources } from '../controllers/kubernetes/resource.ts';
 import { isReady } from '../controllers/nodes/decide-node.ts';
 import { instanceIdOf } from '../controllers/nodes/node-objects.ts';
-import { withAutoScaling } from '../faults/auto-scaling-client.ts';
+import { withAutoScaling } from '../faults/nodes/auto-scaling-client.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import type { Sandbox } from '../sandbox.ts';
 import type { ClusterAccess } from './cluster-access.ts';

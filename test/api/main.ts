@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { ensurePart } from '../../sandbox/parts/ensure-part.ts';
-import { startWorkerProcess } from '../matrix/worker-process.ts';
+import { startWorkerProcess } from '../matrix/worker/worker-process.ts';
 import { CliWorld } from '../workflow/cli/cli-world.ts';
 import { startClaims, untilAsked } from '../worlds/awaiting-recoveries.ts';
 import { startServerProcess, writeCallers } from '../worlds/server-process.ts';

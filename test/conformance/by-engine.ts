@@ -16,7 +16,7 @@ import type { SandboxContext } from '../../sandbox/context.ts';
 import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { findCluster } from '../../sandbox/topology.ts';
 import { realPace } from '../adapters/test-pace.ts';
-import { veleroNamespace } from '../worlds/restore-world.ts';
+import { veleroNamespace } from '../worlds/restores/restore-world.ts';
 import type { ApiServer } from './api-servers.ts';
 import type { ConformanceCase } from './cases.ts';
 

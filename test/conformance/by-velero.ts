@@ -4,7 +4,7 @@ import { parseSelector } from '../../activities/restores/objects/label-selector.
 import { putModifiers } from '../../activities/restores/objects/modifiers.ts';
 import { veleroKinds } from '../../activities/velero/kinds.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
-import { restoreKind, veleroNamespace } from '../worlds/restore-world.ts';
+import { restoreKind, veleroNamespace } from '../worlds/restores/restore-world.ts';
 import type { ApiServer } from './api-servers.ts';
 import type { ConformanceCase } from './cases.ts';
 

@@ -9,7 +9,7 @@ import { stopProcess } from '../../sandbox/processes/detached-process.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { findCluster } from '../../sandbox/topology.ts';
 import { installVelero, placePlugin, startVeleroServer, veleroPartName } from '../../sandbox/velero/velero-part.ts';
-import { takeBackup, veleroNamespace } from '../worlds/restore-world.ts';
+import { takeBackup, veleroNamespace } from '../worlds/restores/restore-world.ts';
 import { sandboxS3 } from '../worlds/sandbox-s3.ts';
 import { type ApiServer, emptyServer, sourceServer } from './api-servers.ts';
 

@@ -1,6 +1,6 @@
 import { kinds } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { configMapKind } from '../worlds/restore-world.ts';
+import { configMapKind } from '../worlds/restores/restore-world.ts';
 import { type DirectEngine, openDirectEngine } from './by-engine.ts';
 import { restoreByVelero } from './by-velero.ts';
 import type { ConformanceCase } from './cases.ts';

@@ -12,7 +12,7 @@ import { tarArchives } from '../../activities/restores/client.ts';
 import { readTarball } from '../../activities/restores/saved/read-tarball.ts';
 import { contentOf, objectOf } from '../../activities/snapshots/translate.ts';
 import { backupSummary, locationSummary, restoreSummary } from '../../activities/velero/translate.ts';
-import { tarballOf } from '../worlds/tarball.ts';
+import { tarballOf } from '../worlds/restores/tarball.ts';
 import { damaged, judgeEach } from './hostile-values.ts';
 
 const time = '2026-01-01T00:00:00Z';

@@ -9,12 +9,12 @@ import { workflowId, workflowType } from '../../workflows/cluster-backup/contrac
 import type { ClusterReadiness } from '../../workflows/readiness/contract.ts';
 import { stagingProblems } from '../worlds/claim-problems.ts';
 import { changedWorkload, markedSnapshot } from '../worlds/claim-sources.ts';
-import { kastenPolicy } from '../worlds/kasten-world.ts';
-import { backupsOf, plainBackup, veleroNamespace, veleroResources } from '../worlds/velero-world.ts';
+import { kastenPolicy } from '../worlds/restores/kasten-world.ts';
+import { backupsOf, plainBackup, veleroNamespace, veleroResources } from '../worlds/restores/velero-world.ts';
 import { afterwards, type Run } from './afterwards.ts';
-import { damagedBackup } from './damaged-backup.ts';
 import { reportOf, unlike } from './expectations.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { damagedBackup } from './situations/damaged-backup.ts';
 
 const cluster = 'prod';
 

@@ -1,7 +1,7 @@
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { workflowId, workflowType } from '../../workflows/cluster-backup/contract.ts';
-import { backupsOf, ensureFormerBackup } from '../worlds/velero-world.ts';
+import { backupsOf, ensureFormerBackup } from '../worlds/restores/velero-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const target = { cluster: 'prod', policy: 'production' };

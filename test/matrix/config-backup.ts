@@ -5,7 +5,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { workflowId, workflowType } from '../../workflows/config-backup/contract.ts';
 import { resultOf } from '../worlds/recovery-in-namespace.ts';
-import { openPort } from '../worlds/restore-world.ts';
+import { openPort } from '../worlds/restores/restore-world.ts';
 import type { BrokenWorld, ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import type { OwnNamespace } from './temporal-namespace.ts';
 

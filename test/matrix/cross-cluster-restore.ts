@@ -5,7 +5,7 @@ import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, type LightWorkload, readMark } from '../../sandbox/seed/light-workloads.ts';
 import { workflowId, workflowType } from '../../workflows/cross-cluster-restore/contract.ts';
-import { openPort, restoresOf, takeBackup, webNamespace } from '../worlds/restore-world.ts';
+import { openPort, restoresOf, takeBackup, webNamespace } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };

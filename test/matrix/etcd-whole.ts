@@ -9,7 +9,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import * as backup from '../../workflows/etcd-backup/contract.ts';
 import { workflowId, workflowType } from '../../workflows/etcd-restore/contract.ts';
-import { startHostAgent } from '../worlds/host-agents.ts';
+import { startHostAgent } from '../worlds/etcd/host-agents.ts';
 import { approveWhenAsked } from './approve.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
 

@@ -15,7 +15,7 @@ import { plainHistory } from '../worlds/decoded-histories.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
 import { describeCase, type MatrixCase } from './matrix-case.ts';
 import type { BrokenWorld, Ground, Situation } from './scenario-matrix.ts';
-import { startWorkerProcess, type WorkerProcess } from './worker-process.ts';
+import { startWorkerProcess, type WorkerProcess } from './worker/worker-process.ts';
 
 export interface CaseOutcome {
   readonly title: string;

@@ -2,7 +2,6 @@
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { readOptions } from '../read-options.ts';
-import { crashPoints } from './crash-order.ts';
 import type { CaseOutcome } from './lane.ts';
 import { describeCase, extrasOf, type MatrixCase, matrixCases } from './matrix-case.ts';
 import { defaultPatienceMs, runMatrix } from './run-matrix.ts';
@@ -12,6 +11,7 @@ import { describeStoreLoss, runStoreLoss, storeLosses, storeLost } from './store
 import { runStorms } from './storms/run-storms.ts';
 import { describeStorm, type Storm, stormHosts } from './storms/storm.ts';
 import { chosenStorms } from './storms/storms.ts';
+import { crashPoints } from './worker/crash-order.ts';
 
 const usage = `npm run matrix [-- options]
 

@@ -1,5 +1,5 @@
-import { type CrashPoint, crashPoints } from './crash-order.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
+import { type CrashPoint, crashPoints } from './worker/crash-order.ts';
 
 /** One recovery in whose course the worker dies once. */
 export interface MatrixCase {

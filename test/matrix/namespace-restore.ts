@@ -13,11 +13,11 @@ import {
   takeBackup,
   veleroNamespace,
   webNamespace,
-} from '../worlds/restore-world.ts';
-import { restoredDirectly } from './direct-restore.ts';
-import { fileSituations } from './file-restore.ts';
-import { kastenEntries, kastenSituations } from './kasten-restore.ts';
+} from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { restoredDirectly } from './situations/direct-restore.ts';
+import { fileSituations } from './situations/file-restore.ts';
+import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
 
 const cluster = 'prod';
 const webhookKind = {

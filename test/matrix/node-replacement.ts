@@ -1,7 +1,7 @@
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import { workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
-import { endedMachines, wronglyEnded } from '../worlds/ended-machines.ts';
-import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/node-world.ts';
+import { endedMachines, wronglyEnded } from '../worlds/nodes/ended-machines.ts';
+import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 /** One of two instances of a group died, or lives and is to be drained. */

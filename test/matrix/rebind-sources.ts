@@ -12,9 +12,9 @@ import type { VolumeRebindInput } from '../../workflows/volume-rebind/contract.t
 import { recoveredProblems, stagingProblems, undoneProblems } from '../worlds/claim-problems.ts';
 import { changedWorkload, markedSnapshot, saveFiles } from '../worlds/claim-sources.ts';
 import { inputOf, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
-import { kastenBackup } from '../worlds/kasten-world.ts';
-import { tamperWithPacks } from '../worlds/kopia-world.ts';
-import { lostLocalDatabase } from '../worlds/local-database.ts';
+import { kastenBackup } from '../worlds/restores/kasten-world.ts';
+import { tamperWithPacks } from '../worlds/restores/kopia-world.ts';
+import { lostLocalDatabase } from '../worlds/restores/local-database.ts';
 import { unlessProved } from './afterwards.ts';
 import { approveWhenAsked } from './approve.ts';
 import { reportOf, unlike } from './expectations.ts';

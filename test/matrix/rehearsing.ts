@@ -7,8 +7,8 @@ import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase } from '../../sandbox/seed/workloads.ts';
 import { type DrillKind, workflowId } from '../../workflows/recovery-drill/contract.ts';
 import { remainsOf } from '../worlds/drill-world.ts';
-import { startHostAgent } from '../worlds/host-agents.ts';
-import { openPort, takeBackup, webNamespace } from '../worlds/restore-world.ts';
+import { startHostAgent } from '../worlds/etcd/host-agents.ts';
+import { openPort, takeBackup, webNamespace } from '../worlds/restores/restore-world.ts';
 import type { Situation } from './scenario-matrix.ts';
 
 const clusters = { cluster: 'prod', drillCluster: 'dr' };

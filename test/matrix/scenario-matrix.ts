@@ -3,8 +3,8 @@ import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
-import type { CrashPoint } from './crash-order.ts';
 import type { OwnNamespace } from './temporal-namespace.ts';
+import type { CrashPoint } from './worker/crash-order.ts';
 
 /** Where the cases of a matrix happen. */
 export interface Ground {

@@ -19,7 +19,7 @@ import type { CaseOutcome } from './lane.ts';
 import { type CaseFilter, kept, type MatrixCase } from './matrix-case.ts';
 import type { BrokenWorld, Ground, ScenarioMatrix } from './scenario-matrix.ts';
 import { joinNamespace } from './temporal-namespace.ts';
-import { startWorkerProcess } from './worker-process.ts';
+import { startWorkerProcess } from './worker/worker-process.ts';
 
 export type Steering = Pick<MatrixCase, 'matrix' | 'situation' | 'activity'>;
 

@@ -17,7 +17,7 @@ import { type CaseOutcome, describeProgress, replayed, within } from './lane.ts'
 import { type CaseFilter, kept, type MatrixCase } from './matrix-case.ts';
 import type { Ground, ScenarioMatrix } from './scenario-matrix.ts';
 import { joinNamespace } from './temporal-namespace.ts';
-import { startWorkerProcess, type WorkerProcess } from './worker-process.ts';
+import { startWorkerProcess, type WorkerProcess } from './worker/worker-process.ts';
 
 export type StoreLoss = Pick<MatrixCase, 'matrix' | 'situation'>;
 

@@ -1,5 +1,5 @@
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import { startHostAgent } from '../worlds/host-agents.ts';
+import { startHostAgent } from '../worlds/etcd/host-agents.ts';
 import type { Ground, Situation } from './scenario-matrix.ts';
 
 export const agentsCluster = 'prod';

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 const whole = ['activities/hosts', 'activities/restores', 'temporal/codec', 'config'];
 
 /** Decisions that wait for people and undos; their tests stand in for both. */
-const waiting = ['gate', 'undo-stack', 'verify'].map((name) => `workflows/recovery/${name}.ts`);
+const waiting = ['steering/gate', 'undo-stack', 'verify'].map((name) => `workflows/recovery/${name}.ts`);
 
 /** What unit tests must hold. In `workflows/` the modules that wait for nothing and call no activity: steps are proved on real parts. */
 export function decisions(): string[] {

@@ -1,7 +1,7 @@
 /** Calico's policies as its own manifests define them (`crd.projectcalico.org/v1`), with a specification of any shape. */
 import type { Kind } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { defineKinds, removeKinds } from './defined-kinds.ts';
+import { defineKinds, removeKinds } from './restores/defined-kinds.ts';
 
 const apiVersion = 'crd.projectcalico.org/v1';
 

@@ -10,8 +10,8 @@ import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, type LightWorkload } from '../../sandbox/seed/light-workloads.ts';
 import { podsOf } from '../../sandbox/seed/wait-for-workload.ts';
 import { snapshotVolume } from '../../sandbox/seed/workloads.ts';
-import { useNodeAgent } from './kopia-world.ts';
-import { openPort, takeBackup } from './restore-world.ts';
+import { useNodeAgent } from './restores/kopia-world.ts';
+import { openPort, takeBackup } from './restores/restore-world.ts';
 
 /** Its mark has changed since its snapshot. */
 export async function changedWorkload(access: ClusterAccess, namespace: string): Promise<LightWorkload> {

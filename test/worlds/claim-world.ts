@@ -5,7 +5,7 @@ import { type ClusterAccess, openCluster } from '../../sandbox/seed/cluster-acce
 import { deployLightWorkloads, type LightWorkload } from '../../sandbox/seed/light-workloads.ts';
 import type { TableState } from '../../sandbox/seed/orders-table.ts';
 import { deployDatabase, type WorkloadOptions } from '../../sandbox/seed/workloads.ts';
-import { deleteClaimObjects } from './objects-deleted.ts';
+import { deleteClaimObjects } from './restores/objects-deleted.ts';
 
 export interface ClaimWorld {
   readonly namespace: string;

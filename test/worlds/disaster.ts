@@ -9,7 +9,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { groupName } from '../../sandbox/aws/seed.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../sandbox/controllers/nodes/decide-node.ts';
-import { withAutoScaling } from '../../sandbox/faults/auto-scaling-client.ts';
+import { withAutoScaling } from '../../sandbox/faults/nodes/auto-scaling-client.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads } from '../../sandbox/seed/light-workloads.ts';
@@ -18,7 +18,7 @@ import { podDatabase } from '../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../sandbox/seed/production.ts';
 import { recoveredProblems } from './claim-problems.ts';
 import { type ClaimWorld, databaseWorld, workflowIdOf, worldOfLight } from './claim-world.ts';
-import { openPort, takeBackup } from './restore-world.ts';
+import { openPort, takeBackup } from './restores/restore-world.ts';
 
 const cluster = 'prod';
 

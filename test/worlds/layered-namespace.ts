@@ -2,7 +2,7 @@
 import { type Kind, kinds } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
 import { isObject } from '../../contracts/plain-objects.ts';
-import type { SeededObject } from './seeded-backup.ts';
+import type { SeededObject } from './restores/seeded-backup.ts';
 
 const core = (kind: string, plural: string): Kind => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const layers = {

@@ -7,7 +7,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { type OwnNamespace, openNamespace } from '../matrix/temporal-namespace.ts';
-import { startWorkerProcess, type WorkerProcess } from '../matrix/worker-process.ts';
+import { startWorkerProcess, type WorkerProcess } from '../matrix/worker/worker-process.ts';
 import { isRecording, recordIfAsked } from '../replay/stored-histories.ts';
 import { decodedHistories } from './decoded-histories.ts';
 

@@ -2,7 +2,7 @@ import type { KubernetesApi } from '../../sandbox/controllers/kubernetes/kuberne
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { isReadyPod, podsOf } from '../../sandbox/seed/wait-for-workload.ts';
-import type { NodePods } from './node-pods.ts';
+import type { NodePods } from './nodes/node-pods.ts';
 
 /**
  * Once every pod is ready on its node. A pod that went elsewhere because the scheduler had not heard of that node yet is deleted, so

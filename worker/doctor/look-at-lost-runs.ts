@@ -5,7 +5,7 @@ import type { S3Regions } from '../../activities/s3/port.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
 import type { Settings } from '../../config/settings.ts';
 import { connectClient } from '../../temporal/client.ts';
-import type { Basis } from '../../workflows/recovery/checkpoints.ts';
+import type { Basis } from '../../workflows/recovery/survival/checkpoints.ts';
 import { type Finding, fail, look, ok } from './finding.ts';
 
 /** Recoveries that are under way by their checkpoints, and that this Temporal does not know. One look for each cluster. */

@@ -15,7 +15,7 @@ const doubtful = 'its tags name the claim and no cluster: it may be of a claim o
 interface Owners {
   /** By ids of volumes and of snapshots: the claims that they are of for certain. */
   readonly claims: ReadonlyMap<string, string>;
-  /** By ids of snapshots, as backups tell: Velero also lists those of other clusters that share its bucket. */
+  /** By ids of snapshots, according to backups: Velero also lists those of other clusters that share its bucket. */
   readonly backedUp: ReadonlyMap<string, string>;
   /** What our cluster is called in tags. */
   readonly names: ReadonlySet<string>;

@@ -59,7 +59,7 @@ function fileCopyPoint(copy: FileCopy, facts: PointFacts): FoundPoint {
   };
 }
 
-/** What a backup says of a volume, where nothing else tells of that copy: a driver keeps its snapshot when Velero takes the object away. */
+/** What a backup says of a volume, where nothing else records that copy: a driver keeps its snapshot when Velero takes the object away. */
 function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<string>, facts: PointFacts): FoundPoint[] {
   const { namespace, claim, method, moved = false, handle } = volume;
   if (method === 'none' || handle === null || isEbsSnapshot(handle) || known.has(handle)) return [];

@@ -17,7 +17,7 @@ export function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFa
   if (quota === null) return { name, blocking: false, met: true, detail: 'nothing is launched' };
   if ('unread' in quota) return { name, blocking: false, met: false, detail: `not read: ${quota.unread}` };
   const unknown = work.groups.map((group) => group.name).filter((group) => eachOf(quota, group) === null);
-  const blind = unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to tell by`;
+  const blind = unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to judge by`;
   const running = new Set(
     cloud.machines.filter(({ state }) => state === 'running').map(({ instanceId }) => instanceId),
   );

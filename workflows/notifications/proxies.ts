@@ -6,7 +6,7 @@ import { reading, waiting } from '../recovery/retries.ts';
 /** A receiver that is slow must not get the same notice again while it still works on the first. */
 const attempt = { ...reading, startToCloseTimeout: '1 minute' } as const;
 
-/** One attempt: its failure is what the recovery's report tells. */
+/** One attempt: its failure is what the recovery's report shows. */
 export const { sendNotification: sendOnce } = proxyActivities<NotificationActivities>({
   ...attempt,
   scheduleToCloseTimeout: '2 minutes',

@@ -8,7 +8,7 @@ import type { ScenarioContext } from '../recovery/scenario.ts';
 import { checkDrillData, limits } from './proxies.ts';
 import type { DrillMemory, DrillWork } from './work.ts';
 
-/** The figure of the inventory that tells when the newest row was written, in seconds since 1970. */
+/** The figure of the inventory that says when the newest row was written, in seconds since 1970. */
 const newestRow = 'figure newest-row';
 
 export interface NamedData {
@@ -66,8 +66,7 @@ export function recoveryPointOf(
       recoveryPointBasis: `newest row of ${oldest.name}: ${when}${age}`,
     };
   }
-  if (Number.isNaN(backup))
-    return { recoveryPointSeconds: null, recoveryPointBasis: 'nothing tells how old the data is' };
+  if (Number.isNaN(backup)) return { recoveryPointSeconds: null, recoveryPointBasis: 'the age of the data is unknown' };
   return {
     recoveryPointSeconds: since(backup),
     recoveryPointBasis: `by the start of the backup, ${dataFrom}; no check has a figure newest-row`,

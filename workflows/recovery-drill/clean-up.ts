@@ -8,7 +8,7 @@ import { settleRestores, limits as velero } from '../velero/proxies.ts';
 import { findDrillRemains, limits, removeDrillRemains } from './proxies.ts';
 import type { DrillMemory, DrillWork } from './work.ts';
 
-/** Velero knows no cancel, and makes what was taken away anew while it works: half an hour, then it is taken for dead. */
+/** Velero knows no cancel, and recreates what was deleted while it works: half an hour, then it is taken for dead. */
 const mostWaits = 20;
 /** A volume may be provisioned while the others are taken away. */
 const mostRounds = 5;

@@ -1,11 +1,11 @@
 import { ApplicationFailure, allHandlersFinished, condition, isCancellation } from '@temporalio/workflow';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import { supersededFailure } from './checkpoints.ts';
 import { doing } from './current-step.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import { releaseScopes, saveReport } from './proxies.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import { renderReport } from './render/report.ts';
+import { supersededFailure } from './survival/checkpoints.ts';
 
 /** The end of a run that was cancelled, aborted or broken: undoes what may be undone, then closes. */
 export async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryResult> {

@@ -2,9 +2,9 @@ import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio
 import type { Decision } from '../../contracts/recovery/progress.ts';
 import { doing } from './current-step.ts';
 import { EndedByStep, failureFacts } from './failure.ts';
-import type { Gate } from './gate.ts';
 import type { Journal } from './journal.ts';
 import type { Step } from './scenario.ts';
+import type { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 
 export interface Execution {

@@ -1,6 +1,6 @@
 import type { Approval, OperatorDecision } from '../../contracts/recovery/messages.ts';
 import type { PartQuestion, Question } from '../../contracts/recovery/questions.ts';
-import { requireAllowed, requireFitting } from './gate.ts';
+import { requireAllowed, requireFitting } from './steering/gate.ts';
 
 /** Stands between the workflow id of a part and the step that is parked there; no id and no step has it. */
 const border = '#';

@@ -1,7 +1,7 @@
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
 import type { Step } from './scenario.ts';
 
-/** Of each step over the drills that came to their last question, seconds: one that missed its target tells most of all. Pure. */
+/** Of each step over the drills that came to their last question, seconds: one that missed its target is the most informative. Pure. */
 export function medians(drills: readonly EarlierDrill[]): Readonly<Record<string, number>> {
   const found = new Map<string, number[]>();
   const measured = drills.filter(({ recoveryTimeSeconds }) => recoveryTimeSeconds !== null);

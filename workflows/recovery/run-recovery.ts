@@ -10,16 +10,16 @@ import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts'
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { agree, attempt } from './agree.ts';
 import type { Carry } from './carry.ts';
-import { Checkpoints } from './checkpoints.ts';
 import { close, closeAfter } from './close.ts';
 import { doing } from './current-step.ts';
 import { executeSteps } from './execute.ts';
-import { listen } from './listen.ts';
 import { listRestoredFrom } from './listing.ts';
 import { acquireScopes, admitRecovery } from './proxies.ts';
 import { RecoveryRun } from './recovery-run.ts';
 import type { Scenario } from './scenario.ts';
-import { openingOf, resume, type TakenOver, takeOver } from './take-over.ts';
+import { listen } from './steering/listen.ts';
+import { Checkpoints } from './survival/checkpoints.ts';
+import { openingOf, resume, type TakenOver, takeOver } from './survival/take-over.ts';
 import { UndoStack } from './undo-stack.ts';
 import { problemsOf, verifyAll } from './verify.ts';
 

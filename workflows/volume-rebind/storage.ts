@@ -10,7 +10,7 @@ export type StorageRoute =
   | { readonly kind: 'csi'; readonly driver: string; readonly handle: string | null }
   | { readonly kind: 'unsupported'; readonly what: string };
 
-/** Taken from the PersistentVolume, else from a saved one, else by the storage class of the claim; EBS when nothing tells. */
+/** Taken from the PersistentVolume, else from a saved one, else by the storage class of the claim; EBS by default. */
 export function storageRoute(
   { volume, storageClass }: Pick<ClaimFacts, 'volume' | 'storageClass'>,
   saved: readonly KubernetesDefinition[],

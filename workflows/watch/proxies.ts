@@ -4,7 +4,7 @@ import type { InventoryActivities } from '../../activities/inventory/contract.ts
 import { reading } from '../recovery/retries.ts';
 
 export const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
-/** The next look comes by schedule: silence is told after a while. */
+/** The next look comes by schedule: silence is reported after a while. */
 export const { findEarlierDrills } = proxyActivities<DrillActivities>({
   ...reading,
   scheduleToCloseTimeout: '1 minute',

@@ -3,7 +3,7 @@ import type { Notice, NotificationSettings } from '../../contracts/notifications
 import type { RunSettings } from '../../contracts/recovery/input.ts';
 import { clusterReadiness } from '../readiness/workflow.ts';
 import { failureFacts } from '../recovery/failure.ts';
-import { handNotice } from '../recovery/hand-notice.ts';
+import { handNotice } from '../recovery/notices/hand-notice.ts';
 import type { Watched, WatchInput } from './contract.ts';
 import { drillFinding, type Finding, incidentOf, readinessFinding, unseenFinding, wellAgain } from './findings.ts';
 import { admitRecovery, findEarlierDrills } from './proxies.ts';

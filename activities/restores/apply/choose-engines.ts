@@ -1,6 +1,6 @@
 /**
  * Which engine restores which kind. Ours wherever the result is the same; Velero what only Velero can bring back, or only Velero may. By kinds and
- * not by objects, because a Velero Restore is told kinds. Pure.
+ * not by objects, because a Velero Restore selects by kind. Pure.
  */
 import { objectsOf } from '../../../contracts/plain-objects.ts';
 import type { EngineChoice, EngineShare, ModifierRule, PlannedObject } from '../contract.ts';

@@ -12,7 +12,7 @@ export const onlyHooks = 'only Velero runs the hooks that its annotations ask fo
 const madeByCluster = /^[bcdfghjklmnpqrstvwxz2456789]{5}$/;
 
 /** Why an object is not created although it was planned, or null: Velero passes over it, or only Velero can bring it back. Pure. */
-export function whySkipped(saved: SavedObject, { anew, snapshots, made }: RestoredVolumes): Skipped | null {
+export function whySkipped(saved: SavedObject, { provisioned, snapshots, made }: RestoredVolumes): Skipped | null {
   const { resource, name, object } = saved;
   const passed = passedOver(saved);
   if (passed !== null) return skip(passed);
@@ -25,7 +25,7 @@ export function whySkipped(saved: SavedObject, { anew, snapshots, made }: Restor
       return own && madeByCluster.test(name.slice(account.length)) ? skip('the cluster makes its own') : null;
     }
     case 'persistentvolumes':
-      if (anew.has(name)) return skip('its claim gets a new volume');
+      if (provisioned.has(name)) return skip('its claim gets a new volume');
       return snapshots.has(name) && !Object.hasOwn(made, name)
         ? { kind: 'refuse', why: 'its volume has not been made from the snapshot' }
         : null;

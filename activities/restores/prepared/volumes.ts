@@ -9,14 +9,14 @@ import { changeAt, omit, removeAt } from './fields.ts';
 /** How the PersistentVolumes of the backup come back, by their names. */
 export interface RestoredVolumes {
   /** Those that do not: their claims get new volumes, filled from the backup or empty. */
-  readonly anew: ReadonlySet<string>;
+  readonly provisioned: ReadonlySet<string>;
   /** Those whose EBS volume has to be made from its snapshot first. */
   readonly snapshots: ReadonlySet<string>;
   /** The volumes that were made: `vol-...`. */
   readonly made: Readonly<Record<string, string>>;
 }
 
-export const noVolumes: RestoredVolumes = { anew: new Set(), snapshots: new Set(), made: {} };
+export const noVolumes: RestoredVolumes = { provisioned: new Set(), snapshots: new Set(), made: {} };
 
 /** Pure. */
 export function restoredVolumes(
@@ -26,9 +26,13 @@ export function restoredVolumes(
 ): RestoredVolumes {
   const volumes = saved.filter(({ resource }) => resource === 'persistentvolumes');
   const dataOf = (name: string) => data.get(name) ?? 'none';
-  const anew = volumes.filter(({ name, object }) => newVolumeInstead(object, dataOf(name)) !== null);
+  const provisioned = volumes.filter(({ name, object }) => newVolumeInstead(object, dataOf(name)) !== null);
   const snapshots = volumes.filter(({ name }) => dataOf(name) === 'native-snapshot');
-  return { anew: new Set(anew.map(({ name }) => name)), snapshots: new Set(snapshots.map(({ name }) => name)), made };
+  return {
+    provisioned: new Set(provisioned.map(({ name }) => name)),
+    snapshots: new Set(snapshots.map(({ name }) => name)),
+    made,
+  };
 }
 
 /** Why Velero makes no PersistentVolume but lets the claim get a new volume, or null. Pure. */
@@ -49,10 +53,10 @@ const claimAnnotations = [
   'velero.io/data-upload-name',
 ];
 
-export function preparedClaim(claim: KubernetesObject, { anew }: RestoredVolumes): KubernetesObject {
+export function preparedClaim(claim: KubernetesObject, { provisioned }: RestoredVolumes): KubernetesObject {
   const free = withoutAnnotations(claim, claimAnnotations);
   const { volumeName } = fieldsOf(claim.spec);
-  return typeof volumeName === 'string' && anew.has(volumeName) ? removeAt(free, ['spec', 'volumeName']) : free;
+  return typeof volumeName === 'string' && provisioned.has(volumeName) ? removeAt(free, ['spec', 'volumeName']) : free;
 }
 
 export function preparedVolume(

@@ -17,7 +17,7 @@ interface VerifyOptions {
 }
 
 const exits = { ours: 0, altered: 2, 'cannot-be-told': 3 } as const satisfies Record<ReportVerdict['verdict'], number>;
-const words = { ours: 'ours', altered: 'ALTERED', 'cannot-be-told': 'cannot be told' } as const;
+const words = { ours: 'ours', altered: 'ALTERED', 'cannot-be-told': 'cannot be verified' } as const;
 
 /** Far above any report; a file is read as a whole. */
 const mostBytes = 64 * 1024 * 1024;

@@ -21,7 +21,7 @@ const limits =
   'Temporal and the worker run inside this command: on this machine alone, nobody else sees or steers the recovery, and it stands still ' +
   'while the command does not run. The same command again goes on where it was.';
 
-/** Ctrl-C, as shells tell it. */
+/** Ctrl-C, as shells report it. */
 const interruptedCode = 130;
 
 export function runCommand(): Command {

@@ -4,7 +4,7 @@ import type { Procedure, Step } from '../procedure.ts';
 import { quote } from '../shell-quote.ts';
 
 export const procedure: Procedure = {
-  mends: false,
+  repairs: false,
   symptom: () => 'Before a risky change, after every recovery, and when the last backup is too old or not `Completed`.',
   starts: (cluster) =>
     policiesOf(cluster).map(([policy]) => ({

@@ -2,7 +2,7 @@ import type { NamedCluster } from '../named-cluster.ts';
 import type { ByHand, Procedure } from '../procedure.ts';
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: () =>
     'Several things are broken at once, or nobody knows yet what is lost: no control plane, a zone without nodes, volumes and namespaces that are gone.',
   starts: ({ name }) => [

@@ -3,7 +3,7 @@ import type { ByHand, Procedure } from '../procedure.ts';
 import { quote } from '../shell-quote.ts';
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: () =>
     'People or workloads get `Forbidden` that were allowed before, a NetworkPolicy has changed or is gone, or a ConfigMap or Secret of kube-system is.',
   starts: ({ name, facts }) =>

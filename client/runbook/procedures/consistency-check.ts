@@ -1,7 +1,7 @@
 import type { Procedure } from '../procedure.ts';
 
 export const procedure: Procedure = {
-  mends: false,
+  repairs: false,
   symptom: () =>
     'After every recovery that was not Rekindle’s own, after an upgrade of a database or its image, and by schedule, so that there is a baseline to compare with.',
   starts: ({ name }) => [

@@ -7,7 +7,7 @@ import { makeClaim, makeVolume } from './lost-volume.ts';
 const mostTargets = 3;
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: ({ name }) =>
     `${inCode(name)} is lost, or will not be back in time: its API cannot be brought back, or its region is down.`,
   starts: (source) =>

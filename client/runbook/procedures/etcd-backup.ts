@@ -3,7 +3,7 @@ import { quote } from '../shell-quote.ts';
 import { etcdHosts, lookAtMembers } from './etcd-hosts.ts';
 
 export const procedure: Procedure = {
-  mends: false,
+  repairs: false,
   symptom: ({ facts }) =>
     facts.kind === 'eks'
       ? 'Never here: on EKS the database of the control plane belongs to AWS, which backs it up.'

@@ -5,7 +5,7 @@ import { replaceMember } from './etcd-member.ts';
 import { restoreSnapshot } from './etcd-snapshot.ts';
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: ({ facts }) =>
     facts.kind === 'eks'
       ? 'The API of the cluster does not answer, or objects are gone. On EKS the control plane and its database belong to AWS.'

@@ -2,7 +2,7 @@ import type { NamedCluster } from '../named-cluster.ts';
 import type { ByHand, Procedure, Start } from '../procedure.ts';
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: () => 'A namespace, or some of its objects, were deleted or changed, and the cluster itself is well.',
   starts: ({ name, priorities }) => [
     {

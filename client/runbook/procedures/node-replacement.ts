@@ -5,7 +5,7 @@ import { quoted } from '../shell-quote.ts';
 const outOfService = 'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: () =>
     'Nodes are `NotReady`, their pods hang in `Terminating` or `Pending`, volumes stay attached to instances that are gone.',
   starts: ({ name }) => [

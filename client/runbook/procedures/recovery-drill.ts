@@ -2,7 +2,7 @@ import { otherClusters } from '../named-cluster.ts';
 import { inCode, type Procedure } from '../procedure.ts';
 
 export const procedure: Procedure = {
-  mends: false,
+  repairs: false,
   symptom: ({ name }) =>
     `Once a quarter, and after every larger change of ${inCode(name)}, its backups or this runbook: a recovery that was never practised does not work on the day.`,
   starts: (source) =>

@@ -3,7 +3,7 @@ import { type ByHand, listed, type Procedure } from '../procedure.ts';
 import { makeClaim, makeVolume } from './lost-volume.ts';
 
 export const procedure: Procedure = {
-  mends: true,
+  repairs: true,
   symptom: () =>
     'Pods hang in `ContainerCreating` with `FailedAttachVolume` or `InvalidVolume.NotFound`, a claim is `Lost`, or a claim is gone ' +
     '(`persistentvolumeclaim "..." not found`).',

@@ -6,8 +6,8 @@ import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { workflowId as backupId, workflowType as backupType } from '../../../workflows/etcd-backup/contract.ts';
 import { workflowId as restoreId, workflowType as restoreType } from '../../../workflows/etcd-restore/contract.ts';
-import { addressesOf, dropOldData, etcdWrites, fillEtcd, run } from '../../worlds/control-plane.ts';
-import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
+import { addressesOf, dropOldData, etcdWrites, fillEtcd, run } from '../../worlds/etcd/control-plane.ts';
+import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { peakResidentBytes, residentLimitBytes } from './memory.ts';
 

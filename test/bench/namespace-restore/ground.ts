@@ -19,8 +19,8 @@ import {
   takeBackup,
   veleroNamespace,
   webNamespace,
-} from '../../worlds/restore-world.ts';
-import { seedBackup } from '../../worlds/seeded-backup.ts';
+} from '../../worlds/restores/restore-world.ts';
+import { seedBackup } from '../../worlds/restores/seeded-backup.ts';
 import type { BenchGround } from '../bench-ground.ts';
 import { type ProcessorTime, processorTime } from './processor-time.ts';
 

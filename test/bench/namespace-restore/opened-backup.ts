@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { createGzip } from 'node:zlib';
 import { tarArchives } from '../../../activities/restores/client.ts';
 import { readTarball } from '../../../activities/restores/saved/read-tarball.ts';
-import { formatMember, tarEnd, tarOf } from '../../worlds/tarball.ts';
+import { formatMember, tarEnd, tarOf } from '../../worlds/restores/tarball.ts';
 
 const objectsAtOnce = 1_000;
 

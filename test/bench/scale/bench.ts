@@ -7,7 +7,7 @@ import { Recoveries } from '../../../client/recoveries.ts';
 import { priorityOf } from '../../../contracts/task-queues.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import type { WorkerProcess } from '../../matrix/worker-process.ts';
+import type { WorkerProcess } from '../../matrix/worker/worker-process.ts';
 import { inputOf, workflowIdOf } from '../../worlds/claim-world.ts';
 import type { StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
 import { type BenchGround, openBenchGround, removeWorlds } from '../bench-ground.ts';

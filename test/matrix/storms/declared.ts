@@ -5,14 +5,14 @@ import type { WorkflowHandle } from '@temporalio/client';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { groupName } from '../../../sandbox/aws/seed.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
-import { withAutoScaling } from '../../../sandbox/faults/auto-scaling-client.ts';
+import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
 import type { Layer } from '../../../workflows/cluster-recovery/contract.ts';
 import { recoveredProblems, undoneProblems } from '../../worlds/claim-problems.ts';
 import { workflowIdOf } from '../../worlds/claim-world.ts';
 import type { Disaster } from '../../worlds/disaster.ts';
-import { settingsProblems } from '../../worlds/node-world.ts';
+import { settingsProblems } from '../../worlds/nodes/node-world.ts';
 import { dataInodes, type StormGround } from './storm-ground.ts';
 import { cluster } from './storm-run.ts';
 

@@ -3,7 +3,7 @@ import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import * as backup from '../../../workflows/etcd-backup/contract.ts';
 import * as restore from '../../../workflows/etcd-restore/contract.ts';
-import type { CrashPoint } from '../crash-order.ts';
+import type { CrashPoint } from '../worker/crash-order.ts';
 import { atEachStep } from './at-each-step.ts';
 import { ofRebuild, rebuildStorm } from './rebuild-storm.ts';
 import type { Storm } from './storm.ts';

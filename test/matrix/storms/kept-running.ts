@@ -1,4 +1,4 @@
-import type { WorkerProcess } from '../worker-process.ts';
+import type { WorkerProcess } from '../worker/worker-process.ts';
 
 /** A process that is started again whenever it has ended, as systemd does it. */
 export interface KeptRunning {

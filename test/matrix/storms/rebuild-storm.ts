@@ -4,7 +4,7 @@ import type { HostActivities } from '../../../activities/hosts/contract.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import * as restore from '../../../workflows/etcd-restore/contract.ts';
 import { approveWhenAsked } from '../approve.ts';
-import type { CrashPoint } from '../crash-order.ts';
+import type { CrashPoint } from '../worker/crash-order.ts';
 import type { Storm } from './storm.ts';
 import { dataInodes, keptInodes } from './storm-ground.ts';
 import { cluster, endOf, notStruck, patienceMs, unless, within } from './storm-run.ts';

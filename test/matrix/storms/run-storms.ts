@@ -1,5 +1,5 @@
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { dropOldData } from '../../worlds/control-plane.ts';
+import { dropOldData } from '../../worlds/etcd/control-plane.ts';
 import type { CaseOutcome } from '../lane.ts';
 import { describeStorm, type Storm } from './storm.ts';
 

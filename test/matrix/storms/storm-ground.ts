@@ -5,7 +5,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { type OwnNamespace, openNamespace } from '../temporal-namespace.ts';
-import { startWorkerProcess } from '../worker-process.ts';
+import { startWorkerProcess } from '../worker/worker-process.ts';
 import { type KeptRunning, keepRunning } from './kept-running.ts';
 import type { StormOrder } from './storm-interceptor.ts';
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { Info } from '@temporalio/activity';
 import type { Client } from '@temporalio/client';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { completionRecorded, onceRecorded } from '../crash-interceptor.ts';
-import type { CrashPoint } from '../crash-order.ts';
+import { completionRecorded, onceRecorded } from '../worker/crash-interceptor.ts';
+import type { CrashPoint } from '../worker/crash-order.ts';
 
 /** A process dies in every activity of one run, once in each. */
 export interface StormOrder {

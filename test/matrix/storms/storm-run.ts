@@ -1,7 +1,7 @@
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import type { CrashPoint } from '../crash-order.ts';
+import type { CrashPoint } from '../worker/crash-order.ts';
 import { openStormGround, type StormGround, type Struck } from './storm-ground.ts';
 
 /** The cluster that storms rewind. */

@@ -4,7 +4,7 @@ import type { CheckAnswer, LocatedCheck } from '../../../activities/databases/co
 import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
 import { consistencyCheckSchema } from '../../../config/schema/consistency.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
-import { fault as http500 } from '../../../sandbox/faults/http-500.ts';
+import { fault as http500 } from '../../../sandbox/faults/databases/http-500.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployServer } from '../../../sandbox/seed/servers.ts';

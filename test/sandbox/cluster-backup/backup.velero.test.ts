@@ -11,10 +11,10 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import type { ClusterBackups } from '../../../workflows/backups/contract.ts';
 import { workflowId, workflowType } from '../../../workflows/cluster-backup/contract.ts';
-import { defineKinds, removeKinds } from '../../worlds/defined-kinds.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { openPort } from '../../worlds/restore-world.ts';
-import { backupsOf, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/velero-world.ts';
+import { defineKinds, removeKinds } from '../../worlds/restores/defined-kinds.ts';
+import { openPort } from '../../worlds/restores/restore-world.ts';
+import { backupsOf, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 

@@ -7,8 +7,8 @@ import { useCsiSnapshots } from '../../../sandbox/velero/csi-snapshots.ts';
 import * as clusterBackup from '../../../workflows/cluster-backup/contract.ts';
 import * as namespaceRestore from '../../../workflows/namespace-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { deleteNamespace, openPort } from '../../worlds/restore-world.ts';
-import { backupsOf } from '../../worlds/velero-world.ts';
+import { deleteNamespace, openPort } from '../../worlds/restores/restore-world.ts';
+import { backupsOf } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();

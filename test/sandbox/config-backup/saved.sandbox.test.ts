@@ -13,7 +13,7 @@ import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { type ConfigBackupInput, workflowId, workflowType } from '../../../workflows/config-backup/contract.ts';
 import { defineCalico, removeCalico } from '../../worlds/calico-definitions.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { openPort } from '../../worlds/restore-world.ts';
+import { openPort } from '../../worlds/restores/restore-world.ts';
 import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { breakThem, plant, uproot, writtenOf } from './every-kind.ts';

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { InventoryFile } from '../../../config/schema.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { fault as missingRows } from '../../../sandbox/faults/db-missing-rows.ts';
+import { fault as missingRows } from '../../../sandbox/faults/databases/db-missing-rows.ts';
 import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';

@@ -10,7 +10,7 @@ import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase, type Workload } from '../../../sandbox/seed/workloads.ts';
 import { workflowId, workflowType } from '../../../workflows/cross-cluster-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { plainBackup, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/velero-world.ts';
+import { plainBackup, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { bucketContent } from './bucket-content.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { workflowId, workflowType } from '../../../workflows/etcd-backup/contract.ts';
-import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
+import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 

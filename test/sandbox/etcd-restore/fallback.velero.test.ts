@@ -12,7 +12,13 @@ import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
 import { workflowId, workflowType } from '../../../workflows/etcd-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { deleteNamespace, openPort, restoresOf, takeBackup, webNamespace } from '../../worlds/restore-world.ts';
+import {
+  deleteNamespace,
+  openPort,
+  restoresOf,
+  takeBackup,
+  webNamespace,
+} from '../../worlds/restores/restore-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readContainers } from '../../../sandbox/hosts/containers.ts';
 import { knownAlarms } from '../../../workflows/etcd/alarms.ts';
 import { workflowId, workflowType } from '../../../workflows/etcd-restore/contract.ts';
-import { readEtcdApi } from '../../worlds/etcd-api.ts';
-import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
+import { readEtcdApi } from '../../worlds/etcd/etcd-api.ts';
+import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 

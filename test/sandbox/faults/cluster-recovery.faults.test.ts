@@ -11,7 +11,7 @@ import { auditSince, isOurs, isReading } from '../../worlds/audit-log.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { type ClaimWorld, databaseWorld, workflowIdOf } from '../../worlds/claim-world.ts';
 import { breakEverything } from '../../worlds/disaster.ts';
-import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd-ground.ts';
+import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
 import { awaitsApproval, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 

@@ -5,7 +5,7 @@ import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { webObjects } from '../../../sandbox/seed/web-objects.ts';
 import { workflowId, workflowType } from '../../../workflows/cross-cluster-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { plainBackup } from '../../worlds/velero-world.ts';
+import { plainBackup } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();

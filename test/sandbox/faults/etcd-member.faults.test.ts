@@ -5,10 +5,10 @@ import { approveUpdate, progressQuery, reportQuery } from '../../../contracts/re
 import { waitUntilContainerIsGone } from '../../../sandbox/hosts/containers.ts';
 import { workflowId } from '../../../workflows/etcd-restore/contract.ts';
 import { apiOutages } from '../../worlds/api-outages.ts';
-import { raiseNamelessAlarm } from '../../worlds/control-plane.ts';
-import { alertAboutEtcd } from '../../worlds/etcd-alerts.ts';
-import { replaceMemberByHand } from '../../worlds/etcd-by-hand.ts';
-import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd-ground.ts';
+import { raiseNamelessAlarm } from '../../worlds/etcd/control-plane.ts';
+import { alertAboutEtcd } from '../../worlds/etcd/etcd-alerts.ts';
+import { replaceMemberByHand } from '../../worlds/etcd/etcd-by-hand.ts';
+import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
 import { awaitsApproval, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 

@@ -20,12 +20,12 @@ import { etcdctl } from '../../../sandbox/hosts/etcdctl.ts';
 import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import * as restore from '../../../workflows/etcd-restore/contract.ts';
-import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd-ground.ts';
+import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
+import { recordedAs } from '../../worlds/etcd/snapshot-records.ts';
 import { lookInBucket, lookInHistories } from '../../worlds/leak-places.ts';
 import { LeakSearch } from '../../worlds/leak-search.ts';
-import { makePayments, payments } from '../../worlds/payments-namespace.ts';
 import { awaitsApproval, progressUntil, resultOf, type StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
-import { recordedAs } from '../../worlds/snapshot-records.ts';
+import { makePayments, payments } from '../../worlds/restores/payments-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const own = ownSandbox();

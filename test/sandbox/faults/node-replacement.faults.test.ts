@@ -10,13 +10,13 @@ import { decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { groupName } from '../../../sandbox/aws/seed.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
-import { withAutoScaling } from '../../../sandbox/faults/auto-scaling-client.ts';
+import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { type NodeReplacementInput, workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
 import { auditSince, isOurs, isReading } from '../../worlds/audit-log.ts';
-import { wronglyEnded } from '../../worlds/ended-machines.ts';
-import { instanceOf, settingsProblems } from '../../worlds/node-world.ts';
+import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
+import { instanceOf, settingsProblems } from '../../worlds/nodes/node-world.ts';
 import {
   openRecoveryGround,
   progressUntil,

@@ -19,14 +19,14 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { workflowId } from '../../../workflows/node-replacement/contract.ts';
 import { type OwnNamespace, openNamespace } from '../../matrix/temporal-namespace.ts';
-import { startWorkerProcess, type WorkerProcess } from '../../matrix/worker-process.ts';
+import { startWorkerProcess, type WorkerProcess } from '../../matrix/worker/worker-process.ts';
 import { openBrowser } from '../../worlds/browser.ts';
 import { type ClaimWorld, lightWorld, workflowIdOf } from '../../worlds/claim-world.ts';
-import { type NodeWorld, nodeWorld } from '../../worlds/node-world.ts';
-import { deleteByForce } from '../../worlds/objects-deleted.ts';
+import { type NodeWorld, nodeWorld } from '../../worlds/nodes/node-world.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { metricsOf, watchWithPrometheus } from '../../worlds/prometheus.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
+import { deleteByForce } from '../../worlds/restores/objects-deleted.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();

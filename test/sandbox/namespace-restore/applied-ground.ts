@@ -12,8 +12,8 @@ import { resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
 import { surveyRestore } from '../../../activities/restores/survey.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
-import type { SeededObject } from '../../worlds/seeded-backup.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
+import type { SeededObject } from '../../worlds/restores/seeded-backup.ts';
 
 export interface AppliedGround {
   readonly bare: BareCluster;

@@ -8,8 +8,8 @@ import type { Kind } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
 import { readManifests } from '../../conformance/objects.ts';
 import { layeredNamespace, notRestored } from '../../worlds/layered-namespace.ts';
-import { configMapKind } from '../../worlds/restore-world.ts';
-import type { SeededObject } from '../../worlds/seeded-backup.ts';
+import { configMapKind } from '../../worlds/restores/restore-world.ts';
+import type { SeededObject } from '../../worlds/restores/seeded-backup.ts';
 import { type AppliedGround, manyObjects, openAppliedGround, restorers } from './applied-ground.ts';
 
 const ofCluster = (apiVersion: string, kind: string, plural: string): Kind => {

@@ -7,7 +7,13 @@ import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
-import { configMapKind, deleteNamespace, restoresOf, takeBackup, webNamespace } from '../../worlds/restore-world.ts';
+import {
+  configMapKind,
+  deleteNamespace,
+  restoresOf,
+  takeBackup,
+  webNamespace,
+} from '../../worlds/restores/restore-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { claimsOf, restoreGround } from './restore-ground.ts';
 

@@ -12,7 +12,7 @@ import {
   takeBackup,
   veleroNamespace,
   webNamespace,
-} from '../../worlds/restore-world.ts';
+} from '../../worlds/restores/restore-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { restoreGround } from './restore-ground.ts';
 

@@ -9,8 +9,8 @@ import { createVeleroActivities } from '../../../activities/velero/activities.ts
 import { groupsOf, workerKubeconfig, workerRightsPart } from '../../../sandbox/cluster/worker-rights.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
-import { configMapKind } from '../../worlds/restore-world.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { configMapKind } from '../../worlds/restores/restore-world.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const world = new SavedBackup();
 let bare: BareCluster;

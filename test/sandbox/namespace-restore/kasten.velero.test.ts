@@ -8,10 +8,10 @@ import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { approveWhenAsked } from '../../matrix/approve.ts';
-import { kastenBackup, restoreStates, validProfile } from '../../worlds/kasten-world.ts';
 import { progressUntil } from '../../worlds/recovery-in-namespace.ts';
-import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restore-world.ts';
-import { rediscoverKinds } from '../../worlds/velero-world.ts';
+import { kastenBackup, restoreStates, validProfile } from '../../worlds/restores/kasten-world.ts';
+import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restores/restore-world.ts';
+import { rediscoverKinds } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { claimsOf, restoreGround } from './restore-ground.ts';
 

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
-import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restore-world.ts';
-import { rediscoverKinds } from '../../worlds/velero-world.ts';
+import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restores/restore-world.ts';
+import { rediscoverKinds } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { restoreGround } from './restore-ground.ts';
 

@@ -16,7 +16,7 @@ import {
   resultOf,
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
-import { openPort } from '../../worlds/restore-world.ts';
+import { openPort } from '../../worlds/restores/restore-world.ts';
 import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 
 export interface Ended {

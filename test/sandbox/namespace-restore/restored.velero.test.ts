@@ -5,7 +5,7 @@ import type { PlannedObject } from '../../../activities/restores/contract.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
-import { objectContent } from '../../worlds/object-content.ts';
+import { objectContent } from '../../worlds/restores/object-content.ts';
 import {
   configMapKind,
   deleteNamespace,
@@ -13,7 +13,7 @@ import {
   restoresOf,
   takeBackup,
   webNamespace,
-} from '../../worlds/restore-world.ts';
+} from '../../worlds/restores/restore-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { claimsOf, restoreGround } from './restore-ground.ts';
 

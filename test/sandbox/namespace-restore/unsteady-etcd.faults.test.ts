@@ -10,8 +10,8 @@ import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { parkManifest } from '../../../sandbox/hosts/parked-manifests.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { clusterHosts } from '../../../sandbox/topology.ts';
+import { type SlowWatches, slowWatches } from '../../worlds/etcd/slow-watches.ts';
 import { notRestored } from '../../worlds/layered-namespace.ts';
-import { type SlowWatches, slowWatches } from '../../worlds/slow-watches.ts';
 import { type AppliedGround, manyObjects, openAppliedGround } from './applied-ground.ts';
 
 let ground: AppliedGround;

@@ -8,9 +8,9 @@ import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
 import { type AuditEntry, auditSince, isForced, isOurs, isReading, timeOf } from '../../worlds/audit-log.ts';
-import { wronglyEnded } from '../../worlds/ended-machines.ts';
-import { budgetOf, deploymentOn, type NodePods, statefulSetOn } from '../../worlds/node-pods.ts';
-import { type NodeWorld, nodeWorld, replacedProblems } from '../../worlds/node-world.ts';
+import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
+import { budgetOf, deploymentOn, type NodePods, statefulSetOn } from '../../worlds/nodes/node-pods.ts';
+import { type NodeWorld, nodeWorld, replacedProblems } from '../../worlds/nodes/node-world.ts';
 import {
   openRecoveryGround,
   progressUntil,

@@ -9,14 +9,14 @@ import {
   readPartitioned,
   writePartitioned,
 } from '../../../sandbox/controllers/nodes/partitioned-instances.ts';
-import { withAutoScaling } from '../../../sandbox/faults/auto-scaling-client.ts';
-import { fault as launchSuspended } from '../../../sandbox/faults/launch-suspended.ts';
-import { fault as hookStuck } from '../../../sandbox/faults/lifecycle-hook-stuck.ts';
+import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
+import { fault as launchSuspended } from '../../../sandbox/faults/nodes/launch-suspended.ts';
+import { fault as hookStuck } from '../../../sandbox/faults/nodes/lifecycle-hook-stuck.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { type NodeReplacementInput, workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
-import { wronglyEnded } from '../../worlds/ended-machines.ts';
-import { type NodeWorld, nodeWorld, replacedProblems, settingsProblems } from '../../worlds/node-world.ts';
+import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
+import { type NodeWorld, nodeWorld, replacedProblems, settingsProblems } from '../../worlds/nodes/node-world.ts';
 import {
   openRecoveryGround,
   progressUntil,

@@ -10,9 +10,9 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import * as clusterBackup from '../../../workflows/cluster-backup/contract.ts';
 import * as etcdBackup from '../../../workflows/etcd-backup/contract.ts';
 import type { ClusterReadiness, Reason } from '../../../workflows/readiness/contract.ts';
-import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
+import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { veleroNamespace, veleroResources } from '../../worlds/velero-world.ts';
+import { veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 

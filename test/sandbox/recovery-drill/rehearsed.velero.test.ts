@@ -18,7 +18,6 @@ import type { ClusterReadiness } from '../../../workflows/readiness/contract.ts'
 import { medians } from '../../../workflows/recovery/rehearsed-times.ts';
 import { drillKinds, workflowId, workflowType } from '../../../workflows/recovery-drill/contract.ts';
 import { remainsOf } from '../../worlds/drill-world.ts';
-import { objectContent } from '../../worlds/object-content.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import {
   inTheMiddle,
@@ -28,10 +27,11 @@ import {
   resultOf,
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
-import { everything, openPort } from '../../worlds/restore-world.ts';
+import { objectContent } from '../../worlds/restores/object-content.ts';
+import { everything, openPort } from '../../worlds/restores/restore-world.ts';
+import { plainBackup } from '../../worlds/restores/velero-world.ts';
 import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { storedObjects } from '../../worlds/stored-objects.ts';
-import { plainBackup } from '../../worlds/velero-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { bucketContent } from '../cross-cluster-restore/bucket-content.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

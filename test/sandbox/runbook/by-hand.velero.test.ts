@@ -12,8 +12,8 @@ import * as namespaceRestore from '../../../workflows/namespace-restore/contract
 import * as volumeRebind from '../../../workflows/volume-rebind/contract.ts';
 import { type Answers, commandsOf, follow } from '../../worlds/reader-of-runbook.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { deleteNamespace, openPort } from '../../worlds/restore-world.ts';
-import { plainBackup } from '../../worlds/velero-world.ts';
+import { deleteNamespace, openPort } from '../../worlds/restores/restore-world.ts';
+import { plainBackup } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();

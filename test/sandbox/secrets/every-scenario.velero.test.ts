@@ -21,12 +21,12 @@ import { saveClaim } from '../../../sandbox/seed/workloads.ts';
 import { scenarios } from '../../../workflows/scenarios.ts';
 import { replay } from '../../replay/replay.ts';
 import { recordIfAsked, slugOf } from '../../replay/stored-histories.ts';
-import { type HostAgent, startHostAgent } from '../../worlds/host-agents.ts';
+import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { lookInBucket, lookInHistories } from '../../worlds/leak-places.ts';
 import { LeakSearch, searchedPlaces } from '../../worlds/leak-search.ts';
-import { type NodeWorld, nodeWorld } from '../../worlds/node-world.ts';
+import { type NodeWorld, nodeWorld } from '../../worlds/nodes/node-world.ts';
 import { openRecoveryGround, progressUntil, type RecoveryGround } from '../../worlds/recovery-in-namespace.ts';
-import { openPort, webNamespace } from '../../worlds/restore-world.ts';
+import { openPort, webNamespace } from '../../worlds/restores/restore-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 

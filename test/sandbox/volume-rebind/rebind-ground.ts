@@ -17,13 +17,13 @@ import { readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
 import type { Workload } from '../../../sandbox/seed/workloads.ts';
 import { type VolumeRebindInput, workflowId, workflowType } from '../../../workflows/volume-rebind/contract.ts';
 import { volumesOfRecovery } from '../../worlds/claim-problems.ts';
-import { deleteByForce, deleteClaimObjects } from '../../worlds/objects-deleted.ts';
 import {
   openRecoveryGround,
   type RecoveryGround,
   resultOf,
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
+import { deleteByForce, deleteClaimObjects } from '../../worlds/restores/objects-deleted.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 export interface Ended {

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '@kubernetes/client-node';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import type { ClusterAccess } from '../../../sandbox/seed/cluster-access.ts';
-import { objectContent } from '../../worlds/object-content.ts';
+import { objectContent } from '../../worlds/restores/object-content.ts';
 
 const watched = [
   resources.claims,

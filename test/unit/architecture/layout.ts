@@ -1,4 +1,6 @@
+import { dirname } from 'node:path';
 import { slugs } from '../../../contracts/catalogue.ts';
+import { grouped } from '../../../contracts/grouped.ts';
 
 /** Folders of `workflows/` that are no scenario: what all share, the domains in which several work, and the looks at a cluster. */
 const otherWorkflowFolders: readonly string[] = [
@@ -58,6 +60,15 @@ function tableRows(markdown: string): string[] {
 
 export function vaguelyNamed(paths: readonly string[]): string[] {
   return paths.filter((path) => vagueNames.test(path));
+}
+
+/** Folders with forty modules or more, in which nobody finds anything by looking. */
+export function crowdedFolders(paths: readonly string[]): string[] {
+  const modules = grouped(
+    paths.filter((path) => path.endsWith('.ts')),
+    dirname,
+  );
+  return [...modules].flatMap(([folder, { length }]) => (length >= 40 ? folder : []));
 }
 
 /** Absolute paths of a machine's user, which do not belong into a repository. */

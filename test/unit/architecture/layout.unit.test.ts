@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { machinePaths, missingOfScenarios, scenarioFiles, vaguelyNamed } from './layout.ts';
+import { crowdedFolders, machinePaths, missingOfScenarios, scenarioFiles, vaguelyNamed } from './layout.ts';
 import { readRepositoryFile, repositoryPaths } from './source-file.ts';
 
 const paths = repositoryPaths();
@@ -11,6 +11,11 @@ describe('the repository', () => {
 
   it('names every module after what it is for', () => {
     expect(vaguelyNamed(paths)).toEqual([]);
+  });
+
+  it('has no folder of forty modules', () => {
+    const forty = Array.from({ length: 40 }, (_, index) => `crowd/${index}.ts`);
+    expect(crowdedFolders([...paths, ...forty])).toEqual(['crowd']);
   });
 
   it('names no path of a machine', () => {

@@ -3,7 +3,7 @@ import { createAutoscalingActivities } from '../../../activities/autoscaling/act
 import type { PlannedNode } from '../../../activities/autoscaling/contract.ts';
 import { memberStates } from '../../../contracts/aws-states.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { FakeFleet } from '../../worlds/fake-fleet.ts';
+import { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 
 const group = 'workers-a';
 const held = { cluster: 'prod', region: 'us-east-1', recoveryId: 'run', workflowId: 'node-replacement/prod' };

@@ -10,7 +10,7 @@ import { scenario } from '../../../workflows/cross-cluster-restore/part.ts';
 import { judgePromotion } from '../../../workflows/cross-cluster-restore/verify.ts';
 import { asRehearsed } from '../../../workflows/recovery/rehearsed-times.ts';
 import type { ScenarioContext, Step } from '../../../workflows/recovery/scenario.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
 import { runSettings } from '../../worlds/run-settings.ts';
 
 const now = Date.parse('2026-01-02T00:00:00Z');

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FoundBackup } from '../../../activities/restores/contract.ts';
 import type { SeenBackup } from '../../../workflows/etcd-restore/facts.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
 import { controlPlane } from '../etcd/members-world.ts';
 import { factsOf, verdict } from './restore-world.ts';
 

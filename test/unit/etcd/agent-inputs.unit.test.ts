@@ -7,7 +7,7 @@ import type { S3Regions } from '../../../activities/s3/port.ts';
 import { placesOf } from '../../../config/agent.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 const recoveryId = '01234567-89ab-7cde-8f01-23456789abcd';
 const places = {

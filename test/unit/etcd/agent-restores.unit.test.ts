@@ -6,7 +6,7 @@ import { createHostActivities } from '../../../activities/hosts/activities.ts';
 import type { HostActivities } from '../../../activities/hosts/contract.ts';
 import type { S3Regions } from '../../../activities/s3/port.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 
 const recoveryId = '01234567-89ab-7cde-8f01-23456789abcd';
 const places = {

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { waitApiServerReady } from '../../../activities/hosts/api-server.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 let authority: KeyedCertificate;

@@ -8,7 +8,7 @@ import { judgeCertificate, readCertificates } from '../../../activities/hosts/ce
 import { saveHostFiles } from '../../../activities/hosts/saved-files.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
-import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let authority: KeyedCertificate;
 let stranger: KeyedCertificate;

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { containersOf } from '../../../activities/hosts/containers.ts';
 import { proveStopped, stopPods } from '../../../activities/hosts/pods.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 

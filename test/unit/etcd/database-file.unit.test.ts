@@ -4,8 +4,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { newestRevision, readKeys } from '../../../activities/hosts/data/bolt-keys.ts';
 import { rewindOf } from '../../../activities/hosts/data/rewind-keys.ts';
 import { varint } from '../../../activities/hosts/data/varint.ts';
-import { branchPage, etcdFile, keyValue, leafPage, metaPage, revisionBytes } from '../../worlds/etcd-file.ts';
-import { type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { branchPage, etcdFile, keyValue, leafPage, metaPage, revisionBytes } from '../../worlds/etcd/etcd-file.ts';
+import { type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 

@@ -5,7 +5,7 @@ import { saveHostFiles, unseal } from '../../../activities/hosts/saved-files.ts'
 import { KeyRing } from '../../../config/keys/key-ring.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
-import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 const apiServer = (flags: readonly string[], image = 'registry.k8s.io/kube-apiserver:v1.36.3') =>

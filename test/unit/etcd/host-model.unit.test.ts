@@ -16,7 +16,7 @@ import {
   hostFolder,
   type ManifestChange,
   setRuntime,
-} from '../../worlds/host-folder.ts';
+} from '../../worlds/etcd/host-folder.ts';
 
 import { hostOf } from './members-world.ts';
 

@@ -17,7 +17,7 @@ import { allManifests } from '../../../activities/hosts/manifests.ts';
 import { proveStopped } from '../../../activities/hosts/pods.ts';
 import { parseStaticPod } from '../../../activities/hosts/static-pod.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { containerOf, etcdManifest, type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { containerOf, etcdManifest, type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 beforeEach(() => {

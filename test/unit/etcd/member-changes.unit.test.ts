@@ -4,8 +4,8 @@ import { disarmCorrupt } from '../../../activities/hosts/members/alarms.ts';
 import { waitEtcdHealthy } from '../../../activities/hosts/members/etcd-health.ts';
 import { addLearner, promoteLearner, removeMember } from '../../../activities/hosts/members/membership.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { type EtcdAnswers, etcdAnswers, hexIds, ids } from '../../worlds/etcdctl-answers.ts';
-import { type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { type EtcdAnswers, etcdAnswers, hexIds, ids } from '../../worlds/etcd/etcdctl-answers.ts';
+import { type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 let etcd: EtcdAnswers;

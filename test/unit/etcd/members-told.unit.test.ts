@@ -1,8 +1,8 @@
 /** What the members of etcd say of themselves and of each other, as a recovery reads it. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { etcdClusterFacts, memberStatus } from '../../../activities/hosts/members/etcd-members.ts';
-import { type EtcdAnswers, etcdAnswers, ids } from '../../worlds/etcdctl-answers.ts';
-import { type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { type EtcdAnswers, etcdAnswers, ids } from '../../worlds/etcd/etcdctl-answers.ts';
+import { type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 let etcd: EtcdAnswers;

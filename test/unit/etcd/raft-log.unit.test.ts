@@ -4,8 +4,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { opensAsDatabase, readKeys } from '../../../activities/hosts/data/bolt-keys.ts';
 import { readLogOwner, readRaftLog } from '../../../activities/hosts/data/raft-log.ts';
 import { readSurvivingData } from '../../../activities/hosts/data/survivor.ts';
-import { etcdFile } from '../../worlds/etcd-file.ts';
-import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { etcdFile } from '../../worlds/etcd/etcd-file.ts';
+import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 beforeEach(() => {

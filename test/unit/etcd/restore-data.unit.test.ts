@@ -12,7 +12,7 @@ import {
 } from '../../../activities/hosts/data/restore-data.ts';
 import type { S3Region } from '../../../activities/s3/port.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 const member = () => here.at('etcd', 'member');

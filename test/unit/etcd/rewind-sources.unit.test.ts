@@ -4,8 +4,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readRewind } from '../../../activities/hosts/data/rewind.ts';
 import type { S3Region } from '../../../activities/s3/port.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { etcdFile } from '../../worlds/etcd-file.ts';
-import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { etcdFile } from '../../worlds/etcd/etcd-file.ts';
+import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 const sha256 = 'a'.repeat(64);

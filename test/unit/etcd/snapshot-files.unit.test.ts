@@ -20,7 +20,7 @@ import { checkSnapshot, clearScratch, keptSnapshot } from '../../../activities/h
 import type { Host } from '../../../activities/hosts/host.ts';
 import type { S3Region } from '../../../activities/s3/port.ts';
 import { loadAgentSettings } from '../../../config/agent.ts';
-import { etcdFile } from '../../worlds/etcd-file.ts';
+import { etcdFile } from '../../worlds/etcd/etcd-file.ts';
 
 const { signal } = new AbortController();
 const address = { region: 'us-east-1', bucket: 'b', key: 'etcd/prod/snapshots/2026-01-01T00-00-00Z-aaaaaaaa.db' };

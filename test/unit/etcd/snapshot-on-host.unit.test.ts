@@ -16,8 +16,8 @@ import {
 } from '../../../activities/hosts/data/snapshot-files.ts';
 import type { S3Region } from '../../../activities/s3/port.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { etcdFile } from '../../worlds/etcd-file.ts';
-import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { etcdFile } from '../../worlds/etcd/etcd-file.ts';
+import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 import { record } from './members-world.ts';
 
 const { signal } = new AbortController();

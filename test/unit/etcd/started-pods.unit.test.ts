@@ -11,7 +11,7 @@ import { waitEtcdHealthy } from '../../../activities/hosts/members/etcd-health.t
 import { startPods } from '../../../activities/hosts/pods.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/host-folder.ts';
+import { etcdManifest, type HostFolder, hostFolder } from '../../worlds/etcd/host-folder.ts';
 
 let authority: KeyedCertificate;
 let leaf: KeyedCertificate;

@@ -7,7 +7,7 @@ import type { Host } from '../../../activities/hosts/host.ts';
 import { stopPods } from '../../../activities/hosts/pods.ts';
 import { loadAgentSettings } from '../../../config/agent.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { containerOf } from '../../worlds/host-folder.ts';
+import { containerOf } from '../../worlds/etcd/host-folder.ts';
 
 const { labels } = containerOf('kube-scheduler', 'RUNNING');
 

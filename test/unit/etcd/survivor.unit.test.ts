@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { endSurvivor, startSurvivor } from '../../../activities/hosts/data/survivor.ts';
 import { parseStaticPod } from '../../../activities/hosts/static-pod.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 
 let here: HostFolder;
 

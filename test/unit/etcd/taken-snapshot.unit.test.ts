@@ -10,7 +10,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 
 const recoveryId = '0f8fad5b-d9cb-469f-a165-70867728950e';
 const input = {

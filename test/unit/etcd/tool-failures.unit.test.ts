@@ -8,8 +8,8 @@ import { changeEtcd, ledFacts } from '../../../activities/hosts/members/led-etcd
 import { stopPods } from '../../../activities/hosts/pods.ts';
 import { runTool } from '../../../activities/hosts/run-tool.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { type EtcdAnswers, etcdAnswers } from '../../worlds/etcdctl-answers.ts';
-import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/host-folder.ts';
+import { type EtcdAnswers, etcdAnswers } from '../../worlds/etcd/etcdctl-answers.ts';
+import { containerOf, etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../worlds/etcd/host-folder.ts';
 import { etcdCompacting, etcdOf, names } from './members-world.ts';
 
 let here: HostFolder;

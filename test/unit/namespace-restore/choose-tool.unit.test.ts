@@ -8,8 +8,8 @@ import type { RestoreFacts, ToolFacts } from '../../../workflows/namespace-resto
 import { chooseTool } from '../../../workflows/namespace-restore/tools/choose.ts';
 import { newestReadable } from '../../../workflows/velero/newest-holding.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
-import { surveyOf } from '../../worlds/restore-survey.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
+import { surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { runSettings as settings } from '../../worlds/run-settings.ts';
 
 /** Than the backup of Velero. */

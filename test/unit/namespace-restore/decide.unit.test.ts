@@ -6,8 +6,8 @@ import type { RestoreFacts } from '../../../workflows/namespace-restore/facts.ts
 import { inputSchema } from '../../../workflows/namespace-restore/input-schema.ts';
 import { restoreName, restoreSpec } from '../../../workflows/namespace-restore/restore-object.ts';
 import type { RestoreWork } from '../../../workflows/namespace-restore/work.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
-import { samples, surveyOf } from '../../worlds/restore-survey.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
+import { samples, surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { runSettings } from '../../worlds/run-settings.ts';
 
 const now = Date.parse('2026-01-02T00:00:00Z');

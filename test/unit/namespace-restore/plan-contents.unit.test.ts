@@ -5,8 +5,8 @@ import { decide } from '../../../workflows/namespace-restore/decide.ts';
 import type { RestoreFacts } from '../../../workflows/namespace-restore/facts.ts';
 import { judgeObjects, judgeReady } from '../../../workflows/namespace-restore/judge-evidence.ts';
 import { planWaves } from '../../../workflows/namespace-restore/waves.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
-import { samples, surveyOf } from '../../worlds/restore-survey.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
+import { samples, surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { runSettings } from '../../worlds/run-settings.ts';
 
 const now = Date.parse('2026-01-02T00:00:00Z');

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import type { SnapshotSearchResult } from '../../../activities/ec2/contract.ts';
 import type { EngineShare, RestoreSurvey, SnapshotVolume } from '../../../activities/restores/contract.ts';
 import { decide } from '../../../workflows/namespace-restore/decide.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
-import { surveyOf } from '../../worlds/restore-survey.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
+import { surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { runSettings } from '../../worlds/run-settings.ts';
 
 const input = {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { wants } from '../../../contracts/notifications/contract.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { approvalNotice, endNotice } from '../../../workflows/recovery/notices.ts';
+import { approvalNotice, endNotice } from '../../../workflows/recovery/notices/notices.ts';
 
 const step = { id: 's', undo: null, expectedSeconds: 1, pointOfNoReturn: null };
 const plan: Plan = {

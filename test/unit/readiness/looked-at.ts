@@ -21,7 +21,7 @@ import { activityInputs } from '../../../worker/activity-inputs.ts';
 import { inputSchemas } from '../../../workflows/scenarios.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import type { AnsweringActivities } from '../../adapters/workflow-context.ts';
-import { SavedBackup } from '../../worlds/saved-backup.ts';
+import { SavedBackup } from '../../worlds/restores/saved-backup.ts';
 import { health } from '../cluster-backup/facts.ts';
 import { etcdOf, hostOf, names, record } from '../etcd/members-world.ts';
 import { cluster as claimFacts, volume } from '../volume-rebind/rebind-facts.ts';

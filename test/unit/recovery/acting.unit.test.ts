@@ -2,8 +2,8 @@ import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { ActorSigner } from '../../../client/server/actor-signer.ts';
 import type { Approval } from '../../../contracts/recovery/messages.ts';
-import { Acting } from '../../../workflows/recovery/acting.ts';
 import { Journal, newJournal } from '../../../workflows/recovery/journal.ts';
+import { Acting } from '../../../workflows/recovery/steering/acting.ts';
 import { runSettings } from '../../worlds/run-settings.ts';
 
 const signerOf = () =>

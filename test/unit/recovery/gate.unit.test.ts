@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Approval } from '../../../contracts/recovery/messages.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import { AbortRequested } from '../../../workflows/recovery/failure.ts';
-import { Gate } from '../../../workflows/recovery/gate.ts';
 import { Journal, newJournal } from '../../../workflows/recovery/journal.ts';
+import { Gate } from '../../../workflows/recovery/steering/gate.ts';
 
 const plan = { hash: 'a'.repeat(64), summary: 'climb', steps: [] } as unknown as Plan;
 const approval: Approval = { actor: 'jo', planHash: plan.hash, decision: 'approve' };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { answerTo, markedArguments, unmarkedArguments } from '../../../workflows/recovery/run-mark.ts';
+import { answerTo, markedArguments, unmarkedArguments } from '../../../workflows/recovery/interceptors/run-mark.ts';
 
 const run = { runId: 'r-2', firstExecutionRunId: 'r-1' };
 const input = { cluster: 'prod', left: undefined, many: [1, { b: 2, a: 1 }] };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TakenMessages } from '../../../workflows/recovery/taken-messages.ts';
+import { TakenMessages } from '../../../workflows/recovery/steering/taken-messages.ts';
 
 const singleUse = { recoveryId: 'r-1', message: 'pause', id: 'm-1' };
 

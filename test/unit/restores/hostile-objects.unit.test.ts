@@ -10,7 +10,7 @@ import { lostFields } from '../../../activities/restores/objects/created-object.
 import { mergePatchOf } from '../../../activities/restores/objects/merge-patch-of.ts';
 import { noModifiers } from '../../../activities/restores/prepared/modifiers.ts';
 import { surveyRestore } from '../../../activities/restores/survey.ts';
-import { holder, lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { holder, lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
 const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };

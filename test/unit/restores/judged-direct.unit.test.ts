@@ -5,7 +5,7 @@ import { kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { JudgeInput, PlannedObject } from '../../../activities/restores/contract.ts';
 import { judgeRestored } from '../../../activities/restores/judge.ts';
 import { resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 import { objectOf, plannedAs } from './objects-of.ts';
 
 let world: SavedBackup;

@@ -4,7 +4,7 @@ import type { JudgeInput, PlannedAction, PlannedObject } from '../../../activiti
 import { judgeRestored } from '../../../activities/restores/judge.ts';
 import { failureOf } from '../../../activities/restores/objects/judge-objects.ts';
 import type { RunMessage } from '../../../activities/velero/results.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const secret: Kind = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 const service: Kind = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };

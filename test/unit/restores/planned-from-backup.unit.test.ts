@@ -3,7 +3,7 @@ import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { PlannedObject, SurveyInput } from '../../../activities/restores/contract.ts';
 import { surveyRestore } from '../../../activities/restores/survey.ts';
 import { s3ErrorCodes } from '../../../activities/s3/translate.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const widget: Kind = { apiVersion: 'example.org/v1', kind: 'Widget', plural: 'widgets', namespaced: true };
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };

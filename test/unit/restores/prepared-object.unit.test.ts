@@ -13,7 +13,7 @@ const context: PrepareContext = {
   workflowId: 'namespace-restore/prod',
   keepNodePorts: false,
   restoreStatus: [],
-  volumes: { anew: new Set(['pv-anew']), snapshots: new Set(['pv-snap']), made: { 'pv-made': 'vol-1' } },
+  volumes: { provisioned: new Set(['pv-anew']), snapshots: new Set(['pv-snap']), made: { 'pv-made': 'vol-1' } },
 };
 
 function saved(

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
 import type { PlannedObject } from '../../../activities/restores/contract.ts';
 import { expectedOf, waitRestoredReady } from '../../../activities/restores/readiness.ts';
 import { workloadKinds } from '../../../activities/restores/workload-standing.ts';
-import { lists, SavedBackup } from '../../worlds/saved-backup.ts';
+import { lists, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
 

@@ -3,7 +3,7 @@ import type { Kind } from '../../../activities/kubernetes/kinds.ts';
 import type { PlannedObject } from '../../../activities/restores/contract.ts';
 import { putBackReplaced, removeReplaced, saveReplaced } from '../../../activities/restores/replaced.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { holder, lists, SavedBackup } from '../../worlds/saved-backup.ts';
+import { holder, lists, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const secret: Kind = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 const ref = (name: string) => ({ name, namespace: 'shop' });

@@ -7,7 +7,7 @@ import { LiveKinds } from '../../../activities/restores/objects/live-kinds.ts';
 import { namespaceStates } from '../../../activities/restores/objects/namespaces.ts';
 import { selectObjects } from '../../../activities/restores/objects/select-objects.ts';
 import { surveyRestore } from '../../../activities/restores/survey.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 import { objectOf, plannedAs, savedAs } from './objects-of.ts';
 
 const zoneLabel = 'topology.kubernetes.io/zone';

@@ -9,7 +9,7 @@ import { isKnownFormat, readPath } from '../../../activities/restores/saved/memb
 import { MemberReader } from '../../../activities/restores/saved/member-reader.ts';
 import { isTooDeep } from '../../../activities/restores/saved/nesting.ts';
 import { Spool } from '../../../activities/restores/saved/spool.ts';
-import { formatMember, tarballOf } from '../../worlds/tarball.ts';
+import { formatMember, tarballOf } from '../../worlds/restores/tarball.ts';
 import { objectOf } from './objects-of.ts';
 
 it.each([

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { tarArchives } from '../../../activities/restores/client.ts';
 import { KeptContents } from '../../../activities/restores/saved/kept-contents.ts';
 import { readTarball } from '../../../activities/restores/saved/read-tarball.ts';
-import { formatMember, type Member, tarballOf, tarEnd, tarOf } from '../../worlds/tarball.ts';
+import { formatMember, type Member, tarballOf, tarEnd, tarOf } from '../../worlds/restores/tarball.ts';
 
 const directory = tmpdir();
 

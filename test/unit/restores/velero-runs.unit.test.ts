@@ -7,7 +7,7 @@ import { settleRestores } from '../../../activities/restores/velero/settle.ts';
 import { watchRestore } from '../../../activities/restores/velero/watch.ts';
 import { veleroKinds } from '../../../activities/velero/kinds.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { holder, lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { holder, lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const secret: Kind = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 let world: SavedBackup;

@@ -5,7 +5,7 @@ import { openSaved } from '../../../activities/restores/saved/open-saved.ts';
 import { findBackup } from '../../../activities/restores/velero/find-backup.ts';
 import { veleroKinds } from '../../../activities/velero/kinds.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { lists, place, SavedBackup } from '../../worlds/saved-backup.ts';
+import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
 const wanted = { backup: 'latest', namespaces: null } as const;

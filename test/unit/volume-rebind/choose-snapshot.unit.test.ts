@@ -227,7 +227,7 @@ describe('the snapshot is', () => {
     [
       'whose the equally good ones are',
       [candidate('a', tagged), candidate('b', { ...tagged, clusters: ['x', 'y'] })],
-      'a (no cluster told), b (x, y)',
+      'a (no cluster named), b (x, y)',
     ],
   ])('told with %s', (_what, candidates, words) => {
     const context = { claim: 'production/data', snapshotId: null, clusterNames: ['prod'], life: unknownLife };

@@ -110,7 +110,7 @@ describe('the living volume', () => {
     const other = searched(living('vol-01', { tags: { CSIVolumeName: 'pvc-2' } }));
     const change: Change = { ...withoutPv(generated), ...other, ec2Volume: alive, volumeIdBasis: 'saved definition' };
     const { reason, draft } = proceeding(change);
-    expect(reason).toMatch(/^nothing tells which volume it was; snap-1/);
+    expect(reason).toMatch(/^there is no record of which volume it was; snap-1/);
     expect(draft.warnings.join()).toContain('vol-01 (created');
     expect(proceeding(change, { force: true }).reason).toMatch(/^EC2 says that vol-01 is available/);
   });
@@ -178,7 +178,11 @@ describe('a snapshot', () => {
       /, which the definition saved earlier names; snap-1/,
     ],
     ['another snapshot', { volumeIdBasis: 'snapshot' }, /, which a snapshot of the claim names; snap-1/],
-    ['nothing', { ec2Volume: null, volumeIdBasis: null, seen: gone }, /^nothing tells which volume it was; snap-1/],
+    [
+      'nothing',
+      { ec2Volume: null, volumeIdBasis: null, seen: gone },
+      /^there is no record of which volume it was; snap-1/,
+    ],
   ])('is restored for a lost volume that %s names, and the reason says so', (_what, change, reason) => {
     expect(proceeding(change).reason).toMatch(reason);
   });

@@ -16,8 +16,8 @@ import type { VeleroHealth } from '../../../activities/velero/contract.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { health } from '../../unit/cluster-backup/facts.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
-import { nightlyBackup } from '../../worlds/nightly-backup.ts';
-import { surveyOf } from '../../worlds/restore-survey.ts';
+import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
+import { surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 
 let bundle: WorkflowBundle;

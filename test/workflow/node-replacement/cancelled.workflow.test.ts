@@ -8,7 +8,7 @@ import {
   type Node,
   outOfService,
 } from '../../../activities/nodes/node-objects.ts';
-import { FakeFleet, suspendedBefore } from '../../worlds/fake-fleet.ts';
+import { FakeFleet, suspendedBefore } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';
 
 /** The recovery is cancelled in the nth call of that activity. */

@@ -1,7 +1,7 @@
 /** Five hundred dead nodes: what the workflow must carry, and what its activities ask of AWS and of Kubernetes. */
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
-import { FakeFleet, suspendedBefore } from '../../worlds/fake-fleet.ts';
+import { FakeFleet, suspendedBefore } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, type RunSize, runSizes } from './replacement-ground.ts';
 
 /** Living ones beside the dead. */

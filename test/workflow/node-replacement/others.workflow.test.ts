@@ -2,7 +2,7 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
-import { FakeFleet } from '../../worlds/fake-fleet.ts';
+import { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';
 
 const group = 'workers-a';

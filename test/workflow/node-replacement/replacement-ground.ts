@@ -11,7 +11,7 @@ import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts'
 import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
 import type { nodeReplacement } from '../../../workflows/node-replacement/workflow.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
-import type { FakeFleet } from '../../worlds/fake-fleet.ts';
+import type { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 
 export type StartedReplacement = WorkflowHandleWithFirstExecutionRunId<typeof nodeReplacement>;
 

@@ -88,7 +88,7 @@ function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
   const clusters = new Set(equals.map((candidate) => candidate.clusters.join('+')));
   if (clusters.size > 1) {
     const listed = equals.map(
-      ({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster told'})`,
+      ({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster named'})`,
     );
     return refused('snapshot-ambiguous', `equally good snapshots of different clusters: ${listed.join(', ')}`);
   }

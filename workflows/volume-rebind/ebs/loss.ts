@@ -11,7 +11,7 @@ export type Loss =
  * alive, whatever its claim looks like. `zone` is the one that the cluster knows for the volume.
  */
 export function judgeLoss(volume: VolumeFacts | null, zone: string | null): Loss {
-  if (volume === null) return { kind: 'unknown', basis: 'nothing tells which volume it was' };
+  if (volume === null) return { kind: 'unknown', basis: 'there is no record of which volume it was' };
   const { volumeId, state, vantage } = volume;
   const where = `account ${vantage.accountId}, ${vantage.region}`;
   switch (state) {

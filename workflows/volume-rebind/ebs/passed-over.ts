@@ -68,7 +68,7 @@ function notTaken(
     })),
     ...shared.filter(concerns).map((one) => ({
       snapshotId: one.snapshotId,
-      why: `account ${one.ownerAccountId} shares ${one.snapshotId} of ${timeOf(one)}, and whose volume it is of is not told`,
+      why: `account ${one.ownerAccountId} shares ${one.snapshotId} of ${timeOf(one)}, and there is no record of whose volume it is`,
       next: `If it is of this claim: ${copyAdvice(one, region, region)}`,
       loses: false,
     })),

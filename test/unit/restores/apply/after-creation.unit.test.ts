@@ -13,7 +13,7 @@ import { definitionResource } from '../../../../activities/restores/objects/defi
 import type { Code } from '../../../../errors/codes.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
-import { holder, lists, place, SavedBackup } from '../../../worlds/saved-backup.ts';
+import { holder, lists, place, SavedBackup } from '../../../worlds/restores/saved-backup.ts';
 import { failingWith, objectOf, plannedAs, savedAs } from '../objects-of.ts';
 
 const annotations = { 'rekindle.io/recovery': holder.recoveryId };

@@ -5,7 +5,7 @@ import { takeBackCreated } from '../../../../activities/restores/apply/take-back
 import type { AppliedObject, ApplyInput, PlannedObject } from '../../../../activities/restores/contract.ts';
 import { readList } from '../../../../activities/restores/stored-list.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
-import { lists, place, SavedBackup } from '../../../worlds/saved-backup.ts';
+import { lists, place, SavedBackup } from '../../../worlds/restores/saved-backup.ts';
 
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
 const ref = (name: string) => ({ name, namespace: 'shop' });

@@ -10,7 +10,7 @@ import { noModifiers } from '../../../../activities/restores/prepared/modifiers.
 import { noVolumes } from '../../../../activities/restores/prepared/volumes.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
-import { holder } from '../../../worlds/saved-backup.ts';
+import { holder } from '../../../worlds/restores/saved-backup.ts';
 
 const secret: Kind = { ...kinds.configMap, kind: 'Secret', plural: 'secrets' };
 

@@ -1,0 +1,78 @@
+import { writeFileSync } from 'node:fs';
+import type { Info } from '@temporalio/activity';
+import type { Client } from '@temporalio/client';
+import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { onWrite } from './answered-writes.ts';
+import type { CrashOrder } from './crash-order.ts';
+
+/** How often the history is asked whether the completion is recorded, milliseconds. */
+const lookMs = 5;
+
+/** Kills this very process with SIGKILL as ordered, and cancels the run in the activity that the order names. */
+export function crashInterceptor(order: CrashOrder, connect: () => Promise<Client>): ActivityInterceptorsFactory {
+  const calls = new Set<string>();
+  const [cancelIn, cancelledCall = '1'] = order.cancelIn?.split('#') ?? [];
+  const cancellable = new Set<string>();
+  return ({ info, cancelled }) => ({
+    inbound: {
+      async execute(input, next) {
+        if (!isStruck(order.workflowId, info.workflowExecution?.workflowId ?? '')) return next(input);
+        if (info.activityType === cancelIn && cancellable.add(info.activityId).size >= Number(cancelledCall)) {
+          await (await connect()).workflow.getHandle(order.workflowId).cancel();
+          await cancelled;
+        }
+        if (info.activityType !== order.activity) return next(input);
+        if (order.point === 'denied' && isFirst(order)) throw new RekindleError('forbidden', 'denied by the matrix');
+        calls.add(info.activityId);
+        if (calls.size !== order.call) return next(input);
+        if (order.point === 'before') die(order);
+        if (order.point === 'writing') onWrite(new RegExp(order.write ?? ''), () => die(order));
+        const result = await next(input);
+        if (order.point === 'effect') die(order);
+        if (order.point === 'after') void onceRecorded(info, connect).then(() => die(order));
+        return result;
+      },
+    },
+  });
+}
+
+function isStruck(ordered: string, workflowId: string): boolean {
+  return ordered.endsWith('*') ? workflowId.startsWith(ordered.slice(0, -1)) : workflowId === ordered;
+}
+
+/** Whether no process has carried out this order before. */
+function isFirst({ marker }: CrashOrder): boolean {
+  try {
+    writeFileSync(marker, '', { flag: 'wx' });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function die(order: CrashOrder): void {
+  if (isFirst(order)) process.kill(process.pid, 'SIGKILL');
+}
+
+/** Resolves when Temporal has recorded the completion of the activity. */
+export async function onceRecorded(info: Info, connect: () => Promise<Client>): Promise<void> {
+  const client = await connect();
+  while (!(await completionRecorded(client, info))) await new Promise((resolve) => setTimeout(resolve, lookMs));
+}
+
+/** Whether Temporal has recorded the completion of the activity. */
+export async function completionRecorded(client: Client, info: Info): Promise<boolean> {
+  const { events } = await client.workflow
+    .getHandle(info.workflowExecution?.workflowId ?? '', info.workflowExecution?.runId)
+    .fetchHistory();
+  const scheduled = events?.find(
+    ({ activityTaskScheduledEventAttributes: found }) => found?.activityId === info.activityId,
+  );
+  return (
+    events?.some(
+      ({ activityTaskCompletedEventAttributes: found }) =>
+        scheduled !== undefined && String(found?.scheduledEventId) === String(scheduled.eventId),
+    ) ?? false
+  );
+}
