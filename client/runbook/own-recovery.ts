@@ -1,7 +1,8 @@
-import type { NamedCluster } from './named-cluster.ts';
-import { codeBlock, inCode } from './procedure.ts';
-import { etcdHosts } from './procedures/etcd-hosts.ts';
-import { quote } from './shell-quote.ts';
+import { etcdHosts } from '../../workflows/etcd/by-hand.ts';
+import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
+import { inCode } from '../../workflows/runbook/by-hand/procedure.ts';
+import { quote } from '../../workflows/runbook/by-hand/shell-quote.ts';
+import { codeBlock } from './render-procedure.ts';
 
 /** How Rekindle and its Temporal come back. */
 export function ownRecovery(cluster: NamedCluster): string {

@@ -1,6 +1,6 @@
 import { markdown } from '../../contracts/shown-text.ts';
-import type { NamedCluster } from './named-cluster.ts';
-import { cell } from './procedure.ts';
+import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
+import { cell } from '../../workflows/runbook/by-hand/procedure.ts';
 
 /** Whom to call, and when the next one. */
 export function contacts({ name, inventory, facts }: NamedCluster): string {

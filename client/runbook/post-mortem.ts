@@ -1,5 +1,5 @@
 import { markdown } from '../../contracts/shown-text.ts';
-import type { NamedCluster } from './named-cluster.ts';
+import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
 import { duration } from './people.ts';
 
 /** To be filled after a recovery by hand; Rekindle's own reports bring theirs along. */

@@ -1,6 +1,6 @@
-import type { NamedCluster } from './named-cluster.ts';
-import { codeBlock } from './procedure.ts';
-import { quote } from './shell-quote.ts';
+import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
+import { quote } from '../../workflows/runbook/by-hand/shell-quote.ts';
+import { codeBlock } from './render-procedure.ts';
 
 /** What must be in place before any command of the runbook is typed. */
 export function preparation({ aws, kubectl, facts }: NamedCluster): string {

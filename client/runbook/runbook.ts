@@ -1,14 +1,15 @@
 import type { Inventory } from '../../config/schema.ts';
 import { markdown, shownText } from '../../contracts/shown-text.ts';
+import { type NamedCluster, namedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
+import type { Procedure } from '../../workflows/runbook/by-hand/procedure.ts';
 import { scenarios } from '../../workflows/scenarios.ts';
 import { type LivePlans, livePlans } from './live-plans.ts';
-import { type NamedCluster, namedCluster } from './named-cluster.ts';
 import { ownRecovery } from './own-recovery.ts';
 import { contacts, priorities } from './people.ts';
 import { postMortem } from './post-mortem.ts';
 import { preparation } from './preparation.ts';
-import { type Procedure, renderProcedure } from './procedure.ts';
 import { procedures } from './procedures.ts';
+import { renderProcedure } from './render-procedure.ts';
 import { verification } from './verification.ts';
 
 export interface RunbookSource {

@@ -1,7 +1,8 @@
 import type { ConsistencyCheck } from '../../config/schema.ts';
-import type { NamedCluster } from './named-cluster.ts';
-import { codeBlock, inCode } from './procedure.ts';
-import { quote, quoted } from './shell-quote.ts';
+import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
+import { inCode } from '../../workflows/runbook/by-hand/procedure.ts';
+import { quote, quoted } from '../../workflows/runbook/by-hand/shell-quote.ts';
+import { codeBlock } from './render-procedure.ts';
 
 /** What must be true before anybody says “recovered”. */
 export function verification(cluster: NamedCluster): string {

@@ -18,8 +18,8 @@ export function decisions(): string[] {
 
 const isWhole = (name: string) => whole.some((folder) => name.startsWith(`${folder}/`));
 
-/** Loaded once for all mutants, by `scenarios.ts` (`bundle.ts`): the tests of the catalogue hold them. And the wiring of each workflow. */
-const ofCatalogue = /\/(contract|input-schema|scenarios|workflow)\.ts$/;
+/** Loaded once for all mutants, by `scenarios.ts` and `procedures.ts` (`bundle.ts`): the tests of the catalogue hold them. And the wiring of each workflow. */
+const ofCatalogue = /\/(by-hand|contract|input-schema|scenarios|workflow)\.ts$/;
 const waits = /\bawait\b|from '@temporalio\/workflow'|\/proxies\.ts'/;
 
 function decides(name: string): boolean {

@@ -21,9 +21,12 @@ function isBuiltin(target: string): boolean {
   return target.startsWith('node:') || builtinModules.includes(target);
 }
 
+/** What a person does without Rekindle lies beside the steps that it mirrors. The runbook writes it for the clusters of the inventory. */
+const byHand = /^workflows\/.+\/by-hand(\/[^/]+)?\.ts$/;
+
 /** Modules of `workflows/` that no workflow may reach: what they bring along is not for workflow code. */
 function isForClients(path: string): boolean {
-  return /(^|\/)input-schema\.ts$|^workflows\/scenarios\.ts$/.test(path);
+  return /(^|\/)input-schema\.ts$|^workflows\/scenarios\.ts$/.test(path) || byHand.test(path);
 }
 
 const isWorkflow = (path: string) => /^workflows\/[^/]+\/workflow\.ts$/.test(path);
@@ -73,7 +76,8 @@ const areas: Rule = (files) =>
     eachImport(
       files,
       (path) => area(path) === from,
-      (imported) => {
+      (imported, path) => {
+        if (byHand.test(path) && imported.target === 'config/schema.ts' && !imported.runtime) return false;
         const to = area(imported.target);
         if (!isFile(imported) || to === from) return false;
         const allowed = allowedAreas[from][to];
@@ -92,8 +96,12 @@ const contractsOnly: Rule = (files) =>
   eachImport(
     files,
     (path) => area(path) === 'client',
-    (imported) => area(imported.target) === 'workflows' && imported.runtime && !contracts.test(imported.target),
-    'of workflows/ only contracts and schemas exist outside of a workflow; import the type',
+    (imported) =>
+      area(imported.target) === 'workflows' &&
+      imported.runtime &&
+      !contracts.test(imported.target) &&
+      !byHand.test(imported.target),
+    'of workflows/ only contracts, schemas and procedures by hand exist outside of a workflow; import the type',
   );
 
 const workerCommand: Rule = (files) =>

@@ -19,6 +19,8 @@ const breaches: Readonly<Record<keyof typeof importRules, readonly (readonly [pa
     ['workflows/volume-rebind/workflow.ts', "import { type X } from '../../activities/ec2/contract.ts';"],
     ['activities/ec2/client.ts', "import type { X } from '../../worker/wiring.ts';"],
     ['activities/ec2/a.ts', "import type { Input } from '../../workflows/volume-rebind/contract.ts';"],
+    ['workflows/a/decide.ts', "import type { Inventory } from '../../config/schema.ts';"],
+    ['workflows/a/by-hand.ts', "import { inventorySchema } from '../../config/schema.ts';"],
     ['config/a.ts', "import { scenarios } from '../workflows/scenarios.ts';"],
     ['temporal/a.ts', "import type { Input } from '../workflows/volume-rebind/contract.ts';"],
     ['contracts/a.ts', "import { code } from '../errors/codes.ts';"],
@@ -37,6 +39,7 @@ const breaches: Readonly<Record<keyof typeof importRules, readonly (readonly [pa
     ['workflows/a/workflow.ts', "import { EC2Client } from '@aws-sdk/client-ec2';"],
     ['workflows/a/workflow.ts', "export const load = () => import('./later.ts');"],
     ['workflows/a/workflow.ts', "import { inputSchema } from './input-schema.ts';"],
+    ['workflows/a/workflow.ts', "import { procedure } from './by-hand.ts';"],
     ['workflows/a/workflow.ts', "import { scenarios } from '../scenarios.ts';"],
   ],
   vendors: [

@@ -11,7 +11,7 @@ const otherWorkflowFolders: readonly string[] = [
 
 /** What is in every scenario's folder. */
 export const scenarioFiles: readonly string[] = [
-  ...['README.md', 'contract.ts', 'input-schema.ts', 'workflow.ts'],
+  ...['README.md', 'contract.ts', 'input-schema.ts', 'workflow.ts', 'by-hand.ts'],
   ...['facts.ts', 'assess.ts', 'decide.ts'],
   ...['work.ts', 'steps.ts', 'verify.ts'],
 ];
@@ -44,8 +44,6 @@ export function missingOfScenarios(
         const test = new RegExp(`^test/${kind}/${slug}/.*\\.${project}\\.test\\.ts$`);
         if (!paths.some((path) => test.test(path))) missing.push(`test/${kind}/${slug}/ has no ${kind} test`);
       }
-      const procedure = `client/runbook/procedures/${slug}.ts`;
-      if (!present.has(procedure)) missing.push(`${procedure} is missing`);
       if (!present.has(`test/matrix/${slug}.ts`)) missing.push(`test/matrix/${slug}.ts is missing`);
       if (!tableRows(readme).some((row) => row.includes(`workflows/${slug}/README.md`))) {
         missing.push(`README.md has no row of a table that links workflows/${slug}/README.md`);

@@ -32,7 +32,6 @@ describe('the check of scenarios', () => {
     'test/unit/volume-rebind/decide.unit.test.ts',
     'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
     'test/matrix/volume-rebind.ts',
-    'client/runbook/procedures/volume-rebind.ts',
   ];
   const readme = '| [volume-rebind](workflows/volume-rebind/README.md) | a lost volume |';
   const catalogue = ['volume-rebind'];

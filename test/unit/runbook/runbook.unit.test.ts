@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { fromMarkdown } from '../../../client/pages/from-markdown.ts';
 import { html } from '../../../client/pages/html.ts';
-import { namedCluster } from '../../../client/runbook/named-cluster.ts';
-import { startCommand } from '../../../client/runbook/procedure.ts';
 import { procedures } from '../../../client/runbook/procedures.ts';
+import { startCommand } from '../../../client/runbook/render-procedure.ts';
 import { makeRunbook } from '../../../client/runbook/runbook.ts';
 import { parseInventory } from '../../../config/load.ts';
+import { namedCluster } from '../../../workflows/runbook/by-hand/named-cluster.ts';
 import { scenarios } from '../../../workflows/scenarios.ts';
 
 const inventory = parseInventory(

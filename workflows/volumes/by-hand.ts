@@ -1,6 +1,6 @@
-import { clusterTags } from '../../../contracts/cluster-tags.ts';
-import type { NamedCluster } from '../named-cluster.ts';
-import type { Step } from '../procedure.ts';
+import { clusterTags } from '../../contracts/cluster-tags.ts';
+import type { NamedCluster } from '../runbook/by-hand/named-cluster.ts';
+import type { Step } from '../runbook/by-hand/procedure.ts';
 
 /** Commands that `volume-rebind` and a restore into another cluster share. They read the variables NAMESPACE, CLAIM, SNAPSHOT, ZONE, SIZE. */
 export function makeVolume({ aws, name }: Pick<NamedCluster, 'aws' | 'name'>): Step {

@@ -1,4 +1,4 @@
-import type { Procedure } from '../procedure.ts';
+import type { Procedure } from '../runbook/by-hand/procedure.ts';
 
 export const procedure: Procedure = {
   repairs: false,

@@ -1,5 +1,5 @@
-import type { NamedCluster } from '../named-cluster.ts';
-import type { ByHand, Procedure, Start } from '../procedure.ts';
+import type { NamedCluster } from '../runbook/by-hand/named-cluster.ts';
+import type { ByHand, Procedure, Start } from '../runbook/by-hand/procedure.ts';
 
 export const procedure: Procedure = {
   repairs: true,

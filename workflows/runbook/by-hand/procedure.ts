@@ -1,7 +1,5 @@
-import { markdown } from '../../contracts/shown-text.ts';
-import type { StartableScenario } from '../../workflows/scenarios.ts';
+import { markdown } from '../../../contracts/shown-text.ts';
 import type { NamedCluster } from './named-cluster.ts';
-import { quote } from './shell-quote.ts';
 
 /** One step that a person does: what it is for, the commands for bash, and what to see before going on. Texts are Markdown. */
 export interface Step {
@@ -35,48 +33,6 @@ export interface Procedure {
   symptom(cluster: NamedCluster): string;
   starts(cluster: NamedCluster): readonly Start[];
   byHand(cluster: NamedCluster): readonly ByHand[];
-}
-
-export function startCommand(slug: string, { cluster, input }: Start): string {
-  const given = Object.keys(input).length === 0 ? '' : ` --input ${quote(JSON.stringify(input))}`;
-  return `npx rekindle start ${slug} --cluster ${quote(cluster)}${given} --wait`;
-}
-
-export function renderProcedure(
-  { slug, summary }: Pick<StartableScenario, 'slug' | 'summary'>,
-  procedure: Procedure,
-  cluster: NamedCluster,
-): string {
-  const starts = procedure.starts(cluster);
-  return [
-    `## ${slug}`,
-    `${summary}.`,
-    `**${procedure.repairs ? 'How to recognise it' : 'When'}.** ${procedure.symptom(cluster)}`,
-    ...(starts.length === 0 ? [] : ['### With Rekindle']),
-    ...starts.flatMap((start) => [`${start.when}:`, codeBlock(startCommand(slug, start))]),
-    ...procedure
-      .byHand(cluster)
-      .flatMap(({ title, before, steps }) => [
-        `### By hand: ${title}`,
-        ...(before === undefined ? [] : [before]),
-        ...steps.flatMap(renderStep),
-      ]),
-  ].join('\n\n');
-}
-
-function renderStep({ what, commands, note }: Step, index: number): string[] {
-  return [
-    `**${index + 1}. ${what}**`,
-    ...(commands === undefined ? [] : commands.trim().split('\n\n').map(codeBlock)),
-    ...(note === undefined ? [] : [note]),
-  ];
-}
-
-/** A block of commands, fenced by more backticks than it holds. */
-export function codeBlock(commands: string): string {
-  const longest = Math.max(2, ...(commands.match(/`+/g) ?? []).map(({ length }) => length));
-  const fence = '`'.repeat(longest + 1);
-  return `${fence}bash\n${commands.trim()}\n${fence}`;
 }
 
 /** Names within a sentence: `` `a`, `b` ``, or what stands for none. */

@@ -1,6 +1,6 @@
-import type { NamedCluster } from '../named-cluster.ts';
-import { type ByHand, listed, type Procedure } from '../procedure.ts';
-import { makeClaim, makeVolume } from './lost-volume.ts';
+import type { NamedCluster } from '../runbook/by-hand/named-cluster.ts';
+import { type ByHand, listed, type Procedure } from '../runbook/by-hand/procedure.ts';
+import { makeClaim, makeVolume } from '../volumes/by-hand.ts';
 
 export const procedure: Procedure = {
   repairs: true,

@@ -1,5 +1,5 @@
-import type { ByHand } from '../procedure.ts';
-import { type EtcdHost, lookAtMembers, parked, startPods, stopPods } from './etcd-hosts.ts';
+import { type EtcdHost, lookAtMembers, parked, startPods, stopPods } from '../../etcd/by-hand.ts';
+import type { ByHand } from '../../runbook/by-hand/procedure.ts';
 
 const clients = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 

@@ -1,7 +1,7 @@
-import { type NamedCluster, otherClusters } from '../named-cluster.ts';
-import { type ByHand, inCode, type Procedure, type Step } from '../procedure.ts';
-import { quote } from '../shell-quote.ts';
-import { makeClaim, makeVolume } from './lost-volume.ts';
+import { type NamedCluster, otherClusters } from '../runbook/by-hand/named-cluster.ts';
+import { type ByHand, inCode, type Procedure, type Step } from '../runbook/by-hand/procedure.ts';
+import { quote } from '../runbook/by-hand/shell-quote.ts';
+import { makeClaim, makeVolume } from '../volumes/by-hand.ts';
 
 /** Each takes two pages; into any further cluster it goes the same way. */
 const mostTargets = 3;

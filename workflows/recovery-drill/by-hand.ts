@@ -1,5 +1,5 @@
-import { otherClusters } from '../named-cluster.ts';
-import { inCode, type Procedure } from '../procedure.ts';
+import { otherClusters } from '../runbook/by-hand/named-cluster.ts';
+import { inCode, type Procedure } from '../runbook/by-hand/procedure.ts';
 
 export const procedure: Procedure = {
   repairs: false,

@@ -1,7 +1,4 @@
 import { snapshotPrefix } from '../../../contracts/etcd-snapshots.ts';
-import type { NamedCluster } from '../named-cluster.ts';
-import type { ByHand, Step } from '../procedure.ts';
-import { quote } from '../shell-quote.ts';
 import {
   type EtcdHost,
   etcdHosts,
@@ -12,7 +9,10 @@ import {
   startPods,
   stopPods,
   url,
-} from './etcd-hosts.ts';
+} from '../../etcd/by-hand.ts';
+import type { NamedCluster } from '../../runbook/by-hand/named-cluster.ts';
+import type { ByHand, Step } from '../../runbook/by-hand/procedure.ts';
+import { quote } from '../../runbook/by-hand/shell-quote.ts';
 
 const clients = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 const file = '/var/tmp/etcd-snapshot.db';

@@ -1,8 +1,8 @@
-import type { NamedCluster } from '../named-cluster.ts';
-import type { ByHand, Procedure, Start } from '../procedure.ts';
-import { etcdHosts } from './etcd-hosts.ts';
-import { replaceMember } from './etcd-member.ts';
-import { restoreSnapshot } from './etcd-snapshot.ts';
+import { etcdHosts } from '../etcd/by-hand.ts';
+import type { NamedCluster } from '../runbook/by-hand/named-cluster.ts';
+import type { ByHand, Procedure, Start } from '../runbook/by-hand/procedure.ts';
+import { replaceMember } from './replace-members/by-hand.ts';
+import { restoreSnapshot } from './restore-all/by-hand.ts';
 
 export const procedure: Procedure = {
   repairs: true,
