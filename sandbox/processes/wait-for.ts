@@ -1,7 +1,7 @@
 export interface WaitOptions {
   /** Milliseconds. */
   readonly timeoutMs: number;
-  /** Milliseconds between two looks; default 50. */
+  /** Milliseconds between two looks; by default 50 at first, and up to 250 as the wait goes on. */
   readonly intervalMs?: number;
   /** Ends the wait early with an error, for example when the process that should answer has died. */
   readonly giveUp?: () => string | undefined;
@@ -16,7 +16,8 @@ export async function waitFor<T>(
   condition: () => Promise<T | undefined | false> | T | undefined | false,
   options: WaitOptions,
 ): Promise<T> {
-  const deadline = Date.now() + options.timeoutMs;
+  const began = Date.now();
+  const deadline = began + options.timeoutMs;
   let last: unknown;
   for (;;) {
     try {
@@ -31,6 +32,8 @@ export async function waitFor<T>(
       const hint = last instanceof Error ? ` (${last.message})` : '';
       throw new Error(`${what}: not within ${options.timeoutMs} ms${hint}`, { cause: last });
     }
-    await new Promise((resolve) => setTimeout(resolve, options.intervalMs ?? 50));
+    // Looks take the processor from what is awaited; a tenth of the time so far is little to be late by.
+    const pauseMs = options.intervalMs ?? Math.min(250, Math.max(50, (Date.now() - began) / 10));
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }

@@ -1,5 +1,6 @@
 import { inputOf } from '../worlds/claim-world.ts';
 import { type BenchGround, median, removeWorlds } from './bench-ground.ts';
+import { secondsBetweenActivities } from './between-activities.ts';
 import { runPlainProgram } from './plain-run.ts';
 
 export interface OneRecovery {
@@ -7,6 +8,8 @@ export interface OneRecovery {
   /** Medians, seconds. */
   readonly rekindleSeconds: number;
   readonly plainSeconds: number;
+  /** Of Rekindle's seconds, those in which no activity ran. */
+  readonly betweenSeconds: number;
   /** Medians over the recoveries of the rounds. */
   readonly events: number;
   readonly historyBytes: number;
@@ -17,6 +20,7 @@ export interface OneRecovery {
 export async function measureOne(ground: BenchGround, rounds: number): Promise<OneRecovery> {
   const rekindle: number[] = [];
   const plain: number[] = [];
+  const between: number[] = [];
   const events: number[] = [];
   const bytes: number[] = [];
   const activities: number[] = [];
@@ -39,6 +43,7 @@ export async function measureOne(ground: BenchGround, rounds: number): Promise<O
     if (round > 0) {
       rekindle.push(elapsed);
       plain.push(seconds);
+      between.push(secondsBetweenActivities({ events: history ?? [] }));
       events.push(historyLength);
       bytes.push(historySize ?? 0);
       activities.push(history?.filter((event) => event.activityTaskScheduledEventAttributes).length ?? 0);
@@ -49,6 +54,7 @@ export async function measureOne(ground: BenchGround, rounds: number): Promise<O
     rounds,
     rekindleSeconds: median(rekindle),
     plainSeconds: median(plain),
+    betweenSeconds: median(between),
     events: median(events),
     historyBytes: median(bytes),
     activities: median(activities),

@@ -28,6 +28,7 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
             ratio(one.rekindleSeconds, one.plainSeconds, 2),
             '<= 1.05',
           ),
+          row("of Rekindle's time, between activities: Temporal's own steps", `${one.betweenSeconds.toFixed(2)} s`, ''),
           row('events of a recovery', `${one.events} for ${one.activities} activities`, ''),
           row('history of a recovery', `${(one.historyBytes / 1024).toFixed(0)} KiB`, ''),
         ]),
@@ -52,6 +53,13 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
             `${many.count} volumes lost at once, Rekindle : plain program one after another`,
             ratio(many.rekindleSeconds, many.plainSeconds, 3),
             '<= 0.05',
+          ),
+          row(
+            'processor time meanwhile: worker, Temporal, control plane, stand-ins of AWS and nodes',
+            [many.used.worker, many.used.temporal, many.used.controlPlane, many.used.standIns]
+              .map((ms) => seconds(ms / 1000))
+              .join(', '),
+            '',
           ),
           '',
           `The plain program's ${seconds(many.plainSeconds)} are the mean of ${many.plainSample} recoveries times ${many.count}.`,

@@ -73,7 +73,7 @@ export async function progressUntil(
         last = await handle.query(progressQuery);
         return fits(last) && last;
       },
-      { timeoutMs, intervalMs: 25 },
+      { timeoutMs, intervalMs: 100 },
     );
   } catch (error) {
     throw new Error(`${error instanceof Error ? error.message : error}\n${last ? whereItStands(last) : 'no answer'}`, {

@@ -22,7 +22,7 @@ import {
 } from '../../worlds/restores/restore-world.ts';
 import { seedBackup } from '../../worlds/restores/seeded-backup.ts';
 import type { BenchGround } from '../bench-ground.ts';
-import { type ProcessorTime, processorTime } from './processor-time.ts';
+import { type ProcessorTime, watchProcessorTime } from '../processor-time.ts';
 
 /** So many requests are under way while the API server's own rate is measured: more do not make it faster here. */
 const requestsAtOnce = 64;
@@ -109,12 +109,11 @@ export async function openRestoreBench(
     async byRekindle() {
       await remove();
       const input = { cluster: 'prod', backup: namespace, namespaces: [namespace], approval: 'automatic' } as const;
-      const [since, before] = [Date.now(), processorTime(ground)];
+      const [since, usedSince] = [Date.now(), watchProcessorTime(ground)];
       const handle = await ground.start(workflowType, workflowId(input), { ...input, engine: 'direct' });
       const result = await resultOf(handle, patience.timeoutMs);
       const whole = (Date.now() - since) / 1000;
-      const after = processorTime(ground);
-      const used = { worker: after.worker - before.worker, controlPlane: after.controlPlane - before.controlPlane };
+      const used = usedSince();
       if (result.status !== 'recovered') throw new Error(`the run ended ${JSON.stringify(result)}`);
       await demand();
       const { steps }: Report = await handle.query(reportQuery);

@@ -1,6 +1,6 @@
 /** What more workers bring, and what open recoveries cost one of them. Real volume rebinds, each proved afterwards. */
+
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { tsToMs } from '@temporalio/common/lib/time.js';
 import { Recoveries } from '../../../client/recoveries.ts';
@@ -12,6 +12,7 @@ import { inputOf, workflowIdOf } from '../../worlds/claim-world.ts';
 import type { StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
 import { type BenchGround, openBenchGround, removeWorlds } from '../bench-ground.ts';
 import { peakResidentBytes } from '../etcd-restore/memory.ts';
+import { usedByAll } from '../processor-time.ts';
 
 export interface ScaleOptions {
   readonly workers: readonly number[];
@@ -107,10 +108,8 @@ async function queueingOf(handle: StartedRecovery): Promise<(number | null)[]> {
   });
 }
 
-/** `utime` and `stime` of proc(5), which count hundredths of a second. */
 function cpuSeconds(workers: readonly WorkerProcess[]): number {
-  const ticks = workers.flatMap(({ pid }) => readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13, 15));
-  return ticks.reduce((sum, one) => sum + Number(one), 0) / 100;
+  return usedByAll(workers.map(({ pid }) => pid)) / 1000;
 }
 
 function peakMemory(workers: readonly WorkerProcess[]): string {
