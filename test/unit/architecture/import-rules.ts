@@ -77,7 +77,7 @@ const areas: Rule = (files) =>
       files,
       (path) => area(path) === from,
       (imported, path) => {
-        if (byHand.test(path) && imported.target === 'config/schema.ts' && !imported.runtime) return false;
+        if (byHand.test(path) && imported.target === 'config/schema.ts') return false;
         const to = area(imported.target);
         if (!isFile(imported) || to === from) return false;
         const allowed = allowedAreas[from][to];

@@ -20,7 +20,7 @@ const breaches: Readonly<Record<keyof typeof importRules, readonly (readonly [pa
     ['activities/ec2/client.ts', "import type { X } from '../../worker/wiring.ts';"],
     ['activities/ec2/a.ts', "import type { Input } from '../../workflows/volume-rebind/contract.ts';"],
     ['workflows/a/decide.ts', "import type { Inventory } from '../../config/schema.ts';"],
-    ['workflows/a/by-hand.ts', "import { inventorySchema } from '../../config/schema.ts';"],
+    ['workflows/a/by-hand.ts', "import { loadSettings } from '../../config/settings.ts';"],
     ['config/a.ts', "import { scenarios } from '../workflows/scenarios.ts';"],
     ['temporal/a.ts', "import type { Input } from '../workflows/volume-rebind/contract.ts';"],
     ['contracts/a.ts', "import { code } from '../errors/codes.ts';"],

@@ -98,9 +98,17 @@ export function readRepositoryFile(path: string): string {
   return readFileSync(join(repositoryRoot, path), 'utf8');
 }
 
+/** Parsing all of them takes seconds, and the tests of one thread share this module. By text, so that a watching run sees a change. */
+const parsed = new Map<string, { readonly text: string; readonly source: SourceFile }>();
+
 /** Every TypeScript and JavaScript module of the repository. */
 export function repositorySources(): SourceFile[] {
   return repositoryPaths()
     .filter((path) => /\.(ts|js|cjs|mjs)$/.test(path))
-    .map((path) => parseSource(path, readRepositoryFile(path)));
+    .map((path) => {
+      const [text, known] = [readRepositoryFile(path), parsed.get(path)];
+      const source = known?.text === text ? known.source : parseSource(path, text);
+      parsed.set(path, { text, source });
+      return source;
+    });
 }

@@ -9,5 +9,5 @@ it('counts the time before, between and after activities, and none while two ove
     ...(startedEventId && { activityTaskCompletedEventAttributes: { startedEventId } }),
   });
   const events = [at(100), at(101), at(102), at(103, 3), at(105, 2), at(107), at(108, 6), at(112)];
-  expect(secondsBetweenActivities({ events } as RecordedHistory)).toBe(1 + 2 + 4);
+  expect(secondsBetweenActivities({ events } as unknown as RecordedHistory)).toBe(1 + 2 + 4);
 });
