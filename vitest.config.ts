@@ -1,5 +1,6 @@
-import { defineConfig } from 'vitest/config';
+import { defaultExclude, defineConfig } from 'vitest/config';
 import { AlternateProjects } from './test/alternate-projects.ts';
+import { longFiles } from './test/matrix/long-files.ts';
 
 /**
  * Five kinds of tests, distinguished by file name:
@@ -16,7 +17,10 @@ const onSharedParts = { pool: 'forks', maxWorkers: 3, sequence: { groupOrder: 1 
 const patient = { expect: { poll: { timeout: 60_000, interval: 200 } } } as const;
 const onOwnSandboxes = { pool: 'forks', maxWorkers: 3, sequence: { groupOrder: 2 } } as const;
 
-export default defineConfig({
+/** `--mode matrix` has the files of `longFiles` as well. */
+const leftOut = (mode: string) => [...defaultExclude, ...(mode === 'matrix' ? [] : Object.keys(longFiles))];
+
+export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['default'],
     sequence: { sequencer: AlternateProjects },
@@ -60,6 +64,7 @@ export default defineConfig({
         test: {
           name: 'velero',
           include: ['test/**/*.velero.test.ts'],
+          exclude: leftOut(mode),
           globalSetup: ['test/built.ts', 'test/sandbox/velero-setup.ts'],
           setupFiles: ['test/sandbox/one-file-at-a-time.ts'],
           testTimeout: 480_000,
@@ -72,6 +77,7 @@ export default defineConfig({
         test: {
           name: 'faults',
           include: ['test/**/*.faults.test.ts'],
+          exclude: leftOut(mode),
           globalSetup: ['test/built.ts'],
           testTimeout: 480_000,
           hookTimeout: 480_000,
@@ -81,4 +87,4 @@ export default defineConfig({
       },
     ],
   },
-});
+}));

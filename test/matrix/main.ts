@@ -1,8 +1,10 @@
 /** `npm run matrix`: kills the worker before, at the effect of and after every activity, and proves that each run still recovers. */
+import { spawnSync } from 'node:child_process';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { readOptions } from '../read-options.ts';
 import type { CaseOutcome } from './lane.ts';
+import { longFiles } from './long-files.ts';
 import { describeCase, extrasOf, type MatrixCase, matrixCases } from './matrix-case.ts';
 import { defaultPatienceMs, runMatrix } from './run-matrix.ts';
 import { scenarioMatrices } from './scenarios.ts';
@@ -21,6 +23,8 @@ const usage = `npm run matrix [-- options]
                    or ${steered}: refused, cancelled, retried by a person, continued as new
   --situation S    only that situation of the scenario
   --storm TEXT     only the storms whose title has that text, and no case; none: only cases
+  --tests TEXT     only the files of tests that \`npm test\` leaves out and whose path has that text, or \`all\`; without
+                   any option above they run after the cases
   --lanes N        so many recoveries side by side (default 4)
   --patience N     seconds for the death of a worker, and for the end of the run after it (default ${defaultPatienceMs / 1000})
   --sandbox DIR    use and keep the sandbox of that directory; by default a fresh one is made and removed
@@ -34,6 +38,7 @@ const { values } = readOptions(
       point: { type: 'string' },
       situation: { type: 'string' },
       storm: { type: 'string' },
+      tests: { type: 'string' },
       lanes: { type: 'string', default: '4' },
       patience: { type: 'string', default: `${defaultPatienceMs / 1000}` },
       sandbox: { type: 'string' },
@@ -137,4 +142,22 @@ async function onGround(
   }
 }
 
-process.exitCode = await main();
+/** Vitest counts these by itself. */
+function runLongFiles(text: string): number {
+  const files = Object.keys(longFiles).filter((file) => text === 'all' || file.includes(text));
+  if (files.length === 0) {
+    console.error(
+      `--tests: got ${JSON.stringify(text)}; allowed is all, or a part of:\n${Object.keys(longFiles).join('\n')}`,
+    );
+    return 1;
+  }
+  if (!values.list) return spawnSync('vitest', ['run', '--mode', 'matrix', ...files], { stdio: 'inherit' }).status ?? 1;
+  console.log(files.join('\n'));
+  return 0;
+}
+
+const { scenario, activity, point, situation, storm, tests } = values;
+const whole = [scenario, activity, point, situation, storm].every((option) => option === undefined);
+const ofCases = tests === undefined ? await main() : 0;
+const ofFiles = tests !== undefined || whole ? runLongFiles(tests ?? 'all') : 0;
+process.exitCode = ofCases || ofFiles;
