@@ -10,7 +10,12 @@ export { snapshotPrefix };
 
 /** Sorts by time; the recovery's id keeps two that were taken in one second apart. */
 export function snapshotKey(cluster: string, takenAt: string, recoveryId: string): string {
-  return `${snapshotPrefix(cluster)}${takenAt.replace(/\.\d+Z$/, 'Z').replaceAll(':', '-')}-${recoveryId.slice(0, 8)}.db`;
+  return `${snapshotPrefix(cluster)}${takenAt.replace(/\.\d+Z$/, 'Z').replaceAll(':', '-')}${keyEnding(recoveryId)}`;
+}
+
+/** By the end of the id, which is random. Temporal's run ids are UUIDv7: their first eight digits are the same for 65 seconds. */
+export function keyEnding(recoveryId: string): string {
+  return `-${recoveryId.slice(-8)}.db`;
 }
 
 /** When a snapshot was taken, by its key, milliseconds since the epoch; null when the key is none of ours. */

@@ -3,7 +3,7 @@ import { createReadStream, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { SnapshotRecord } from '../../etcd/contract.ts';
-import { readStoredRecord, recordKey, snapshotKey, storedRecord } from '../../etcd/snapshot-record.ts';
+import { keyEnding, readStoredRecord, recordKey, snapshotKey, storedRecord } from '../../etcd/snapshot-record.ts';
 import type { Pace } from '../../pace.ts';
 import type { S3Region } from '../../s3/port.ts';
 import type { TakeSnapshotInput } from '../contract.ts';
@@ -111,7 +111,7 @@ async function recordOfRecovery(
   { bucket, recoveryId }: Pick<TakeSnapshotInput, 'bucket' | 'recoveryId'>,
   signal: AbortSignal,
 ): Promise<SnapshotRecord | null> {
-  const ending = `-${recoveryId.slice(0, 8)}.db.json`;
+  const ending = recordKey(keyEnding(recoveryId));
   const listed = await store.list(bucket, `etcd/${cluster}/snapshots/`, signal);
   for (const { key } of listed.filter(({ key }) => key.endsWith(ending))) {
     const text = await store.getText(bucket, key, signal);

@@ -21,7 +21,7 @@ const input = {
   lockDays: 7,
   kmsDemanded: true,
 };
-const key = 'etcd/prod/snapshots/2026-01-01T00-00-00Z-0f8fad5b.db';
+const key = 'etcd/prod/snapshots/2026-01-01T00-00-00Z-7728950e.db';
 const keys = new KeyRing([{ id: 'k', bytes: new Uint8Array(32).fill(7) }]);
 
 /** A snapshot of 1056 bytes: whole pages, and the digest at the end. */
