@@ -87,7 +87,7 @@ describe('a snapshot', () => {
     expect(readdirSync(here.at('scratch', String(process.pid)))).toEqual([]);
   });
 
-  it('is not locked without lock days, and not mistaken for that of a recovery whose id begins alike', async () => {
+  it('is not locked without lock days, and not mistaken for that of a recovery whose id ends alike', async () => {
     await take();
     const other = { ...input, lockDays: 0, recoveryId: recoveryId.replace('d9cb', '0000') };
     expect(await takeSnapshot(here.host, store, other, new TestPace(0))).toMatchObject({
