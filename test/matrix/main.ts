@@ -1,7 +1,9 @@
 /** `npm run matrix`: kills the worker before, at the effect of and after every activity, and proves that each run still recovers. */
+
 import { spawnSync } from 'node:child_process';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
+import bringUpToDate from '../built.ts';
 import { readOptions } from '../read-options.ts';
 import type { CaseOutcome } from './lane.ts';
 import { longFiles } from './long-files.ts';
@@ -90,6 +92,7 @@ async function main(): Promise<number> {
     console.log(`${count} cases, ${storms.length} storms`);
     return 0;
   }
+  bringUpToDate();
   const began = Date.now();
   let ended = 0;
   const done = ({ title, problems, seconds, secondsAfterDeath }: CaseOutcome): void => {
