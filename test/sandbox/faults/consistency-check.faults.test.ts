@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { withWaits } from '../../../client/waited-for.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { fault as notReady } from '../../../sandbox/faults/databases/db-not-ready.ts';
@@ -24,14 +24,24 @@ afterAll(async () => {
   await own.dispose();
 });
 
+/** The reason is the API server's, and depends on how far a connection had come: its handshake, its streams, or the command. */
+const askedAgain = new RegExp(`check in ${namespace}/${pod}: .`);
+
 it.each([
-  ['whose connections are all cut', execDrops, { cluster: 'prod', after: '60' }, /status|cut off/],
+  ['whose connections are all cut at once', execDrops, { cluster: 'prod', after: '0' }, askedAgain],
+  ['whose connections are all cut on their way', execDrops, { cluster: 'prod', after: '60' }, askedAgain],
   ['that hangs', notReady, { cluster: 'prod', namespace, pod }, /does not answer|still runs/],
 ] as const)(
   'a check of a database %s is asked again, and proves it once it answers',
   async (_title, fault, target, why) => {
     await fault.break(sandbox, target);
     const handle = await ground.start(workflowType, workflowId(input), input);
+    // The next case has the same workflow id and the same database.
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state !== 'fail') return;
+      await fault.heal(sandbox, target);
+      await resultOf(handle);
+    });
     const told = async () => {
       const { steps } = await withWaits(ground.temporal.client, handle, await handle.query(progressQuery));
       return steps.map(({ detail }) => detail).join();
