@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Readable, Transform } from 'node:stream';
+import { finished, type Readable, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { vendorWords } from '../../../contracts/vendor-words.ts';
@@ -36,7 +36,7 @@ export interface TarballLimits {
  * Reads a backup's tarball in one pass; its objects go to disk. What must hold:
  * 1. Nothing is taken for read before the tarball has ended as Velero ends one, with its checksum and its last block.
  * 2. An object is what its path says, and there is one of a path: Velero would create what is in the file, the plan names what is on the path.
- * 3. Memory does not grow with the content, and the disk only up to a limit.
+ * 3. Memory does not grow with the content, and the disk only up to a limit; a tarball that is not read keeps none of it.
  * @throws RekindleError `backup-unreadable` for a tarball that breaks one of these; an error of `packed` as it is
  */
 export async function readTarball(
@@ -45,17 +45,21 @@ export async function readTarball(
   { directory, largest = largestBackup }: TarballLimits,
 ): Promise<TarballContents> {
   const digest = createHash('sha256');
-  const reader = new MemberReader(new Spool(directory), largest.objects);
+  const spool = new Spool(directory);
+  const reader = new MemberReader(spool, largest.objects);
   const end = new TarEnd(largest.unpackedBytes);
   const members = archives.members((member) => reader.open(member));
   const received = tapped((part) => digest.update(part));
   let broken: Error | null = null;
-  packed.once('error', (error) => {
+  // Outside the pipeline, which would hand a refusal to `packed` as well: it would then pass for a download that broke off.
+  finished(packed, { writable: false }, (error) => {
+    if (!error) return;
     broken = error;
+    received.destroy(error);
   });
+  packed.pipe(received);
   try {
     await pipeline(
-      packed,
       received,
       createGunzip({ chunkSize: partBytes }),
       tapped((part) => end.pass(part)),
@@ -64,6 +68,8 @@ export async function readTarball(
     end.demand();
     return { content: digest.digest('hex'), ...reader.end() };
   } catch (error) {
+    spool.discard();
+    packed.destroy();
     if (broken !== null) throw broken;
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOSPC') {

@@ -24,7 +24,8 @@ const closing = new FinalizationRegistry<number>((descriptor) => closeSync(descr
  */
 export class Spool {
   readonly #key = randomBytes(32);
-  readonly #descriptor: number;
+  /** Null once it is closed: its number may be another file's by then. */
+  #descriptor: number | null;
   /** Where each sealed block ends in the file. */
   readonly #ends: number[] = [];
   #waiting: Uint8Array[] = [];
@@ -35,7 +36,19 @@ export class Spool {
     const path = join(directory, `rekindle-spool-${randomUUID()}`);
     this.#descriptor = openSync(path, 'wx+', 0o600);
     unlinkSync(path);
-    closing.register(this, this.#descriptor);
+    closing.register(this, this.#descriptor, this);
+  }
+
+  /** Gives the disk back at once, not at some later garbage collection; for a spool whose places were given to nobody. */
+  discard(): void {
+    closing.unregister(this);
+    closeSync(this.#file);
+    this.#descriptor = null;
+  }
+
+  get #file(): number {
+    if (this.#descriptor === null) throw new Error('the spool was discarded');
+    return this.#descriptor;
   }
 
   append(record: Uint8Array): SpoolPlace {
@@ -54,7 +67,7 @@ export class Spool {
     const begin = this.#ends.at(-1) ?? 0;
     const bytes = Buffer.concat([sealed, cipher.getAuthTag()]);
     for (let done = 0; done < bytes.length; )
-      done += writeSync(this.#descriptor, bytes, done, bytes.length - done, begin + done);
+      done += writeSync(this.#file, bytes, done, bytes.length - done, begin + done);
     this.#ends.push(begin + bytes.length);
     this.#waiting = [];
     this.#waitingBytes = 0;
@@ -69,7 +82,7 @@ export class Spool {
     const begin = this.#ends[block - 1] ?? 0;
     const sealed = Buffer.allocUnsafe((this.#ends[block] ?? begin) - begin);
     for (let done = 0; done < sealed.length; ) {
-      const some = readSync(this.#descriptor, sealed, done, sealed.length - done, begin + done);
+      const some = readSync(this.#file, sealed, done, sealed.length - done, begin + done);
       if (some === 0) throw new Error('the spool ends before its record');
       done += some;
     }

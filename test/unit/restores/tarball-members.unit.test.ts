@@ -90,3 +90,10 @@ it('a version is read once, and again after a reading that failed', async () => 
   expect(await read(whole, null)).toBe(first);
   await expect(read(broken, null)).rejects.toMatchObject({ code: 'backup-unreadable' });
 });
+
+it('a discarded spool writes nothing into the file that gets its descriptor next', () => {
+  const spool = new Spool(tmpdir());
+  spool.append(Buffer.from('late'));
+  spool.discard();
+  expect(() => spool.flush()).toThrow('discarded');
+});

@@ -75,6 +75,23 @@ describe('a tarball', () => {
     await expect(refused).rejects.toMatchObject({ code: 'backup-unreadable', message: expect.stringMatching(why) });
   });
 
+  it.each(Object.entries(hostile))(
+    'with %s is refused also while more of it is on its way',
+    async (_what, [members]) => {
+      const packed = new Readable({ read() {} });
+      packed.push(gzipSync(tarOf([formatMember, secret('z'), ...members])));
+      const refused = readTarball(tarArchives, { file: 'a', packed }, { directory });
+      await expect(refused).rejects.toMatchObject({ code: 'backup-unreadable' });
+      expect(packed.destroyed).toBe(true);
+    },
+  );
+
+  it('whose connection is closed without a word is no damaged one', async () => {
+    const packed: Readable = new Readable({ read: () => packed.destroy() });
+    const broken = readTarball(tarArchives, { file: 'a', packed }, { directory });
+    await expect(broken).rejects.toMatchObject({ code: 'ERR_STREAM_PREMATURE_CLOSE' });
+  });
+
   it.each([
     [
       'that is nested without end',

@@ -52,12 +52,13 @@ function padded(content: Buffer): Buffer {
   return Buffer.concat([content, Buffer.alloc((512 - (content.length % 512)) % 512)]);
 }
 
-function headerOf({ path, content, type = '0' }: Member): Buffer {
+/** `bytes`: what it announces, less than 8 GiB. */
+export function headerOf({ path, content, type = '0' }: Member, bytes = Buffer.byteLength(content)): Buffer {
   const header = Buffer.alloc(512);
   const cut = path.length <= 100 ? -1 : path.indexOf('/', path.length - 101);
   header.write(path.slice(cut + 1), 0);
   header.write('0000600\0', 100);
-  header.write(`${Buffer.byteLength(content).toString(8).padStart(11, '0')}\0`, 124);
+  header.write(`${bytes.toString(8).padStart(11, '0')}\0`, 124);
   header.write('00000000000\0', 136);
   header.write('        ', 148);
   header.write(type, 156);
