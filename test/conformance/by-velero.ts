@@ -12,7 +12,7 @@ const patience = { timeoutMs: 900_000, intervalMs: 250 };
 
 /** Restores what the case says, and returns the phase that it ended in. */
 export async function restoreByVelero(
-  { port }: ApiServer,
+  { port }: Pick<ApiServer, 'port'>,
   backup: string,
   name: string,
   wanted: ConformanceCase,
