@@ -14,10 +14,13 @@ export function restoredFromVelero(work: RestoreWork, { filledClaims = [] }: Res
   return [...(whole ? [veleroKey(backup)] : []), ...claims.map((claim) => veleroKey(backup, claim))];
 }
 
-/** Each restore point, and its copy of each claim that came back with data. Pure. */
-export function restoredFromKasten({ points }: KastenWork, { filledClaims = [] }: RestoreMemory): readonly string[] {
+/** Each restore point where all of it was restored, and its copy of each claim that came back with data. Pure. */
+export function restoredFromKasten(
+  { points, narrowed }: KastenWork,
+  { filledClaims = [] }: RestoreMemory,
+): readonly string[] {
   return points.flatMap(({ content, from, target }) => [
-    kastenKey(content),
+    ...(narrowed ? [] : [kastenKey(content)]),
     ...filledClaims
       .filter((path) => path.startsWith(`${target}/`))
       .map((path) => kastenKey(content, from + path.slice(target.length))),

@@ -103,6 +103,8 @@ export interface KastenWork extends RestoredWork {
   readonly transforms: readonly KastenTransform[];
   /** Objects that are missing and whose kinds the cluster does not serve. */
   readonly unserved: number;
+  /** Present where `resources` or `selector` choose among what the points hold. */
+  readonly narrowed?: true;
 }
 
 /** What the steps learn. */

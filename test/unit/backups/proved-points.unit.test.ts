@@ -95,4 +95,9 @@ describe('what a restore of namespaces has read', () => {
       kastenKey('d'),
     ]);
   });
+
+  it('of a part of a K10 restore point, only the claims', () => {
+    const work = { points: [{ content: 'c', from: 'production', target: 'copy' }], narrowed: true };
+    expect(restoredFromKasten(work as unknown as KastenWork, memory)).toEqual([kastenKey('c', data)]);
+  });
 });

@@ -3,8 +3,10 @@ import { describe, expect, it } from 'vitest';
 import type { KastenSurvey, PassedPoint } from '../../../activities/kasten/contract.ts';
 import type { RestoreSurvey } from '../../../activities/restores/contract.ts';
 import { chooseBackup } from '../../../activities/restores/velero/find-backup.ts';
+import { kastenKey } from '../../../contracts/restore-point-key.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import type { RestoreFacts, ToolFacts } from '../../../workflows/namespace-restore/facts.ts';
+import { scenario } from '../../../workflows/namespace-restore/part.ts';
 import { chooseTool } from '../../../workflows/namespace-restore/tools/choose.ts';
 import { newestReadable } from '../../../workflows/velero/newest-holding.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
@@ -68,6 +70,17 @@ function judged(facts: ToolFacts, more: object = {}) {
     words: warnings.join('\n'),
   };
 }
+
+it.each([
+  [{}, [kastenKey('c')]],
+  [{ resources: ['secrets'] }, []],
+  [{ selector: 'app=web' }, []],
+])('a K10 restore with %j proves the points %j', (more, keys) => {
+  const input = { cluster: 'prod', backup: 'p', dryRun: false, approval: 'automatic' as const, ...more };
+  const verdict = chooseTool({ input, settings }, { kasten: point(newer) }, Date.parse(newer));
+  if (verdict.kind !== 'proceed') throw new Error(verdict.message);
+  expect(scenario.restoredFrom?.(verdict.work, scenario.memory(verdict.work))).toEqual(keys);
+});
 
 describe('latest over both tools', () => {
   it.each<[string, string, ToolFacts]>([

@@ -33,6 +33,7 @@ export function decideKasten(
   const work: KastenWork = {
     ...{ cluster: input.cluster, region: settings.region, artefactBucket: settings.artefactBucket },
     ...{ points, list, expected, unserved: counts.unserved },
+    ...((input.resources !== undefined || input.selector !== undefined) && { narrowed: true }),
     transforms: input.transforms ?? [],
     targets: points.map(({ target }) => target),
     namespaceMapping: input.namespaceMapping ?? {},
