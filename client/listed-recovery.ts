@@ -1,5 +1,5 @@
 import type { WorkflowExecutionInfo } from '@temporalio/client';
-import { type ListedMemo, recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
+import { type ListedMemo, memoLimits, recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
 
 export interface StartedRecovery {
   readonly workflowId: string;
@@ -69,15 +69,21 @@ export function listedRecovery(info: Seen): ListedRecovery {
     runId: info.runId,
     scenario: attributes.get(recoveryAttributes.scenario) ?? '',
     cluster: attributes.get(recoveryAttributes.cluster) ?? '',
-    target: typeof target === 'string' ? target : (attributes.get(recoveryAttributes.target) ?? ''),
+    target: isText(target, memoLimits.target) ? target : (attributes.get(recoveryAttributes.target) ?? ''),
     status: info.status.name.toLowerCase(),
     phase: attributes.get(recoveryAttributes.phase) ?? null,
     waitingFor: attributes.get(recoveryAttributes.waitingFor) ?? null,
     result: attributes.get(recoveryAttributes.result) ?? null,
     startedAt: info.startTime,
     closedAt: info.closeTime ?? null,
-    ...(Array.isArray(restoredFrom) && { restoredFrom: restoredFrom.filter((key) => typeof key === 'string') }),
+    ...(Array.isArray(restoredFrom) && {
+      restoredFrom: restoredFrom.slice(0, memoLimits.points).filter((key) => isText(key, memoLimits.key)),
+    }),
   };
+}
+
+function isText(value: unknown, longest: number): value is string {
+  return typeof value === 'string' && value.length <= longest;
 }
 
 function quoted(text: string): string {

@@ -1,8 +1,10 @@
 import { patched, upsertMemo, upsertSearchAttributes } from '@temporalio/workflow';
-import { type ListedMemo, longestKeyword, recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
-
-/** A memo is limited like any payload, and each list of recoveries carries it. */
-const mostPoints = 2_000;
+import {
+  type ListedMemo,
+  longestKeyword,
+  memoLimits,
+  recoveryAttributes,
+} from '../../contracts/recovery/search-attributes.ts';
 
 export interface Listed {
   readonly scenario: string;
@@ -41,5 +43,5 @@ export class Listing {
 /** Records the restore points that a recovery has proved, by their keys. */
 export function listRestoredFrom(points: readonly string[]): void {
   if (points.length === 0 || !patched('restored-from-in-memo')) return;
-  upsertMemo({ restoredFrom: points.slice(0, mostPoints) } satisfies ListedMemo);
+  upsertMemo({ restoredFrom: points.slice(0, memoLimits.points) } satisfies ListedMemo);
 }
