@@ -29,8 +29,19 @@ export function retryAfterOf(header: string | readonly string[] | undefined): nu
   return Number.isFinite(seconds) && seconds >= 0 ? seconds : null;
 }
 
-/** One request and its whole reply within `limitMs`. JSON both ways. Rejects with the connection's own error. */
-export function httpExchange(exchange: HttpExchange): Promise<HttpReply> {
+/**
+ * One request and its whole reply within `limitMs`. JSON both ways. Rejects with the connection's own error. A GET is sent again where a kept
+ * connection turns out to be closed (Node's documentation of `request.reusedSocket`); nothing else is, since the server may have acted on it.
+ */
+export async function httpExchange(exchange: HttpExchange): Promise<HttpReply> {
+  const until = performance.now() + exchange.limitMs;
+  for (;;) {
+    const reply = await attempt(exchange, until - performance.now());
+    if (reply !== 'stale') return reply;
+  }
+}
+
+function attempt(exchange: HttpExchange, leftMs: number): Promise<HttpReply | 'stale'> {
   const { url, method, options, limitMs, body, contentType = 'application/json', signal, enough } = exchange;
   const payload = body === undefined ? undefined : JSON.stringify(body);
   const headers = {
@@ -42,10 +53,12 @@ export function httpExchange(exchange: HttpExchange): Promise<HttpReply> {
   const own = signal && AbortSignal.any([signal]);
   const send = url.protocol === 'http:' ? sendPlain : sendSecure;
   return new Promise((resolve, reject) => {
+    let answered = false;
     const request = send(
       url,
       { ...options, method, headers, ...(own && { signal: own }) } as HttpOptions,
       (response) => {
+        answered = true;
         const parts: Buffer[] = [];
         const reply = (): HttpReply => ({
           status: response.statusCode ?? 0,
@@ -66,10 +79,17 @@ export function httpExchange(exchange: HttpExchange): Promise<HttpReply> {
         response.on('end', () => resolve(reply()));
       },
     );
-    const limit = setTimeout(() => {
-      request.destroy(connectionError('ETIMEDOUT', `no answer within ${limitMs / 1000} s`));
-    }, limitMs);
-    request.on('error', reject);
+    const limit = setTimeout(
+      () => {
+        request.destroy(connectionError('ETIMEDOUT', `no answer within ${limitMs / 1000} s`));
+      },
+      Math.max(0, leftMs),
+    );
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      const closed = request.reusedSocket && !answered && (error.code === 'ECONNRESET' || error.code === 'EPIPE');
+      if (closed && method === 'GET') resolve('stale');
+      else reject(error);
+    });
     request.on('close', () => clearTimeout(limit));
     request.end(payload);
   });
