@@ -2,10 +2,10 @@
 #
 #   docker build -f deploy/image/Dockerfile -t registry.example.com/rekindle:0.1.0 .
 #
-# Give both with their digests (NODE=node:22-bookworm-slim@sha256:...) where builds must be repeatable. Debian, since Temporal's library wants
-# glibc.
-ARG BUILDER=node:22-bookworm
-ARG NODE=node:22-bookworm-slim
+# Debian, since Temporal's library wants glibc. The digests are those of Node 22.23.3 and 22.23.4 for all platforms, as Docker publishes them in
+# docker-library/repo-info; renew them with each release, for Debian's and Node's security fixes.
+ARG BUILDER=node:22-bookworm@sha256:0e5f906573693feaa1e21057ebdcfdb5bd5021f050b2dc7c9deceb629c7da2a8
+ARG NODE=node:22-bookworm-slim@sha256:5ec23b7c622b00547753bc6ffd78085dd868a68aeb41c8e0a1418f033e13d96d
 
 FROM ${BUILDER} AS build
 WORKDIR /source

@@ -15,6 +15,15 @@ it('hadolint has no objection to the Dockerfile', { timeout }, async () => {
   expect(lint(`${dockerfile}USER root\n`).stdout).toContain('DL3002');
 });
 
+it('every base image is pinned by its digest', () => {
+  const dockerfile = readRepositoryFile('deploy/image/Dockerfile');
+  const images = [...dockerfile.matchAll(/^FROM (\S+)/gm)].map(([, image = '']) =>
+    image.replace(/^\$\{(\w+)\}$/, (_, name) => new RegExp(`^ARG ${name}=(\\S+)`, 'm').exec(dockerfile)?.[1] ?? ''),
+  );
+  const pinned = expect.stringMatching(/^node:22\S+@sha256:[0-9a-f]{64}$/);
+  expect(images).toEqual([pinned, pinned]);
+});
+
 it('Docker Compose accepts the compose file, every image has a version, and it holds no password', {
   timeout,
 }, async () => {
