@@ -9,7 +9,7 @@ import type { SnapshotRecord } from './contract.ts';
 export { snapshotPrefix };
 
 /** Sorts by time; the recovery's id keeps two that were taken in one second apart. */
-export function snapshotKey(cluster: string, takenAt: string, recoveryId: string): string {
+export function snapshotObjectKey(cluster: string, takenAt: string, recoveryId: string): string {
   return `${snapshotPrefix(cluster)}${takenAt.replace(/\.\d+Z$/, 'Z').replaceAll(':', '-')}${keyEnding(recoveryId)}`;
 }
 

@@ -3,7 +3,7 @@ import { createReadStream, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { SnapshotRecord } from '../../etcd/contract.ts';
-import { keyEnding, readStoredRecord, recordKey, snapshotKey, storedRecord } from '../../etcd/snapshot-record.ts';
+import { keyEnding, readStoredRecord, recordKey, snapshotObjectKey, storedRecord } from '../../etcd/snapshot-record.ts';
 import type { Pace } from '../../pace.ts';
 import type { S3Region } from '../../s3/port.ts';
 import type { TakeSnapshotInput } from '../contract.ts';
@@ -49,7 +49,7 @@ export async function takeSnapshot(
     await tryRestore(host, file, scratch, pace.signal());
     const sha256 = await sha256OfFile(file);
     const { size: bytes } = statSync(file);
-    const key = snapshotKey(cluster, takenAt, recoveryId);
+    const key = snapshotObjectKey(cluster, takenAt, recoveryId);
     const lockedUntil = input.lockDays > 0 ? new Date(pace.now() + input.lockDays * day) : null;
     pace.report(`uploading ${bytes} bytes`);
     const metadata = { sha256, 'recovery-id': recoveryId, revision: String(seen.revision) };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { keysToPrune } from '../../../activities/etcd/retention.ts';
-import { recordKey, snapshotKey, storedSnapshots } from '../../../activities/etcd/snapshot-record.ts';
+import { recordKey, snapshotObjectKey, storedSnapshots } from '../../../activities/etcd/snapshot-record.ts';
 import { controlPlane, etcdOf, hostOf, record } from '../etcd/members-world.ts';
 import { silent } from '../etcd-restore/restore-world.ts';
 import { now, backupVerdict as verdict } from './backup-world.ts';
@@ -108,7 +108,7 @@ describe('no backup', () => {
 
 describe('retention', () => {
   const key = (days: number) =>
-    snapshotKey('prod', new Date(now - days * 86_400_000).toISOString(), `r${days}-aaaaaaa`);
+    snapshotObjectKey('prod', new Date(now - days * 86_400_000).toISOString(), `r${days}-aaaaaaa`);
   const stored = (...days: number[]) => storedSnapshots(days.flatMap((day) => [key(day), recordKey(key(day))]));
 
   it('removes what is both too old and not among the newest', () => {
