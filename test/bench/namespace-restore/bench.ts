@@ -58,6 +58,7 @@ export async function benchNamespaceRestore(
       callsAnObject: median(runs.map(({ calls }) => calls)) / objects,
       planSeconds: median(runs.map(({ planning }) => planning)),
       proofSeconds: median(runs.map(({ whole, planning, applying }) => whole - planning - applying)),
+      phaseSeconds: (runs[0]?.phases ?? []).map((_, index) => median(runs.map(({ phases }) => phases[index] ?? 0))),
       workerMs: median(runs.map(({ used }) => used.worker)) / objects,
       controlPlaneMs: median(runs.map(({ used }) => used.controlPlane)) / objects,
       workerMib: peakResidentBytes(ground.worker().pid) / 1024 ** 2,

@@ -10,7 +10,7 @@ import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { startVeleroServer, veleroPartName } from '../../../sandbox/velero/velero-part.ts';
 import { openVelero, waitLocation } from '../../../sandbox/velero/velero-server.ts';
 import { workflowId, workflowType } from '../../../workflows/namespace-restore/contract.ts';
-import { auditSince, isOurs } from '../../worlds/audit-log.ts';
+import { auditSince, isOurs, timeOf } from '../../worlds/audit-log.ts';
 import { resultOf } from '../../worlds/recovery-in-namespace.ts';
 import {
   configMapKind,
@@ -35,6 +35,8 @@ export interface EngineTime {
   readonly applying: number;
   /** Seconds before the first creation. */
   readonly planning: number;
+  /** Of `applying`, by the audit log: until the first ConfigMap was asked for, until the 200th, until the last, and afterwards. */
+  readonly phases: readonly number[];
   readonly used: ProcessorTime;
   /** Calls to the API server, whatever they were for. */
   readonly calls: number;
@@ -118,12 +120,17 @@ export async function openRestoreBench(
       await demand();
       const { steps }: Report = await handle.query(reportQuery);
       const { startedAt = 0, endedAt = 0 } = steps.find(({ id }) => id === 'apply-objects') ?? {};
-      const calls = auditSince(context, 'prod', since).filter(isOurs).length;
+      const ours = auditSince(context, 'prod', since).filter(isOurs);
+      const maps = ours
+        .filter(({ verb, objectRef }) => verb === 'create' && objectRef?.resource === 'configmaps')
+        .map(timeOf);
+      const times = [startedAt, maps[0], maps[199], maps.at(-1), endedAt].map((time) => (time ?? Number.NaN) / 1000);
       return {
         whole,
         applying: ((endedAt ?? 0) - (startedAt ?? 0)) / 1000,
         planning: ((startedAt ?? 0) - since) / 1000,
-        calls,
+        phases: times.slice(1).map((time, index) => time - (times[index] ?? Number.NaN)),
+        calls: ours.length,
         used,
       };
     },

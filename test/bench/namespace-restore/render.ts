@@ -12,6 +12,8 @@ export interface Measured {
   readonly callsAnObject: number;
   readonly planSeconds: number;
   readonly proofSeconds: number;
+  /** Of the creation, as `EngineTime.phases`. */
+  readonly phaseSeconds: readonly number[];
   /** Of a processor, for each object. */
   readonly workerMs: number;
   readonly controlPlaneMs: number;
@@ -46,6 +48,11 @@ export function renderRestores(measured: readonly Measured[], rounds: number, wh
       'seconds until the first creation: health, reading, plan, lease',
       '<= 60 at 31,000',
       (one) => one.planSeconds.toFixed(1),
+    ],
+    [
+      'seconds of creation: before the ConfigMaps + the first 200 + the others + afterwards',
+      '',
+      (one) => one.phaseSeconds.map((seconds) => seconds.toFixed(1)).join(' + '),
     ],
     ['seconds after the last: judgement, readiness, report', '', (one) => one.proofSeconds.toFixed(1)],
     ['processor ms for each object, worker', '', (one) => one.workerMs.toFixed(2)],

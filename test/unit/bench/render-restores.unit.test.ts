@@ -4,7 +4,7 @@ import { type Measured, renderRestores } from '../../bench/namespace-restore/ren
 const small: Measured = {
   ...{ objects: 2_000, createRate: 500, veleroRate: 40, raisedRate: 80, rate: 400, applyRate: 450 },
   ...{ callsAnObject: 1.05, workerMib: 210, openedBytes: 600 },
-  ...{ planSeconds: 1, proofSeconds: 1, workerMs: 1, controlPlaneMs: 2 },
+  ...{ planSeconds: 1, phaseSeconds: [0.1, 0.5, 2, 0.2], proofSeconds: 1, workerMs: 1, controlPlaneMs: 2 },
 };
 
 it('compares a size that Velero did not restore with the rate that it had before', () => {
