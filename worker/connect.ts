@@ -3,6 +3,7 @@ import { NativeConnection } from '@temporalio/worker';
 import type { Settings } from '../config/settings.ts';
 import { connectClient, type TemporalClient } from '../temporal/client.ts';
 import { connectionOptions } from '../temporal/connection-options.ts';
+import { denialOf } from '../temporal/denial.ts';
 import { forWorker } from '../temporal/proxy-options.ts';
 import type { Logger } from './logger.ts';
 
@@ -35,7 +36,9 @@ export async function connect(settings: Settings, logger: Logger, signal?: Abort
       }
     } catch (error) {
       const reason = error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error);
-      logger.warn({ address, namespace, reason }, `Temporal is not ready; trying again in ${pause / 1000} s`);
+      const denial = denialOf(error);
+      const what = denial === null ? 'Temporal is not ready' : 'Temporal refuses this API key or certificate';
+      logger.warn({ address, namespace, reason: denial ?? reason }, `${what}; trying again in ${pause / 1000} s`);
       await sleep(pause, undefined, signal === undefined ? {} : { signal });
     }
   }

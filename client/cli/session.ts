@@ -2,6 +2,7 @@ import type { Client } from '@temporalio/client';
 import { loadSettings, type Settings } from '../../config/settings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { connectClient } from '../../temporal/client.ts';
+import { afterDenial, denialOf } from '../../temporal/denial.ts';
 import { ClientError } from '../client-error.ts';
 import { Recoveries } from '../recoveries.ts';
 import { Schedules } from '../schedules/schedules.ts';
@@ -23,7 +24,7 @@ export async function withSession<T>(work: (session: Session) => Promise<T>, giv
   }
 }
 
-/** Throws `unreachable` when Temporal does not answer within `timeoutMs`. */
+/** Throws `unreachable` when Temporal does not answer within `timeoutMs`, and `not-allowed` when it refuses the caller. */
 export async function openSession(
   settings: Settings,
   timeoutMs?: number,
@@ -47,6 +48,11 @@ function unconnected(address: string, cause: NodeJS.ErrnoException): ClientError
     const message = `a file that temporal.tls or temporal.apiKeyFile of the inventory names: ${cause.message}. Correct the path.`;
     return new ClientError('not-allowed', message, { cause });
   }
+  const denial = denialOf(cause);
+  if (denial !== null)
+    return new ClientError('not-allowed', `Temporal at ${address} does not allow it (${denial}). ${afterDenial}`, {
+      cause,
+    });
   const message =
     `Temporal does not answer at ${address}: ${cause.message}. ` +
     'Start it (`npm run sandbox -- up` for the sandbox) or set TEMPORAL_ADDRESS; `rekindle doctor` shows more.';

@@ -2,6 +2,7 @@ import proto from '@temporalio/proto';
 import type { Settings } from '../../config/settings.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import { connectClient } from '../../temporal/client.ts';
+import { afterDenial, denialOf } from '../../temporal/denial.ts';
 import { missingSearchAttributes } from '../../temporal/ensure-search-attributes.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
@@ -12,7 +13,7 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
   const { temporal, clusters } = settings.inventory;
   const { address, namespace } = temporal;
   const mend = `Start Temporal, or set TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (now ${address}, ${namespace}).`;
-  return look('Temporal', mend, async () => {
+  const ask = async () => {
     const { connection, close } = await connectClient(settings, 5_000);
     try {
       const service = connection.workflowService;
@@ -36,7 +37,14 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
     } finally {
       await close();
     }
-  });
+  };
+  return look('Temporal', mend, () =>
+    ask().catch((error: unknown) => {
+      const denial = denialOf(error);
+      if (denial === null) throw error;
+      return [fail('Temporal', `${address} does not allow it (${denial})`, afterDenial)];
+    }),
+  );
 }
 
 type Polled = Pick<proto.temporal.api.workflowservice.v1.IDescribeTaskQueueResponse, 'pollers' | 'versioningInfo'>;
