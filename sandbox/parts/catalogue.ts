@@ -1,6 +1,8 @@
 /** The programs that the sandbox is made of, at the versions that it was tried with. */
 export const partVersions = {
   temporal: '1.5.1',
+  /** The server as it runs in production, with its tool for schemas. Only the bench of scale and one file of the matrix need it. */
+  'temporal-server': '1.29.1',
   etcd: '3.6.16',
   etcdctl: '3.6.16',
   etcdutl: '3.6.16',

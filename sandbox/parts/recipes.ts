@@ -87,6 +87,18 @@ function temporal(): Recipe {
   );
 }
 
+/** `server`, and beside it `sql`. */
+const temporalServer: Recipe = {
+  name: 'temporal-server',
+  entry: 'server',
+  findInstalled: async () => undefined,
+  async build(dir, report) {
+    const [version, task] = [partVersions['temporal-server'], buildTask('temporal-server')];
+    for (const command of ['tools/sql', 'server'])
+      await buildCommand(`go.temporal.io/server/cmd/${command}`, version, dir, task, report);
+  },
+};
+
 /**
  * Always from source: beside the metrics that it is told where to serve, the server opens port 8080 for those of its controllers, and
  * ends when that port is taken. No flag changes it; two servers on one machine need it off.
@@ -392,6 +404,7 @@ function definitions(
 
 export const recipes: Readonly<Record<PartName, Recipe>> = {
   temporal: temporal(),
+  'temporal-server': temporalServer,
   etcd: etcdProgram('etcd', 'go.etcd.io/etcd/server/v3', ['--version']),
   etcdctl: etcdProgram('etcdctl', 'go.etcd.io/etcd/etcdctl/v3', ['version']),
   etcdutl: etcdProgram('etcdutl', 'go.etcd.io/etcd/etcdutl/v3', ['version']),

@@ -53,7 +53,7 @@ scale:
   --workers N,...    worker processes of each round (default 1,2,4)
   --at-once N        volumes lost in each round (default 100)
   --recoveries N     open at once on one worker (default 500)
-  --temporal ADDR    a Temporal server without TLS to use instead of the sandbox's; namespaces are added to it
+  --temporal ADDR    a Temporal server without TLS to use instead of one that is started on PostgreSQL; namespaces are added to it
 
 all:
   --sandbox DIR      use and keep the sandbox of that directory; by default a fresh one is made and removed

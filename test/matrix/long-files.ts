@@ -10,6 +10,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/faults/etcd-host.faults.test.ts': 'test/unit/etcd/host-model.unit.test.ts',
   'test/sandbox/faults/etcd-member.faults.test.ts': 'test/unit/etcd/member-changes.unit.test.ts',
   'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/restores/apply',
+  'test/sandbox/faults/secured-temporal.faults.test.ts': 'test/workflow/mutual-tls.workflow.test.ts',
   'test/sandbox/matrix/velero-sample.velero.test.ts': 'test/sandbox/matrix/sample.sandbox.test.ts',
   'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/namespace-restore',
   'test/sandbox/namespace-restore/gone-velero.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',

@@ -29,8 +29,10 @@ export async function openRecoveryGround(
   namespace: string,
   more: Readonly<Record<string, string>> = {},
 ): Promise<RecoveryGround> {
-  const { TEMPORAL_ADDRESS } = more;
-  const temporal = await openNamespace(sandbox, namespace, TEMPORAL_ADDRESS === undefined ? {} : { TEMPORAL_ADDRESS });
+  const { TEMPORAL_ADDRESS, REKINDLE_CONFIG } = more;
+  const elsewhere =
+    TEMPORAL_ADDRESS === undefined ? {} : { TEMPORAL_ADDRESS, ...(REKINDLE_CONFIG && { REKINDLE_CONFIG }) };
+  const temporal = await openNamespace(sandbox, namespace, elsewhere);
   const env = { ...temporal.env, ...more };
   const logFile = join(sandbox.dir, 'logs', `${namespace}.log`);
   let worker = await startWorkerProcess(env, logFile);

@@ -5,8 +5,10 @@ import { availableParallelism, loadavg } from 'node:os';
 import { tsToMs } from '@temporalio/common/lib/time.js';
 import { Recoveries } from '../../../client/recoveries.ts';
 import { priorityOf } from '../../../contracts/task-queues.ts';
+import { partVersions } from '../../../sandbox/parts/catalogue.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
+import { startServerOnPostgres } from '../../../sandbox/temporal/server-on-postgres.ts';
 import type { WorkerProcess } from '../../matrix/worker/worker-process.ts';
 import { inputOf, workflowIdOf } from '../../worlds/claim-world.ts';
 import type { StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
@@ -18,15 +20,16 @@ export interface ScaleOptions {
   readonly workers: readonly number[];
   readonly atOnce: number;
   readonly open: number;
-  /** Address of another Temporal than the sandbox's. */
+  /** Address of a Temporal of one's own; without it one is started on PostgreSQL. */
   readonly temporal: string | undefined;
 }
 
 type Measure = (ground: BenchGround, workers: readonly WorkerProcess[]) => Promise<string>;
 
 export async function benchScale(sandbox: Sandbox, { workers, atOnce, open, temporal }: ScaleOptions): Promise<string> {
+  const address = temporal ?? (await startServerOnPostgres(sandbox.context));
   const withWorkers = async (count: number, measure: Measure) => {
-    const ground = await openBenchGround(sandbox, temporal === undefined ? {} : { TEMPORAL_ADDRESS: temporal });
+    const ground = await openBenchGround(sandbox, { TEMPORAL_ADDRESS: address });
     const started = [ground.worker()];
     try {
       while (started.length < count) started.push(await ground.startWorker());
@@ -46,7 +49,7 @@ export async function benchScale(sandbox: Sandbox, { workers, atOnce, open, temp
   for (const count of workers) rows.push(await withWorkers(count, throughput(atOnce)));
   return `## scale
 
-${new Date().toISOString().slice(0, 10)}, \`npm run bench -- scale\`. ${atOnce} volumes lost at once; workers, cluster and cloud share ${availableParallelism()} cores. Temporal: ${temporal === undefined ? 'the development server' : 'the server named by `--temporal`'}.
+${new Date().toISOString().slice(0, 10)}, \`npm run bench -- scale\`. ${atOnce} volumes lost at once; workers, cluster and cloud share ${availableParallelism()} cores. Temporal: ${temporal === undefined ? `${partVersions['temporal-server']} on PostgreSQL, four shards` : 'the server named by `--temporal`'}.
 Queueing is the time from the scheduling of an activity to the start of its first attempt, of those that needed no second. [Sizing](sizing.md) says what follows.
 
 | workers | recoveries a minute | queueing, p95 | activities retried | workers' CPU a recovery | peak memory of a worker | load average |
