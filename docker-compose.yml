@@ -44,12 +44,14 @@ secrets:
 
 configs:
   dynamic-config:
-    # Without the first one each step of a recovery waits some 50 ms in the server's queue.
+    # docs/sizing.md says what each is for.
     content: |
       history.transferProcessorMaxPollRPS:
         - value: 2000
       history.timerProcessorMaxPollRPS:
         - value: 2000
+      history.timerProcessorMaxTimeShift:
+        - value: 100ms
       matching.enableFairness:
         - value: true
 

@@ -4,7 +4,7 @@ const latest = new WeakMap<Context, string>();
 
 /**
  * One line on what the running activity does or waits for; shown to operators with its heartbeats. Never a secret. Use this and
- * not `Context.heartbeat`, or the worker's next heartbeat, a second later, wipes it out.
+ * not `Context.heartbeat`, or the worker's next heartbeat, within a second, wipes it out.
  */
 export function reportDetail(detail: string): void {
   const context = Context.current();

@@ -11,6 +11,7 @@ import {
 import { ApplicationFailure, NamespaceNotFoundError, ValueError } from '@temporalio/common';
 import { queueOf, type TaskQueues } from '../contracts/task-queues.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
+import { afterDenial, denialOf } from '../temporal/denial.ts';
 import { ClientError } from './client-error.ts';
 
 /** Where recoveries are; errors name it. */
@@ -32,10 +33,8 @@ const grpc = {
   cancelled: 1,
   invalidArgument: 3,
   deadlineExceeded: 4,
-  permissionDenied: 7,
   failedPrecondition: 9,
   unavailable: 14,
-  unauthenticated: 16,
 } as const;
 
 /** What the SDK threw, as ours. An error that is none of Temporal's comes back as it is. Pure. */
@@ -94,6 +93,11 @@ function translateServiceError(error: ServiceError, asked: Asked): Error {
   // What a codec throws while it reads an answer.
   if (cause instanceof RekindleError) return cause;
   if (!isGrpcServiceError(cause)) return error;
+  const denial = denialOf(cause);
+  if (denial !== null) {
+    const message = `could not ${doing}: Temporal at ${place.address} does not allow it in the namespace ${place.namespace} (${denial}). ${afterDenial}`;
+    return new ClientError('not-allowed', message, options);
+  }
   const { code, details } = cause;
   switch (Number(code)) {
     case grpc.cancelled:
@@ -102,14 +106,6 @@ function translateServiceError(error: ServiceError, asked: Asked): Error {
       return noWorker(asked, options);
     case grpc.unavailable:
       return unreachable(asked, details, options);
-    case grpc.permissionDenied:
-    case grpc.unauthenticated: {
-      const message =
-        `could not ${doing}: Temporal at ${place.address} does not allow it (${details}). ` +
-        'Give temporal.apiKeyFile or temporal.tls of the inventory an identity that may write in the namespace ' +
-        `${place.namespace}.`;
-      return new ClientError('not-allowed', message, options);
-    }
     case grpc.invalidArgument:
       if (/search attribute/i.test(details)) {
         const message =

@@ -12,10 +12,14 @@ interface Selection {
 const narrowed = 'part of ';
 const all = 'all namespaces';
 
+/** Whether only some of a namespace's objects are asked for. */
+export function isNarrowed({ resources, selector }: Selection): boolean {
+  return resources !== undefined || selector !== undefined;
+}
+
 /** `shop, web from backup nightly-1`, `part of shop from backup nightly-1` */
-export function restoreTarget({ namespaces, resources, selector }: Selection, backup: string): string {
-  const part = resources === undefined && selector === undefined ? '' : narrowed;
-  return `${part}${namespaces?.join(', ') ?? all} from backup ${backup}`;
+export function restoreTarget(selection: Selection, backup: string): string {
+  return `${isNarrowed(selection) ? narrowed : ''}${selection.namespaces?.join(', ') ?? all} from backup ${backup}`;
 }
 
 /**

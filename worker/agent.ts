@@ -5,6 +5,7 @@ import { childEnvironment, loadAgentSettings, placesOf } from '../config/agent.t
 import { bucketOwners } from '../config/bucket-owners.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';
+import { heartbeatIntervalMs } from '../contracts/heartbeat.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
 import { connect } from './connect.ts';
 import { authenticityInterceptor } from './interceptors/authenticity.ts';
@@ -65,7 +66,7 @@ export async function runAgent(
         ...(overrides.interceptors ?? []),
       ],
     },
-    maxHeartbeatThrottleInterval: '1 second',
+    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
     shutdownGraceTime: '60 seconds',
     maxConcurrentActivityTaskExecutions: 8,
   });

@@ -7,6 +7,7 @@ import {
 } from '@temporalio/worker';
 import type { WorkerDeployment } from '../config/environment.ts';
 import type { Settings } from '../config/settings.ts';
+import { heartbeatIntervalMs } from '../contracts/heartbeat.ts';
 import type { TemporalClient } from '../temporal/client.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
 import { ensureSearchAttributes } from '../temporal/ensure-search-attributes.ts';
@@ -78,7 +79,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     },
     // A killed worker's sticky queue holds the next workflow task for so long.
     stickyQueueScheduleToStartTimeout: '2 seconds',
-    maxHeartbeatThrottleInterval: '1 second',
+    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
     shutdownGraceTime,
     shutdownForceTime,
     // Waits poll inside activities and cost little, and a zone that is lost makes hundreds of them at once.

@@ -10,7 +10,7 @@ export interface CoordinationDependencies {
 }
 
 /**
- * A run that was terminated or timed out leaves activities that learn of it with their next heartbeat, a second later, and then
+ * A run that was terminated or timed out leaves activities that learn of it with their next heartbeat, within a second, and then
  * give up their request. So long after its end nothing of it is under way any more.
  */
 export const settleMs = 10_000;

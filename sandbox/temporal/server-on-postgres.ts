@@ -1,8 +1,10 @@
 /** Temporal as it runs in production: the server itself on PostgreSQL, beside the sandbox's development server. It ends with the sandbox. */
+
 import { execFile } from 'node:child_process';
 import { chownSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { dynamicConfiguration } from '../../temporal/server-settings.ts';
 import type { SandboxContext } from '../context.ts';
 import { asUser, databaseUser } from '../controllers/postgres/run-as.ts';
 import { ensurePart } from '../parts/ensure-part.ts';
@@ -45,7 +47,7 @@ export async function startServerOnPostgres(context: SandboxContext, security?: 
   const port = context.state.knownPort(`${name}-frontend`);
   const address = `127.0.0.1:${port}`;
   const dynamicConfigClient = { filepath: join(folder, 'dynamic.yaml'), pollInterval: '60s' };
-  writeFileSync(dynamicConfigClient.filepath, JSON.stringify(dynamicConfig));
+  writeFileSync(dynamicConfigClient.filepath, JSON.stringify(dynamicConfiguration));
   const config = { ...configuration(address, database, security), services: rpc, dynamicConfigClient };
   writeFileSync(join(folder, 'sandbox.yaml'), JSON.stringify(config));
   const options = ['--root', folder, '--config', '.', '--env', 'sandbox', '--allow-no-auth'];
@@ -54,13 +56,6 @@ export async function startServerOnPostgres(context: SandboxContext, security?: 
   await untilServing(context, name, () => listens(port));
   return address;
 }
-
-/** As in docker-compose.yml. */
-const dynamicConfig = {
-  'history.transferProcessorMaxPollRPS': [{ value: 2000 }],
-  'history.timerProcessorMaxPollRPS': [{ value: 2000 }],
-  'matching.enableFairness': [{ value: true }],
-};
 
 function configuration(address: string, databasePort: number, security: ServerSecurity | undefined) {
   const sql = { pluginName: 'postgres12', connectAddr: `127.0.0.1:${databasePort}`, connectProtocol: 'tcp' };

@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { serverSettingFlags } from '../../temporal/server-settings.ts';
 import type { SandboxContext } from '../context.ts';
 import { binariesDirectory, linkParts } from '../parts/binaries-directory.ts';
 import { ensureProcess, runningProcess, stopProcess, untilServing } from '../processes/detached-process.ts';
@@ -70,8 +71,7 @@ export const temporalPartWith = (dynamicConfig: readonly string[]): ManagedPart 
         ...['--ui-port', `${ports.ui}`, '--metrics-port', `${ports.metrics}`],
         ...['--db-filename', context.path('temporal', 'temporal.db')],
         ...['--sqlite-pragma', 'journal_mode=wal', '--sqlite-pragma', 'synchronous=0'],
-        ...['--dynamic-config-value', 'history.transferProcessorMaxPollRPS=2000'],
-        ...['--dynamic-config-value', 'history.timerProcessorMaxPollRPS=2000'],
+        ...serverSettingFlags,
         ...dynamicConfig.flatMap((value) => ['--dynamic-config-value', value]),
         ...(await searchAttributeFlags()),
       ],

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
-import { grouped } from '../../contracts/grouped.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import { type Fleet, makeFleet, reached } from '../../sandbox/seed/fleet.ts';
 import { type NodeReplacementInput, workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
@@ -9,6 +8,8 @@ import { auditSince, isOurs, isReading, timeOf } from '../worlds/audit-log.ts';
 import { resultOf, type StartedRecovery } from '../worlds/recovery-in-namespace.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { runPlainProgram } from './plain-run.ts';
+import { type ProcessorTime, watchProcessorTime } from './processor-time.ts';
+import { type TimeProfile, timeProfile } from './time-profile.ts';
 
 /** One mass failure: so many dead nodes, replaced in waves. */
 export interface NodesRecovery {
@@ -33,6 +34,9 @@ export interface NodesRecovery {
   readonly historyBytes: number;
   /** Largest resident set of the worker, bytes. */
   readonly workerBytes: number;
+  /** Of its last run. */
+  readonly profile: TimeProfile;
+  readonly used: ProcessorTime;
 }
 
 /** Most nodes of a wave, by Rekindle; the plain program takes one. */
@@ -92,16 +96,16 @@ async function measureFleet(
   const memory = watchMemory(ground.worker().pid);
   const after = await access.front.journalMark();
   const since = Date.now();
-  const started = performance.now();
+  const [started, usedSince] = [performance.now(), watchProcessorTime(ground)];
   const input = inputOf(fleet);
   tell(`${count} dead nodes: the recovery begins`);
   const handle = await ground.start(workflowType, workflowId(input), input);
   const watch = tellProgress(handle);
   const result = await resultOf(handle, 1_800_000);
   const seconds = (performance.now() - started) / 1000;
+  const used = usedSince();
   clearInterval(watch);
   tell(`${count} dead nodes: ${result.status} after ${seconds.toFixed(1)} s`);
-  await tellShares(handle);
   const workerBytes = memory.stop();
   if (result.status !== 'recovered') throw new Error(`${count} nodes: ended ${JSON.stringify(result)}`);
   const ready = async () => (await fleet.ready()).length;
@@ -132,6 +136,8 @@ async function measureFleet(
       return `${verb} ${objectRef?.subresource ?? objectRef?.resource}`;
     }),
     ...runs,
+    profile: timeProfile(await handle.fetchHistory()),
+    used,
     workerBytes,
   };
 }
@@ -163,15 +169,6 @@ async function deadFleet({ sandbox, access }: BenchGround, name: string, size: n
   const fallen = async () => size - (await fleet.ready()).length;
   await reached(`NotReady nodes of ${name}`, size, fallen, { timeoutMs: 300_000, intervalMs: 1_000 }, tell);
   return fleet;
-}
-
-/** Seconds in each kind of step, over all waves. */
-async function tellShares(handle: StartedRecovery): Promise<void> {
-  const { steps } = await handle.query(progressQuery);
-  for (const [kind, ofKind] of grouped(steps, ({ id }) => id.replace(/-\d+$/, ''))) {
-    const milliseconds = ofKind.reduce((sum, { startedAt, endedAt }) => sum + (endedAt ?? 0) - (startedAt ?? 0), 0);
-    tell(`${kind}: ${(milliseconds / 1000).toFixed(0)} s`);
-  }
 }
 
 /** A line now and then: which step, and how long it still may take. */

@@ -1,15 +1,15 @@
 import { inputOf } from '../worlds/claim-world.ts';
 import { type BenchGround, median, removeWorlds } from './bench-ground.ts';
-import { secondsBetweenActivities } from './between-activities.ts';
 import { runPlainProgram } from './plain-run.ts';
+import { type TimeProfile, timeProfile } from './time-profile.ts';
 
 export interface OneRecovery {
   readonly rounds: number;
   /** Medians, seconds. */
   readonly rekindleSeconds: number;
   readonly plainSeconds: number;
-  /** Of Rekindle's seconds, those in which no activity ran. */
-  readonly betweenSeconds: number;
+  /** Of Rekindle's seconds: the median of each entry. */
+  readonly profile: TimeProfile;
   /** Medians over the recoveries of the rounds. */
   readonly events: number;
   readonly historyBytes: number;
@@ -20,7 +20,7 @@ export interface OneRecovery {
 export async function measureOne(ground: BenchGround, rounds: number): Promise<OneRecovery> {
   const rekindle: number[] = [];
   const plain: number[] = [];
-  const between: number[] = [];
+  const profiles: TimeProfile[] = [];
   const events: number[] = [];
   const bytes: number[] = [];
   const activities: number[] = [];
@@ -43,7 +43,7 @@ export async function measureOne(ground: BenchGround, rounds: number): Promise<O
     if (round > 0) {
       rekindle.push(elapsed);
       plain.push(seconds);
-      between.push(secondsBetweenActivities({ events: history ?? [] }));
+      profiles.push(timeProfile({ events: history ?? [] }));
       events.push(historyLength);
       bytes.push(historySize ?? 0);
       activities.push(history?.filter((event) => event.activityTaskScheduledEventAttributes).length ?? 0);
@@ -54,7 +54,9 @@ export async function measureOne(ground: BenchGround, rounds: number): Promise<O
     rounds,
     rekindleSeconds: median(rekindle),
     plainSeconds: median(plain),
-    betweenSeconds: median(between),
+    profile: new Map(
+      [...(profiles[0]?.keys() ?? [])].map((name) => [name, median(profiles.map((one) => one.get(name) ?? 0))]),
+    ),
     events: median(events),
     historyBytes: median(bytes),
     activities: median(activities),

@@ -1,6 +1,7 @@
 import { loadavg } from 'node:os';
 import type { NodesRecovery } from './measure-nodes.ts';
-import { headOf } from './render.ts';
+import { headOf, renderProcessorTime } from './render.ts';
+import { renderProfile } from './time-profile.ts';
 
 /** The section of docs/benchmarks.md on dead nodes. Sizes that `earlier`, the section as it was, has and this run has not are kept. */
 export function renderNodes(
@@ -19,6 +20,8 @@ export function renderNodes(
     row('a program that replaces one after another', ({ plainSeconds }) => `${plainSeconds.toFixed(0)} s`),
     row('ratio', ({ seconds, plainSeconds }) => `**${(seconds / plainSeconds).toFixed(3)}**`),
     row('nodes behind the figure of the program', ({ plainSample }) => `${plainSample}`),
+    row('by activity', ({ profile }) => renderProfile(profile, 6, 0)),
+    row('processor time', ({ used }) => renderProcessorTime(used)),
     row('calls to AWS that read, waits included', ({ awsReads }) => `${awsReads}`),
     row('the same for each node', ({ awsReads, count }) => (awsReads / count).toFixed(1)),
     row('calls to AWS that change', ({ awsEffects }) => told(awsEffects)),

@@ -2,6 +2,8 @@ import { cpus, loadavg, totalmem } from 'node:os';
 import type { KillFigures } from './measure-kill.ts';
 import type { ManyRecoveries } from './measure-many.ts';
 import type { OneRecovery } from './measure-one.ts';
+import type { ProcessorTime } from './processor-time.ts';
+import { between, renderProfile, type TimeProfile } from './time-profile.ts';
 
 /** What was not measured is absent. */
 export interface Figures {
@@ -9,6 +11,8 @@ export interface Figures {
   readonly many?: ManyRecoveries;
   readonly kill?: KillFigures;
 }
+
+const records = ['findLostRun', 'saveCheckpoint', 'acquireScopes', 'releaseScopes', 'saveReport'];
 
 function row(what: string, figure: string, goal: string): string {
   return `| ${what} | ${figure} | ${goal} |`;
@@ -28,7 +32,9 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
             ratio(one.rekindleSeconds, one.plainSeconds, 2),
             '<= 1.05',
           ),
-          row("of Rekindle's time, between activities: Temporal's own steps", `${one.betweenSeconds.toFixed(2)} s`, ''),
+          row("of Rekindle's time, between activities: Temporal's own steps", secondsOf(one.profile, [between]), ''),
+          row('in what the plain program does not do: checkpoints, lease, report', secondsOf(one.profile, records), ''),
+          row('by activity', renderProfile(one.profile, 7, 2), ''),
           row('events of a recovery', `${one.events} for ${one.activities} activities`, ''),
           row('history of a recovery', `${(one.historyBytes / 1024).toFixed(0)} KiB`, ''),
         ]),
@@ -54,13 +60,7 @@ export function renderFigures(slug: string, { one, many, kill }: Figures, date: 
             ratio(many.rekindleSeconds, many.plainSeconds, 3),
             '<= 0.05',
           ),
-          row(
-            'processor time meanwhile: worker, Temporal, control plane, stand-ins of AWS and nodes',
-            [many.used.worker, many.used.temporal, many.used.controlPlane, many.used.standIns]
-              .map((ms) => seconds(ms / 1000))
-              .join(', '),
-            '',
-          ),
+          row('processor time meanwhile', renderProcessorTime(many.used), ''),
           '',
           `The plain program's ${seconds(many.plainSeconds)} are the mean of ${many.plainSample} recoveries times ${many.count}.`,
         ]),
@@ -77,6 +77,17 @@ export function headOf(slug: string, date: Date): string[] {
     `Measured on ${date.toISOString().slice(0, 10)}, ${cpus().length} cores, ${gibibytes} GiB, Node ${process.versions.node}, load ${load()}.`,
     '',
   ];
+}
+
+export function renderProcessorTime({ worker, temporal, controlPlane, standIns }: ProcessorTime): string {
+  const parties = { worker, Temporal: temporal, 'control plane': controlPlane, 'stand-ins of AWS and nodes': standIns };
+  return Object.entries(parties)
+    .map(([party, ms]) => `${party} ${seconds(ms / 1000)}`)
+    .join(', ');
+}
+
+function secondsOf(profile: TimeProfile, names: readonly string[]): string {
+  return `${names.reduce((sum, name) => sum + (profile.get(name) ?? 0), 0).toFixed(2)} s`;
 }
 
 function seconds(value: number): string {

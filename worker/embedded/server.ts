@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '@temporalio/client';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { serverSettingFlags } from '../../temporal/server-settings.ts';
 import { spawnTied } from './tied-process.ts';
 
 export interface EmbeddedServer {
@@ -39,8 +40,7 @@ export async function startServer(program: string, folder: string): Promise<Embe
     ...['server', 'start-dev', '--disable-config-file', '--disable-config-env', '--headless', '--log-level', 'warn'],
     ...['--ip', '127.0.0.1', '--port', `${port}`, '--db-filename', join(folder, 'temporal.db')],
     ...['--sqlite-pragma', 'journal_mode=wal', '--sqlite-pragma', 'synchronous=2'],
-    // Else each step of a recovery waits 50 ms more.
-    ...['--dynamic-config-value', 'history.transferProcessorMaxPollRPS=2000'],
+    ...serverSettingFlags,
     ...attributes,
   ];
   const { child, stop } = spawnTied(program, args, log);

@@ -1,9 +1,7 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { startOf } from '../../activities/pace.ts';
 import { latestDetail } from '../../activities/report.ts';
-
-/** Shorter than a third of the shortest heartbeat time-out in `workflows/recovery/retries.ts`. */
-const heartbeatIntervalMs = 1000;
+import { heartbeatIntervalMs } from '../../contracts/heartbeat.ts';
 
 /**
  * Heartbeats for every activity while it runs, with what it reported last: so a killed worker is noticed within seconds, and a

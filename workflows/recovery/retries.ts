@@ -1,23 +1,27 @@
 import type { ActivityOptions } from '@temporalio/workflow';
 import { ActivityCancellationType } from '@temporalio/workflow';
+import { heartbeatTimeoutMs } from '../../contracts/heartbeat.ts';
 
 /**
- * Options of activities by what they do. The worker heartbeats for every activity each second, so that a killed worker is noticed
+ * Options of activities by what they do. The worker heartbeats for every activity, so that a killed worker is noticed
  * within `heartbeatTimeout`, whatever the activity's own time.
  *
  * Every effect waits for the settlement of a cancelled activity: an undo must never race with the effect that it takes back.
  */
 const noticed = {
-  heartbeatTimeout: '3 seconds',
+  heartbeatTimeout: heartbeatTimeoutMs,
   cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
 } as const satisfies ActivityOptions;
+
+/** The first retry comes at once, since it is also what hands on the work of a killed worker. The fifth comes after six seconds. */
+const backoff = { initialInterval: '100 milliseconds', backoffCoefficient: 2.5 } as const;
 
 /** Reads: quick, harmless, and repeated for as long as an API server restart takes. */
 export const reading: ActivityOptions = {
   ...noticed,
   startToCloseTimeout: '1 minute',
   scheduleToCloseTimeout: '5 minutes',
-  retry: { initialInterval: '500 milliseconds', backoffCoefficient: 1.7, maximumInterval: '10 seconds' },
+  retry: { ...backoff, maximumInterval: '10 seconds' },
 };
 
 /** Reads of a look that is no recovery: one outlasts a restart of the API server, while here a minute of silence is the answer. */
@@ -28,7 +32,7 @@ export const changing: ActivityOptions = {
   ...noticed,
   startToCloseTimeout: '2 minutes',
   scheduleToCloseTimeout: '5 minutes',
-  retry: { initialInterval: '500 milliseconds', backoffCoefficient: 1.7, maximumInterval: '10 seconds' },
+  retry: { ...backoff, maximumInterval: '10 seconds' },
 };
 
 /** Waits: poll inside one activity with heartbeats; the bound is the domain's, given at the call. */
@@ -37,7 +41,7 @@ export function waiting(limitSeconds: number): ActivityOptions {
     ...noticed,
     startToCloseTimeout: limitSeconds * 1000,
     scheduleToCloseTimeout: limitSeconds * 1000,
-    retry: { initialInterval: '500 milliseconds', backoffCoefficient: 1.5, maximumInterval: '5 seconds' },
+    retry: { ...backoff, maximumInterval: '5 seconds' },
   };
 }
 

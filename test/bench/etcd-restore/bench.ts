@@ -1,6 +1,7 @@
 import { cpus, loadavg, totalmem } from 'node:os';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { median } from '../bench-ground.ts';
+import { renderProfile } from '../time-profile.ts';
 import { demandWithinMemory, mebibytes, openRestoreBench, type RestoreFigures } from './measure-restore.ts';
 import { residentLimitBytes } from './memory.ts';
 
@@ -56,6 +57,7 @@ function renderRestores(small: RestoreFigures, large: RestoreFigures, date: Date
     `| phase | ${mebibytes(small.snapshotBytes)} MiB | ${mebibytes(large.snapshotBytes)} MiB |`,
     '|---|---|---|',
     ...[...small.phases.keys()].map((phase) => `| ${phase} | ${shareOf(small, phase)} | ${shareOf(large, phase)} |`),
+    `| by activity | ${renderProfile(small.profile, 8, 1)} | ${renderProfile(large.profile, 8, 1)} |`,
     '',
   ].join('\n');
 }

@@ -9,6 +9,7 @@ import { workflowId as restoreId, workflowType as restoreType } from '../../../w
 import { addressesOf, dropOldData, etcdWrites, fillEtcd, run } from '../../worlds/etcd/control-plane.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { type TimeProfile, timeProfile } from '../time-profile.ts';
 import { peakResidentBytes, residentLimitBytes } from './memory.ts';
 
 const cluster = 'prod';
@@ -26,6 +27,7 @@ export interface RestoreFigures {
   readonly plainSeconds: readonly number[];
   /** Of the last restore. */
   readonly phases: Phases;
+  readonly profile: TimeProfile;
   /** Largest resident set so far, by process. */
   readonly peaks: ReadonlyMap<string, number>;
 }
@@ -79,7 +81,7 @@ export async function openRestoreBench(sandbox: Sandbox): Promise<RestoreBench> 
       say(`backup of ${mebibytes(snapshotBytes)} MiB: ${backup.seconds.toFixed(1)} s`);
       const rekindleSeconds: number[] = [];
       const plainSeconds: number[] = [];
-      let phases: Phases = new Map();
+      let last: Pick<Timed, 'phases' | 'profile'> = { phases: new Map(), profile: new Map() };
       for (let round = 0; round < rounds; round += 1) {
         const nth = `round ${round + 1} of ${rounds}`;
         say(`${nth}: the script restores`);
@@ -91,7 +93,7 @@ export async function openRestoreBench(sandbox: Sandbox): Promise<RestoreBench> 
         await sandbox.break('etcd-corrupt-all');
         const restored = await timed(ground, restoreType, restoreId({ cluster }), { cluster });
         rekindleSeconds.push(restored.seconds);
-        phases = restored.phases;
+        last = { phases: restored.phases, profile: restored.profile };
         dropOldData(hosts);
         say(`${nth}: Rekindle took ${restored.seconds.toFixed(1)} s`);
       }
@@ -99,7 +101,7 @@ export async function openRestoreBench(sandbox: Sandbox): Promise<RestoreBench> 
         ['worker', peakResidentBytes(ground.worker().pid)],
         ...agents.map(({ host, pid }): [string, number] => [`agent of ${host.name}`, peakResidentBytes(pid)]),
       ]);
-      return { snapshotBytes, backupSeconds: backup.seconds, rekindleSeconds, plainSeconds, phases, peaks };
+      return { snapshotBytes, backupSeconds: backup.seconds, rekindleSeconds, plainSeconds, ...last, peaks };
     },
     async close() {
       await Promise.all(agents.map((agent) => agent.kill()));
@@ -111,6 +113,7 @@ export async function openRestoreBench(sandbox: Sandbox): Promise<RestoreBench> 
 interface Timed {
   readonly seconds: number;
   readonly phases: Phases;
+  readonly profile: TimeProfile;
   /** What the steps said. */
   readonly details: string;
 }
@@ -133,7 +136,8 @@ async function timed(ground: RecoveryGround, type: string, id: string, input: ob
     ...spans,
     ['verification and report', seconds - (last - startedAt) / 1000],
   ]);
-  return { seconds, phases, details: steps.map(({ detail }) => detail).join('\n') };
+  const profile = timeProfile(await handle.fetchHistory());
+  return { seconds, phases, profile, details: steps.map(({ detail }) => detail).join('\n') };
 }
 
 async function sizeOf(sandbox: Sandbox, key: string): Promise<number> {

@@ -17,6 +17,8 @@ const recovery = (count: number, awsReads: number): NodesRecovery => ({
   events: 1,
   historyBytes: 1,
   workerBytes: 1,
+  profile: new Map([['clearNodes', 10]]),
+  used: { worker: 1, temporal: 1, controlPlane: 1, standIns: 1 },
 });
 const date = new Date('2026-01-01T00:00:00Z');
 const slug = 'node-replacement';

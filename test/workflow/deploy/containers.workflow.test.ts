@@ -1,7 +1,10 @@
 /** What can be checked of the image and the compose file without a container engine, by their own tools. */
+
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
+import { dynamicConfiguration } from '../../../temporal/server-settings.ts';
 import { readRepositoryFile, repositoryRoot } from '../../unit/architecture/source-file.ts';
 
 /** The first run installs the tool. */
@@ -35,4 +38,9 @@ it('Docker Compose accepts the compose file, every image has a version, and it h
   expect(images(file)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^(\S+:v?[\d.]+\n)+$/) });
   expect(file).not.toMatch(/(PASSWORD|PWD):/);
   expect(images(file.replace('read_only:', 'readonly:')).stderr).toContain('readonly');
+});
+
+it('gives Temporal in the compose file the settings that were measured', () => {
+  const { configs } = parse(readRepositoryFile('docker-compose.yml'));
+  expect(parse(configs['dynamic-config'].content)).toEqual(dynamicConfiguration);
 });

@@ -1,6 +1,7 @@
 import type { ChosenPoint, KastenPlan, KastenSurvey } from '../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
+import { isNarrowed } from '../../../contracts/restore-target.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { refuse, stillTerminating } from '../decide.ts';
 import { objectLines } from '../draft.ts';
@@ -33,7 +34,7 @@ export function decideKasten(
   const work: KastenWork = {
     ...{ cluster: input.cluster, region: settings.region, artefactBucket: settings.artefactBucket },
     ...{ points, list, expected, unserved: counts.unserved },
-    ...((input.resources !== undefined || input.selector !== undefined) && { narrowed: true }),
+    ...(isNarrowed(input) && { narrowed: true }),
     transforms: input.transforms ?? [],
     targets: points.map(({ target }) => target),
     namespaceMapping: input.namespaceMapping ?? {},
