@@ -6,7 +6,7 @@ export const serverSettings = {
   /** At the default of 20, each step of a recovery waits some 50 ms in the server's queue. */
   'history.transferProcessorMaxPollRPS': 2000,
   'history.timerProcessorMaxPollRPS': 2000,
-  /** No timer fires sooner than this. At the default of a second, the work of a killed worker is handed on up to two seconds later. */
+  /** No timer fires sooner than this. At the default of a second, the work of a killed worker is handed on about a second later. */
   'history.timerProcessorMaxTimeShift': '100ms',
 } as const;
 

@@ -20,6 +20,8 @@ export function postgresqlKind(place: PostgresPlace): ServerKind {
         environment: {
           PATH: `${place.binaries}:/usr/local/bin:/usr/bin:/bin`,
           PGHOST: writer.socketDirectory,
+          // A check leaves its answer there, which must go with the sandbox.
+          TMPDIR: writer.socketDirectory,
           PGPORT: '5432',
           PGUSER: user,
           PGDATABASE: database,
