@@ -118,7 +118,7 @@ async function measureFleet(
     throw new Error('the audit log no longer reaches back so far');
   const kubernetes = audit.filter((entry) => timeOf(entry) >= since && isOurs(entry));
   const [kubernetesReads, kubernetesEffects] = partition(kubernetes, isReading);
-  const runs = await runsOf(ground, handle.workflowId);
+  const runs = await runsOf(ground, handle.workflowId, since);
   if (!leave) {
     await fleet.remove();
     tell(`${count} dead nodes: their fleet is removed`);
@@ -186,9 +186,11 @@ function tellProgress(handle: StartedRecovery): NodeJS.Timeout {
   }, tellEveryMs);
 }
 
-async function runsOf({ temporal }: BenchGround, id: string) {
+/** The recoveries of all sizes have the same workflow id, so only runs that began `since` count. */
+async function runsOf({ temporal }: BenchGround, id: string, since: number) {
   let [runs, events, historyBytes] = [0, 0, 0];
   for await (const run of temporal.client.workflow.list({ query: `WorkflowId = '${id}'` })) {
+    if (run.startTime.getTime() < since) continue;
     const { historyLength, historySize } = await temporal.client.workflow.getHandle(id, run.runId).describe();
     runs += 1;
     events += historyLength;

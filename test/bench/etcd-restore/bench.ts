@@ -46,6 +46,7 @@ function renderRestores(small: RestoreFigures, large: RestoreFigures, date: Date
     '|---|---|---|',
     ratioRow(small),
     ratioRow(large),
+    `| the last round only until every API server is ready, which is where the script ends | ${untilReady(small)} and ${untilReady(large)} | |`,
     `| of that, from the first pod that is stopped to the last API server that is ready (the script: nearly all of its time) | ` +
       `${outageOf(small).toFixed(1)} s and ${outageOf(large).toFixed(1)} s | |`,
     `| backup of ${mebibytes(large.snapshotBytes)} MiB, tried by two restores | ${large.backupSeconds.toFixed(1)} s | |`,
@@ -71,11 +72,23 @@ function ratioRow({ snapshotBytes, rekindleSeconds, plainSeconds }: RestoreFigur
   );
 }
 
+/** The script neither waits for the controllers nor verifies. */
+function untilReady(figures: RestoreFigures): string {
+  const ours = secondsOf(figures, 'assessment and plan', 'start-api-servers');
+  const theirs = figures.plainSeconds.at(-1) ?? 0;
+  return `${(ours / theirs).toFixed(2)} (${ours.toFixed(1)} s : ${theirs.toFixed(1)} s)`;
+}
+
 /** Seconds of the last restore in which no API server answered. */
-function outageOf({ phases }: RestoreFigures): number {
+function outageOf(figures: RestoreFigures): number {
+  return secondsOf(figures, 'stop-clients', 'start-api-servers');
+}
+
+function secondsOf({ phases }: RestoreFigures, first: string, last: string): number {
   const names = [...phases.keys()];
-  const away = names.slice(names.indexOf('stop-clients'), names.indexOf('start-api-servers') + 1);
-  return away.reduce((sum, phase) => sum + (phases.get(phase) ?? 0), 0);
+  return names
+    .slice(names.indexOf(first), names.indexOf(last) + 1)
+    .reduce((sum, phase) => sum + (phases.get(phase) ?? 0), 0);
 }
 
 function peaksOf({ peaks }: RestoreFigures): string {
