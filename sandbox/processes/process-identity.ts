@@ -7,18 +7,21 @@ export interface ProcessRow {
   readonly session: number;
   /** Field 22 of /proc/<pid>/stat: clock ticks between boot and start. Unique together with the pid. */
   readonly startTime: string;
+  /** All its threads have ended. The main thread of a killed process is a zombie first, while the others still hold its ports and locks. */
   readonly zombie: boolean;
 }
 
-function parseStat(pid: number, stat: string): ProcessRow {
+/** A line of /proc/<pid>/stat, as proc(5) describes it. Pure. */
+export function parseStat(pid: number, stat: string): ProcessRow {
   // The second field is the program's name in parentheses and may hold spaces: count from its closing one.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const threads = Number(fields[17]);
   return {
     pid,
     parent: Number(fields[1]),
     session: Number(fields[3]),
     startTime: fields[19] ?? '',
-    zombie: fields[0] === 'Z' || fields[0] === 'X',
+    zombie: (fields[0] === 'Z' || fields[0] === 'X') && threads <= 1,
   };
 }
 

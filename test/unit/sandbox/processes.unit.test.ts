@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { withLock } from '../../../sandbox/processes/exclusive-lock.ts';
-import { isRunning, type ProcessRow, readProcess } from '../../../sandbox/processes/process-identity.ts';
+import { isRunning, type ProcessRow, parseStat, readProcess } from '../../../sandbox/processes/process-identity.ts';
 import { endProcessTree, processTree } from '../../../sandbox/processes/process-tree.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 
@@ -99,4 +99,14 @@ describe('waitFor', () => {
     const hopeless = waitFor('the answer', () => false, { timeoutMs: 60_000, giveUp: () => 'the process ended' });
     await expect(hopeless).rejects.toThrow('the answer: the process ended');
   });
+});
+
+test.each([
+  ['S', 7, false],
+  ['Z', 7, false],
+  ['Z', 1, true],
+  ['X', 0, true],
+])('a process in state %s with %i threads has given up its ports: %s', (state, threads, zombie) => {
+  const stat = `41 (a (b) c) ${state} 1 41 41 0 -1 4228108 0 0 0 0 5 2 0 0 20 0 ${threads} 0 977 0 0`;
+  expect(parseStat(41, stat)).toEqual({ pid: 41, parent: 1, session: 41, startTime: '977', zombie });
 });
