@@ -56,7 +56,10 @@ export async function runLane(
     const finishing = current;
     const followingWorld = following === undefined ? undefined : prepare(lane, following);
     // Armed for the same workflow, as the lease is that of all cases, the successor would die of the order for the case after this one.
-    const clashes = following !== undefined && struck(following) === struck(finishing);
+    // And each scenario has its own rights: a run must be planned and finished with the same.
+    const clashes =
+      following !== undefined &&
+      (struck(following) === struck(finishing) || following.planned.matrix.slug !== finishing.planned.matrix.slug);
     const startNext = () => start(lane, clashes ? undefined : following, finishing);
     const { outcome, successor, removal } = await runCase(lane, current, world, worker, startNext);
     done(outcome);
@@ -101,10 +104,7 @@ function start(
   finishing: PlannedCase | undefined = planned,
 ): Promise<WorkerProcess> {
   const logFile = join(lane.sandbox.dir, 'logs', `${lane.temporal.namespace}.log`);
-  const slugs = new Set([planned, finishing].flatMap((one) => one?.planned.matrix.slug ?? []));
-  const [slug] = slugs;
-  // At the border of two scenarios it needs what both need.
-  const rights = slugs.size === 1 && slug !== undefined ? lane.rights.get(slug) : {};
+  const rights = finishing && lane.rights.get(finishing.planned.matrix.slug);
   const additions = [planned, finishing].flatMap((one) => one?.situation.inventory?.(one.name) ?? []);
   const env = withAdditions({ ...lane.temporal.env, ...rights }, additions);
   if (planned === undefined) return startWorkerProcess(env, logFile);
