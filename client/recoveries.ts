@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import {
   type Client,
   type WorkflowHandle,
@@ -115,13 +116,19 @@ export class Recoveries {
     );
   }
 
-  /** Waits for the end, through continue-as-new. Throws `failed` when the run broke, `unreachable` when Temporal went away. */
-  result(workflowId: string, runId?: string): Promise<RecoveryResult> {
-    return this.#translating(
-      `wait for ${workflowId}`,
-      workflowId,
-      () => this.handle(workflowId, runId).result() as Promise<RecoveryResult>,
-    );
+  /**
+   * Waits for the end, through continue-as-new. Throws `failed` when the run broke, `unreachable` when Temporal went away. `signal` ends the
+   * wait with an error; closing the connection does not, and Temporal holds each of its polls open for twenty seconds.
+   */
+  result(
+    workflowId: string,
+    runId?: string,
+    signal: AbortSignal = new AbortController().signal,
+  ): Promise<RecoveryResult> {
+    // The SDK adds a listener for each poll and removes none.
+    setMaxListeners(0, signal);
+    const wait = () => this.handle(workflowId, runId).result() as Promise<RecoveryResult>;
+    return this.#translating(`wait for ${workflowId}`, workflowId, () => this.#client.withAbortSignal(signal, wait));
   }
 
   handle(workflowId: string, runId?: string): WorkflowHandle {

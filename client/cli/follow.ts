@@ -83,16 +83,17 @@ async function end(
   runId: string | undefined,
   left: AbortSignal,
 ): Promise<RecoveryResult> {
-  for (;;) {
+  while (!left.aborted) {
     try {
-      return await recoveries.result(workflowId, runId);
+      return await recoveries.result(workflowId, runId, left);
     } catch (error) {
-      // Nobody waits for it any more: its connection is closed, and asking again would keep the process alive.
-      if (left.aborted) return new Promise(() => {});
+      if (left.aborted) break;
       if (!passes(error)) throw error;
       await pause(patience);
     }
   }
+  // Nobody waits for it any more, and asking again would keep the process alive.
+  return new Promise(() => {});
 }
 
 async function look(recoveries: RecoverySource, workflowId: string, runId?: string): Promise<Progress | ClientError> {

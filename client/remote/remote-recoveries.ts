@@ -80,14 +80,14 @@ export class RemoteRecoveries implements RecoverySource {
     return this.#server.text(`${pathOf(workflowId)}/report${runOf(runId)}`, 'text/markdown');
   }
 
-  async result(workflowId: string, runId?: string): Promise<RecoveryResult> {
+  async result(workflowId: string, runId?: string, signal?: AbortSignal): Promise<RecoveryResult> {
     for (;;) {
       const { status, result, error } = await this.#show(workflowId, runId);
       if (status !== 'running') {
         if (result !== null) return result;
         throw new ClientError('failed', error ?? `${workflowId} ended as ${status}, without a result.`);
       }
-      await pause(lookMs);
+      await pause(lookMs, undefined, { signal });
     }
   }
 

@@ -1,6 +1,8 @@
 import { msToTs } from '@temporalio/common/lib/time';
 import { afterEach, beforeEach, describe, expect, inject, it, vi } from 'vitest';
 import { reportDetail } from '../../activities/report.ts';
+import { follow } from '../../client/cli/follow.ts';
+import { withSession } from '../../client/cli/session.ts';
 import { CliWorld } from './cli/cli-world.ts';
 import { barrier, fail } from './engine/ladder-run.ts';
 
@@ -72,6 +74,20 @@ describe('start --wait', () => {
     const shown = await world.rekindle('show', world.workflowId);
     expect(shown.code).toBe(1);
     expect(shown.stdout).toContain('failed');
+  });
+});
+
+describe('following a recovery that waits for a person', () => {
+  it('leaves no call open that would keep the process alive', async () => {
+    await world.startWorker();
+    await world.start('--approval', 'required');
+    await withSession(async ({ recoveries }) => {
+      const result = vi.spyOn(recoveries, 'result');
+      const painter = { paint() {}, trouble() {}, finish() {} };
+      const followed = await follow(recoveries, world.workflowId, painter, undefined, { untilPerson: true });
+      expect(followed).toMatchObject({ kind: 'left', why: 'person' });
+      await expect(result.mock.results[0]?.value).rejects.toThrow();
+    }, world.settings());
   });
 });
 

@@ -142,6 +142,8 @@ it('tells an approval that was sent straight to Temporal apart, and takes none w
       ...{ REKINDLE_SERVER: server, REKINDLE_TOKEN: tokenOf('approver') },
       ...{ REKINDLE_CONFIG: '/nowhere', REKINDLE_CODEC_KEYS: '/nowhere', TEMPORAL_ADDRESS: '127.0.0.1:1' },
     };
+    // It exits while the recovery still waits.
+    expect(await world.rekindleWith(remote, 'watch', world.workflowId, '--timeout', '1s')).toMatchObject({ code: 5 });
     const approve = await world.rekindleWith(remote, 'approve', world.workflowId, '--plan', plan?.hash ?? '');
     expect(approve).toMatchObject({ code: 0, stdout: 'approved by token:approver\n' });
     const watched = await world.rekindleWith(remote, 'watch', world.workflowId);
