@@ -2,7 +2,7 @@
  * The dynamic configuration that a Temporal server should have for Rekindle (docs/sizing.md). Every server that we start has it, and a test
  * holds docker-compose.yml to it. Recoveries are correct without it, only slower.
  */
-export const serverSettings = {
+const serverSettings = {
   /** At the default of 20, each step of a recovery waits some 50 ms in the server's queue. */
   'history.transferProcessorMaxPollRPS': 2000,
   'history.timerProcessorMaxPollRPS': 2000,

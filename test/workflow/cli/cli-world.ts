@@ -7,6 +7,7 @@ import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worke
 import { ActorSigner } from '../../../client/server/actor-signer.ts';
 import { readEnvironment } from '../../../config/environment.ts';
 import { loadSettings, type Settings } from '../../../config/settings.ts';
+import { heartbeatIntervalMs } from '../../../contracts/heartbeat.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import { createDataConverter } from '../../../temporal/data-converter.ts';
@@ -94,7 +95,7 @@ export class CliWorld {
       workflowBundle: await bundle,
       activities: this.ladder.activities(),
       interceptors: { activity: [heartbeatInterceptor] },
-      maxHeartbeatThrottleInterval: '1 second',
+      maxHeartbeatThrottleInterval: heartbeatIntervalMs,
       dataConverter: createDataConverter(join(this.#folder, 'keys.json'), 'worker'),
       stickyQueueScheduleToStartTimeout: '1 second',
     });
@@ -141,7 +142,7 @@ export class CliWorld {
     for (;;) {
       const progress = await this.handle.query(progressQuery).catch(() => null);
       if (progress !== null && fits(progress)) return progress;
-      await new Promise((resolve) => setTimeout(resolve, 50));
+      await new Promise((resolve) => setTimeout(resolve, 200));
     }
   }
 

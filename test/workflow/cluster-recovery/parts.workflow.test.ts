@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
+import { heartbeatIntervalMs } from '../../../contracts/heartbeat.ts';
 import {
   approveUpdate,
   cancelUpdate,
@@ -50,7 +51,7 @@ beforeAll(async () => {
     workflowBundle: await bundledWorkflows(new URL('./layers-workflows.ts', import.meta.url)),
     activities,
     interceptors: { activity: [heartbeatInterceptor] },
-    maxHeartbeatThrottleInterval: '1 second',
+    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
   });
   const running = worker.run();
   stop = async () => {

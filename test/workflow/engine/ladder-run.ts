@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection, type WorkflowHandle } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
+import { heartbeatIntervalMs } from '../../../contracts/heartbeat.ts';
 import type { NotificationSettings } from '../../../contracts/notifications/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
@@ -120,7 +121,7 @@ export async function withLadder<T>(
     workflowBundle: await ladderBundle(),
     activities: world.activities(),
     interceptors: { activity: [heartbeatInterceptor, failureInterceptor] },
-    maxHeartbeatThrottleInterval: '1 second',
+    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
   });
   const start = (input: Partial<LadderInput> = {}) =>
     client.workflow.start<typeof climbLadder>('climbLadder', {
@@ -141,7 +142,7 @@ export async function progressUntil(handle: LadderHandle, fits: (progress: Progr
   for (;;) {
     const progress = await handle.query(progressQuery);
     if (fits(progress)) return progress;
-    await new Promise((resolve) => setTimeout(resolve, 25));
+    await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }
 
