@@ -4,12 +4,15 @@ const longest = 100;
 /** The candidate that `name` was probably meant to be, or null when none is near (a third of its length in edits). */
 export function closestName(name: string, candidates: readonly string[]): string | null {
   if (name.length > longest) return null;
+  const allowed = Math.max(1, Math.floor(name.length / 3));
+  // Each letter that one has more than the other is an edit.
+  const mayBeNear = (one: string) => one.length <= longest && Math.abs(one.length - name.length) <= allowed;
   let best: { candidate: string; distance: number } | null = null;
-  for (const candidate of candidates.filter((one) => one.length <= longest)) {
+  for (const candidate of candidates.filter(mayBeNear)) {
     const distance = edits(name.toLowerCase(), candidate.toLowerCase());
     if (best === null || distance < best.distance) best = { candidate, distance };
   }
-  return best !== null && best.distance <= Math.max(1, Math.floor(name.length / 3)) ? best.candidate : null;
+  return best !== null && best.distance <= allowed ? best.candidate : null;
 }
 
 /** Edits to come from one to the other, two neighbours swapped being one edit (optimal string alignment). */

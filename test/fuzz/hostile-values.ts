@@ -101,9 +101,13 @@ interface Place {
   readonly key: string;
 }
 
-function placesOf(value: unknown): Place[] {
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.keys(value).flatMap((key) => [{ parent: value, key }, ...placesOf(Reflect.get(value, key))]);
+function placesOf(value: unknown, places: Place[] = []): Place[] {
+  if (typeof value !== 'object' || value === null) return places;
+  for (const key of Object.keys(value)) {
+    places.push({ parent: value, key });
+    placesOf(Reflect.get(value, key), places);
+  }
+  return places;
 }
 
 /** As JSON.parse makes it: `__proto__` is a key like any other. */

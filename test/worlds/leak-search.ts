@@ -57,9 +57,12 @@ export class LeakSearch {
 
   /** The arguments of every process of this machine, again and again until the returned function is called. */
   watchArguments(): () => void {
+    const searched = new Map<string, string>();
     const timer = setInterval(() => {
       for (const id of readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) {
-        this.look('arguments', id, textOf(`/proc/${id}/cmdline`));
+        const text = textOf(`/proc/${id}/cmdline`);
+        if (searched.get(id) !== text) this.look('arguments', id, text);
+        searched.set(id, text);
       }
     }, argumentsEveryMs);
     return () => clearInterval(timer);

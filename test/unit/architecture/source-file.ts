@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync, Visitor } from 'oxc-parser';
+import { keptResults } from './kept-results.ts';
 
 export const repositoryRoot = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -98,17 +99,13 @@ export function readRepositoryFile(path: string): string {
   return readFileSync(join(repositoryRoot, path), 'utf8');
 }
 
-/** Parsing all of them takes seconds, and the tests of one thread share this module. By text, so that a watching run sees a change. */
-const parsed = new Map<string, { readonly text: string; readonly source: SourceFile }>();
-
-/** Every TypeScript and JavaScript module of the repository. */
+/** Every TypeScript and JavaScript module of the repository. Parsing all takes seconds, so only those that have changed are parsed. */
 export function repositorySources(): SourceFile[] {
-  return repositoryPaths()
+  const modules = repositoryPaths()
     .filter((path) => /\.(ts|js|cjs|mjs)$/.test(path))
-    .map((path) => {
-      const [text, known] = [readRepositoryFile(path), parsed.get(path)];
-      const source = known?.text === text ? known.source : parseSource(path, text);
-      parsed.set(path, { text, source });
-      return source;
-    });
+    .map((path) => ({ path, text: readRepositoryFile(path) }));
+  const file = join(repositoryRoot, 'node_modules', '.cache', 'rekindle-sources');
+  // This module, and the version of the parser.
+  const version = readFileSync(new URL(import.meta.url), 'utf8') + readRepositoryFile('package.json');
+  return keptResults({ file, version }, modules, ({ path, text }) => parseSource(path, text));
 }
