@@ -1,5 +1,5 @@
 import { defaultExclude, defineConfig } from 'vitest/config';
-import { AlternateProjects } from './test/alternate-projects.ts';
+import { FileOrder } from './test/file-order.ts';
 import { longFiles } from './test/matrix/long-files.ts';
 
 /**
@@ -9,21 +9,32 @@ import { longFiles } from './test/matrix/long-files.ts';
  * `*.velero.test.ts` what needs Velero or the second cluster: one file after another on one sandbox that has both;
  * `*.faults.test.ts` what breaks parts that all share (the API server, Temporal): each file on a sandbox of its own.
  *
- * All but the first mostly wait, so files run side by side: three on the shared sandbox, and then three of the last two kinds. The sandbox of
- * the latter is started by the first of them: an idle one takes a quarter of a core.
+ * Those on real parts wait half of the time, so files run side by side, in two rounds: first those that share the sandbox or Temporal, then those
+ * with control planes of their own. More at once is slower (docs/decisions/test-time.md).
  */
-const onSharedParts = { pool: 'forks', maxWorkers: 3, sequence: { groupOrder: 1 } } as const;
-/** What is awaited on real parts comes within seconds, and on a busy machine within many. */
-const patient = { expect: { poll: { timeout: 60_000, interval: 200 } } } as const;
-const onOwnSandboxes = { pool: 'forks', maxWorkers: 3, sequence: { groupOrder: 2 } } as const;
+function onRealParts(round: 1 | 2, mode: string) {
+  // `--mode matrix` has the long files and tests as well.
+  const whole = mode === 'matrix';
+  return {
+    pool: 'forks',
+    maxWorkers: round === 1 ? 4 : 3,
+    sequence: { groupOrder: round },
+    exclude: [...defaultExclude, ...(whole ? [] : Object.keys(longFiles))],
+    tags: [{ name: 'matrix', description: 'Runs in `npm run matrix`.', skip: !whole }],
+    // What is awaited on real parts comes within seconds, and on a busy machine within many.
+    expect: { poll: { timeout: 60_000, interval: 200 } },
+  };
+}
 
-/** `--mode matrix` has the files of `longFiles` as well. */
-const leftOut = (mode: string) => [...defaultExclude, ...(mode === 'matrix' ? [] : Object.keys(longFiles))];
+/** Loading the libraries takes five seconds. A file of the other kinds seldom follows one of its own, and would gain nothing. */
+const inKeptProcesses = { isolate: false, setupFiles: ['test/fresh-modules.ts'] };
 
 export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['default'],
-    sequence: { sequencer: AlternateProjects },
+    sequence: { sequencer: FileOrder },
+    // A module is compiled again only when it has changed.
+    experimental: { fsModuleCache: true },
     projects: [
       {
         test: {
@@ -45,8 +56,8 @@ export default defineConfig(({ mode }) => ({
           globalSetup: ['test/built.ts', 'test/workflow/global-setup.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
-          ...patient,
-          ...onSharedParts,
+          ...onRealParts(1, mode),
+          ...inKeptProcesses,
         },
       },
       {
@@ -56,33 +67,29 @@ export default defineConfig(({ mode }) => ({
           globalSetup: ['test/built.ts', 'test/sandbox/global-setup.ts'],
           testTimeout: 360_000,
           hookTimeout: 360_000,
-          ...patient,
-          ...onSharedParts,
+          ...onRealParts(1, mode),
+          ...inKeptProcesses,
         },
       },
       {
         test: {
           name: 'velero',
           include: ['test/**/*.velero.test.ts'],
-          exclude: leftOut(mode),
           globalSetup: ['test/built.ts', 'test/sandbox/velero-setup.ts'],
           setupFiles: ['test/sandbox/one-file-at-a-time.ts'],
           testTimeout: 480_000,
           hookTimeout: 480_000,
-          ...patient,
-          ...onOwnSandboxes,
+          ...onRealParts(2, mode),
         },
       },
       {
         test: {
           name: 'faults',
           include: ['test/**/*.faults.test.ts'],
-          exclude: leftOut(mode),
           globalSetup: ['test/built.ts'],
           testTimeout: 480_000,
           hookTimeout: 480_000,
-          ...patient,
-          ...onOwnSandboxes,
+          ...onRealParts(2, mode),
         },
       },
     ],

@@ -1,16 +1,22 @@
 /**
  * Files of tests that `npm run matrix` runs, and `npm test` does not: each takes minutes on real parts, mostly on a sandbox of its own, to show a further
- * fault of a scenario that `npm test` recovers already. Beside each stands what holds its subject in `npm test`.
+ * fault of a scenario that `npm test` recovers already, or a part of the sandbox that it uses. Beside each stands what holds its subject in `npm test`.
  */
 export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/cluster-backup',
+  'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
+  'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
   'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/cluster-backup',
+  'test/sandbox/faults/consistency-check.faults.test.ts': 'test/unit/databases',
   'test/sandbox/faults/cross-cluster-restore.velero.test.ts': 'test/unit/restores/planned-from-backup.unit.test.ts',
+  'test/sandbox/faults/etcd-backup.faults.test.ts': 'test/unit/etcd-backup',
   'test/sandbox/faults/etcd-fence.faults.test.ts': 'test/unit/etcd/fence.unit.test.ts',
   'test/sandbox/faults/etcd-host.faults.test.ts': 'test/unit/etcd/host-model.unit.test.ts',
   'test/sandbox/faults/etcd-member.faults.test.ts': 'test/unit/etcd/member-changes.unit.test.ts',
+  'test/sandbox/faults/node-replacement.faults.test.ts': 'test/unit/node-replacement',
   'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/restores/apply',
   'test/sandbox/faults/secured-temporal.faults.test.ts': 'test/workflow/mutual-tls.workflow.test.ts',
+  'test/sandbox/lifecycle/repair.sandbox.test.ts': 'test/sandbox/lifecycle/temporary.sandbox.test.ts',
   'test/sandbox/matrix/velero-sample.velero.test.ts': 'test/sandbox/matrix/sample.sandbox.test.ts',
   'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/namespace-restore',
   'test/sandbox/namespace-restore/gone-velero.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',
@@ -22,4 +28,23 @@ export const longFiles: Readonly<Record<string, string>> = {
     'test/sandbox/namespace-restore/applied.faults.test.ts',
   'test/sandbox/readiness/readiness.velero.test.ts': 'test/unit/readiness',
   'test/sandbox/runbook/by-hand.velero.test.ts': 'test/unit/runbook',
+};
+
+/**
+ * Files that `npm test` runs without their tests that have `{ tags: ['matrix'] }`; `npm run matrix` runs them whole. Beside each stands what holds
+ * the subjects of those tests in `npm test`.
+ */
+export const filesWithLongTests: Readonly<Record<string, readonly string[]>> = {
+  'test/sandbox/faults/etcd-restore.faults.test.ts': [
+    'test/unit/etcd-restore/decide.unit.test.ts',
+    'test/unit/etcd-restore/advice.unit.test.ts',
+    'test/sandbox/etcd-restore/refused.sandbox.test.ts',
+    'test/workflow/engine/steering.workflow.test.ts',
+  ],
+  'test/sandbox/faults/volume-rebind.faults.test.ts': [
+    'test/sandbox/node-replacement/replaced.sandbox.test.ts',
+    'test/sandbox/matrix/sample.sandbox.test.ts',
+  ],
+  'test/sandbox/namespace-restore/applied.faults.test.ts': ['test/sandbox/namespace-restore/direct.velero.test.ts'],
+  'test/sandbox/recovery-drill/rehearsed.velero.test.ts': ['test/unit/recovery-drill/report.unit.test.ts'],
 };

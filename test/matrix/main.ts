@@ -6,7 +6,7 @@ import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import bringUpToDate from '../built.ts';
 import { readOptions } from '../read-options.ts';
 import type { CaseOutcome } from './lane.ts';
-import { longFiles } from './long-files.ts';
+import { filesWithLongTests, longFiles } from './long-files.ts';
 import { describeCase, extrasOf, type MatrixCase, matrixCases } from './matrix-case.ts';
 import { defaultPatienceMs, runMatrix } from './run-matrix.ts';
 import { scenarioMatrices } from './scenarios.ts';
@@ -25,8 +25,8 @@ const usage = `npm run matrix [-- options]
                    or ${steered}: refused, cancelled, retried by a person, continued as new
   --situation S    only that situation of the scenario
   --storm TEXT     only the storms whose title has that text, and no case; none: only cases
-  --tests TEXT     only the files of tests that \`npm test\` leaves out and whose path has that text, or \`all\`; without
-                   any option above they run after the cases
+  --tests TEXT     only the files of tests that \`npm test\` leaves out, whole or in part, and whose path has that
+                   text, or \`all\`; without any option above they run after the cases
   --lanes N        so many recoveries side by side (default 4)
   --patience N     seconds for the death of a worker, and for the end of the run after it (default ${defaultPatienceMs / 1000})
   --sandbox DIR    use and keep the sandbox of that directory; by default a fresh one is made and removed
@@ -147,11 +147,10 @@ async function onGround(
 
 /** Vitest counts these by itself. */
 function runLongFiles(text: string): number {
-  const files = Object.keys(longFiles).filter((file) => text === 'all' || file.includes(text));
+  const known = Object.keys({ ...longFiles, ...filesWithLongTests }).sort();
+  const files = known.filter((file) => text === 'all' || file.includes(text));
   if (files.length === 0) {
-    console.error(
-      `--tests: got ${JSON.stringify(text)}; allowed is all, or a part of:\n${Object.keys(longFiles).join('\n')}`,
-    );
+    console.error(`--tests: got ${JSON.stringify(text)}; allowed is all, or a part of:\n${known.join('\n')}`);
     return 1;
   }
   if (!values.list) return spawnSync('vitest', ['run', '--mode', 'matrix', ...files], { stdio: 'inherit' }).status ?? 1;

@@ -66,6 +66,7 @@ export async function progressUntil(
   what: string,
   fits: (progress: Progress) => boolean,
   timeoutMs = 240_000,
+  intervalMs = 100,
 ): Promise<Progress> {
   let last: Progress | undefined;
   try {
@@ -75,13 +76,26 @@ export async function progressUntil(
         last = await handle.query(progressQuery);
         return fits(last) && last;
       },
-      { timeoutMs, intervalMs: 100 },
+      { timeoutMs, intervalMs },
     );
   } catch (error) {
     throw new Error(`${error instanceof Error ? error.message : error}\n${last ? whereItStands(last) : 'no answer'}`, {
       cause: error,
     });
   }
+}
+
+/**
+ * `progressUntil` for what lasts once it is reached: a question to a person, or the end. It asks less often, since each query is work for
+ * the server and the worker that are waited for.
+ */
+export function progressAtRest(
+  handle: WorkflowHandle,
+  what: string,
+  fits: (progress: Progress) => boolean,
+  timeoutMs?: number,
+): Promise<Progress> {
+  return progressUntil(handle, what, fits, timeoutMs, 500);
 }
 
 function whereItStands({ workflowId, phase, standstill, operatorRequest, result, steps, timeline }: Progress): string {

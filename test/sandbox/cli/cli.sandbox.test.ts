@@ -7,7 +7,7 @@ import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import {
   awaitsApproval,
   openRecoveryGround,
-  progressUntil,
+  progressAtRest,
   type RecoveryGround,
 } from '../../worlds/recovery-in-namespace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -88,7 +88,7 @@ describe('rekindle start', () => {
     const started = await start('--input', input, '--approval', 'required', '-o', 'json');
     expect(JSON.parse(started.stdout)).toEqual({ workflowId, runId: expect.any(String) });
     const handle = ground.temporal.client.workflow.getHandle(workflowId);
-    await progressUntil(handle, 'the plan', awaitsApproval);
+    await progressAtRest(handle, 'the plan', awaitsApproval);
 
     const again = await start('--input', input);
     expect(again.code).toBe(1);
@@ -123,7 +123,7 @@ describe('steering', () => {
     expect(JSON.parse(asked.stdout)).toMatchObject({ result: null, left: 'person', report: { version: 1 } });
     const waiting = rekindle('watch', workflowId, '-o', 'json');
     const handle = ground.temporal.client.workflow.getHandle(workflowId);
-    await progressUntil(handle, 'the plan', awaitsApproval);
+    await progressAtRest(handle, 'the plan', awaitsApproval);
     expect((await rekindle('pause', workflowId)).code).toBe(0);
     expect((await rekindle('resume', workflowId)).code).toBe(0);
     const decided = await rekindle('decide', workflowId, 'retry');

@@ -17,6 +17,7 @@ import { type ClaimWorld, databaseWorld, inputOf, lose, workflowIdOf, worldOfLig
 import {
   awaitsApproval,
   openRecoveryGround,
+  progressAtRest,
   progressUntil,
   type RecoveryGround,
   resultOf,
@@ -72,7 +73,7 @@ it('brings the volumes of two namespaces back side by side, under one approval, 
     before.map(({ metadata }) => metadata?.annotations),
   );
   const handle = await start({ approval: 'required', requestedBy: 'jo' });
-  const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval);
+  const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval);
   const ids = worlds.map(workflowIdOf);
   expect(plan?.steps.map(({ id, target }) => [id, ids.every((one) => target.includes(one))])).toEqual([['data', true]]);
   const planHash = plan?.hash ?? '';
@@ -114,14 +115,14 @@ it('names a claim without any snapshot before anything starts, and recovers the 
   await access.cloud.deleteSnapshot(hopeless.snapshotId);
   await access.front.failNextVolumesOf(parked.snapshotId, 3);
   const handle = await start({ namespaces: [small], approveEach: true });
-  const { plan } = await progressUntil(handle, 'the question for the layer', awaitsApproval);
+  const { plan } = await progressAtRest(handle, 'the question for the layer', awaitsApproval);
   expect(plan?.steps.map(({ id }) => id)).toEqual([workflowIdOf(parked)]);
   const left = `${workflowIdOf(hopeless)} cannot be recovered and is left as it is (`;
   expect(plan?.warnings).toContainEqual(expect.stringContaining(left));
   const planHash = plan?.hash ?? '';
   await handle.executeUpdate(approveUpdate, { args: [{ actor: 'sam', planHash, decision: 'approve' }] });
 
-  const waiting = await progressUntil(handle, 'the parked part', ({ operatorRequest }) => operatorRequest !== null);
+  const waiting = await progressAtRest(handle, 'the parked part', ({ operatorRequest }) => operatorRequest !== null);
   const { stepId = '' } = waiting.operatorRequest ?? {};
   expect(stepId).toBe(`${workflowIdOf(parked)}#create-volume`);
   // Nobody gets in between: the whole holds the namespace.

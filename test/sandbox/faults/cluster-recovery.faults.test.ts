@@ -12,7 +12,7 @@ import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { type ClaimWorld, databaseWorld, workflowIdOf } from '../../worlds/claim-world.ts';
 import { breakEverything } from '../../worlds/disaster.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
-import { awaitsApproval, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const own = ownSandbox();
@@ -61,7 +61,7 @@ it('brings a cluster back that lost its etcd, a zone and two volumes, from the g
   const { namespace, claim, pod, rows, checksum } = productionDatabase;
   await breakEverything(sandbox, [productionDatabase, second]);
   const handle = await start({ approval: 'required' });
-  const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+  const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
   expect(plan?.steps.map(({ id }) => id)).toEqual(['control-plane', 'nodes', 'data']);
   expect(plan?.warnings.join()).toContain('planned once the control plane is back');
 

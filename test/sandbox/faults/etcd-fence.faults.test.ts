@@ -3,7 +3,7 @@ import { approveUpdate, progressQuery } from '../../../contracts/recovery/messag
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import * as backup from '../../../workflows/etcd-backup/contract.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
-import { awaitsApproval, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const own = ownSandbox();
@@ -29,7 +29,7 @@ describe('with two of three hosts gone', () => {
 
   it('they are stopped in EC2 after an approval, and etcd comes back on the host that is left', async () => {
     const handle = await etcd.startRestore({ fence: true, approval: 'automatic' });
-    const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+    const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
     expect(plan?.steps.find(({ id }) => id === 'fence-hosts')?.target).toMatch(/^prod-2 \(i-\w+\), prod-3 \(i-\w+\)$/);
     const approval = { actor: 'tester', planHash: plan?.hash ?? '', decision: 'approve' } as const;
     await handle.executeUpdate(approveUpdate, { args: [approval] });

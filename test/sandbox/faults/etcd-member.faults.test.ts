@@ -9,7 +9,7 @@ import { raiseNamelessAlarm } from '../../worlds/etcd/control-plane.ts';
 import { alertAboutEtcd } from '../../worlds/etcd/etcd-alerts.ts';
 import { replaceMemberByHand } from '../../worlds/etcd/etcd-by-hand.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
-import { awaitsApproval, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { awaitsApproval, progressAtRest, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const own = ownSandbox();
@@ -65,7 +65,7 @@ describe('one member of three with damaged data, while the disk of another is sl
     expect(await etcd.restored({ dryRun: true })).toMatchObject({ status: 'planned' });
     const endAlerts = await alertAboutEtcd(sandbox, etcdCluster, etcd.ground.temporal);
     const handle = etcd.ground.temporal.client.workflow.getHandle(workflowId({ cluster: etcdCluster }));
-    const asked = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+    const asked = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
     await endAlerts();
     expect(await handle.query(reportQuery)).toMatchObject({
       requestedBy: 'Alertmanager',
@@ -149,7 +149,7 @@ describe('with the quorum lost and no snapshot', () => {
     renameSync(join(behind.dir, 'etcd-behind.yaml'), join(behind.dir, 'rekindle', 'parked', 'etcd.yaml'));
 
     const handle = await etcd.startRestore({ approval: 'automatic' });
-    const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+    const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
     expect(plan?.summary).toContain('from the data of prod-3');
     expect(plan?.recoveryPoint).toMatchObject({ seconds: null, basis: expect.stringContaining('prod-2: term') });
     const approval = { actor: 'tester', planHash: plan?.hash ?? '', decision: 'approve' } as const;

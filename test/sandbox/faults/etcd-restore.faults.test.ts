@@ -24,7 +24,13 @@ import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '..
 import { recordedAs } from '../../worlds/etcd/snapshot-records.ts';
 import { lookInBucket, lookInHistories } from '../../worlds/leak-places.ts';
 import { LeakSearch } from '../../worlds/leak-search.ts';
-import { awaitsApproval, progressUntil, resultOf, type StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
+import {
+  awaitsApproval,
+  progressAtRest,
+  progressUntil,
+  resultOf,
+  type StartedRecovery,
+} from '../../worlds/recovery-in-namespace.ts';
 import { makePayments, payments } from '../../worlds/restores/payments-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
@@ -80,7 +86,9 @@ describe('a restore that must not be changes nothing', () => {
     await sandbox.heal('etcd-snapshot-tampered');
   });
 
-  it('with a snapshot of another minor of etcd, or of a newer Kubernetes; one of more members asks for an approval', async () => {
+  it('with a snapshot of another minor of etcd, or of a newer Kubernetes; one of more members asks for an approval', {
+    tags: ['matrix'],
+  }, async () => {
     const older = await recordedAs(sandbox, 'older', { etcdVersion: '3.5.21' });
     await endsAs('snapshot-version-skew', { force: true, snapshot: older });
     const newer = await recordedAs(sandbox, 'newer', { kubernetesVersion: '1.99.0' });
@@ -108,7 +116,7 @@ describe('a restore that must not be changes nothing', () => {
     const before = etcd.untouched();
     const snapshot = await recordedAs(sandbox, 'exchanged', {});
     const handle = await etcd.startRestore({ force: true, approval: 'required', snapshot });
-    const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+    const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
     const answer = (planHash = '', decision: 'approve' | 'reject') =>
       handle.executeUpdate(approveUpdate, { args: [{ actor: 'tester', planHash, decision }] });
     await recordedAs(sandbox, 'exchanged', ({ totalKeys }) => ({ totalKeys: totalKeys + 1 }));
@@ -133,7 +141,9 @@ describe('a restore that must not be changes nothing', () => {
     writeFileSync(file, kept);
   });
 
-  it('while the data of a quorum is whole and etcd only does not serve it, unless a person says so', async () => {
+  it('while the data of a quorum is whole and etcd only does not serve it, unless a person says so', {
+    tags: ['matrix'],
+  }, async () => {
     await sandbox.break('etcd-peers-refused');
     const { approvalBecause } = await etcd.rejected();
     expect(approvalBecause).toMatch(/^the data on prod-1, prod-2, prod-3 can be opened/);
@@ -141,14 +151,14 @@ describe('a restore that must not be changes nothing', () => {
     await endsAs('etcd-healthy');
   });
 
-  it('while a quorum answers that has no leader', async () => {
+  it('while a quorum answers that has no leader', { tags: ['matrix'] }, async () => {
     await sandbox.break('etcd-peers-cut');
     expect(await endsAs('etcd-leaderless')).toMatch(/peer\.crt of prod-3 does not name 127\.0\.0\.1/);
     await sandbox.heal('etcd-peers-cut');
     await endsAs('etcd-healthy');
   });
 
-  it('when nobody can prove that etcd is stopped on a host', async () => {
+  it('when nobody can prove that etcd is stopped on a host', { tags: ['matrix'] }, async () => {
     await sandbox.break('host-unreachable', { host: 'prod-3' });
     await endsAs('host-unreachable', { force: true });
     await sandbox.heal('host-unreachable');
@@ -163,7 +173,7 @@ describe('after a namespace was deleted', () => {
     await sandbox.break('bad-write', { namespace: payments });
 
     const handle = await etcd.startRestore({ force: true, approval: 'required' });
-    const { plan } = await progressUntil(handle, 'the plan', awaitsApproval);
+    const { plan } = await progressAtRest(handle, 'the plan', awaitsApproval);
     const losses = (plan?.recoveryPoint.losses ?? []).join('\n');
     expect(losses).toContain(`namespaces ${payments}`);
     expect(losses).toContain(`deployments ${payments}/api`);
@@ -252,22 +262,30 @@ describe('with the data of every member damaged', () => {
     }
   });
 
-  it.each(['start-api-servers', 'start-controllers'])(
-    'a cancel in %s, past the point of no return, leaves the restored cluster running and says so',
-    async (step) => {
-      const handle = await etcd.startRestore({ force: true });
-      await progressUntil(handle, step, begun(step), etcdPatienceMs);
-      await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'tester' }] });
-      const result = await resultOf(handle, etcdPatienceMs);
-      expect(result).toMatchObject({ status: 'cancelled' });
-      expect(result.status === 'cancelled' && result.left.join()).toMatch(/Put the old data back: not done/);
-      await waitFor('the API', async () => (await etcd.notes()).includes('before-backup'), { timeoutMs: 120_000 });
-      expect(await etcd.restored()).toMatchObject({ status: 'nothing-to-do', reason: 'etcd-healthy' });
-    },
+  async function cancelIn(step: string): Promise<void> {
+    const handle = await etcd.startRestore({ force: true });
+    await progressUntil(handle, step, begun(step), etcdPatienceMs);
+    await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'tester' }] });
+    const result = await resultOf(handle, etcdPatienceMs);
+    expect(result).toMatchObject({ status: 'cancelled' });
+    expect(result.status === 'cancelled' && result.left.join()).toMatch(/Put the old data back: not done/);
+    await waitFor('the API', async () => (await etcd.notes()).includes('before-backup'), { timeoutMs: 120_000 });
+    expect(await etcd.restored()).toMatchObject({ status: 'nothing-to-do', reason: 'etcd-healthy' });
+  }
+
+  it('a cancel in start-api-servers, past the point of no return, leaves the restored cluster running and says so', () =>
+    cancelIn('start-api-servers'));
+
+  it(
+    'a cancel in start-controllers, past the point of no return, leaves the restored cluster running and says so',
+    { tags: ['matrix'] },
+    () => cancelIn('start-controllers'),
   );
 });
 
-it('a voter that never came and one broken member have cost the quorum: the advice of the refusal can be followed', async () => {
+it('a voter that never came and one broken member have cost the quorum: the advice of the refusal can be followed', {
+  tags: ['matrix'],
+}, async () => {
   const first = hostDirectory(sandbox.context, etcdCluster, 1);
   const ghost = ['member', 'add', 'ghost', '--peer-urls=https://127.0.0.1:1'];
   // etcd takes a voter only when all others have been connected for some seconds.
@@ -279,7 +297,7 @@ it('a voter that never came and one broken member have cost the quorum: the advi
     next: expect.stringContaining('start again with `force`'),
   });
   const handle = await etcd.startRestore({ force: true });
-  const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+  const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
   expect(plan?.approvalBecause).toContain('https://127.0.0.1:1 must be gone for good');
   await handle.executeUpdate(approveUpdate, {
     args: [{ actor: 'tester', planHash: plan?.hash ?? '', decision: 'approve' }],

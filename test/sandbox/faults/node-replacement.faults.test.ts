@@ -19,7 +19,7 @@ import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { instanceOf, settingsProblems } from '../../worlds/nodes/node-world.ts';
 import {
   openRecoveryGround,
-  progressUntil,
+  progressAtRest,
   type RecoveryGround,
   resultOf,
 } from '../../worlds/recovery-in-namespace.ts';
@@ -105,7 +105,7 @@ it('waits for capacity when a zone is down and nothing can be had there, and goe
   await notReady(dead);
 
   const handle = await start(groupA);
-  const parked = await progressUntil(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
+  const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
   expect(parked.operatorRequest).toMatchObject({
     stepId: 'launch-1',
     code: 'capacity-missing',
@@ -142,7 +142,7 @@ it('stops at the first wave when what the launch template makes never joins, wit
   const mark = await access.front.journalMark();
   await sandbox.break('launch-template-broken');
   const handle = await start(groupB, { joinTimeoutSeconds: 20 });
-  const parked = await progressUntil(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
+  const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
   expect(parked.operatorRequest).toMatchObject({ stepId: 'launch-1', code: 'nodes-do-not-join' });
   const launched = members(await group(groupB)).filter((id) => !members(before).includes(id));
   expect(launched).toHaveLength(1);

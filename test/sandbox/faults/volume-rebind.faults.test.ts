@@ -88,7 +88,7 @@ describe('a lost volume comes back with exactly one new volume', () => {
     await expectRecovered(world, await recover(world));
   });
 
-  it('when AWS throttles in a burst', async () => {
+  it('when AWS throttles in a burst', { tags: ['matrix'] }, async () => {
     const world = await lostVolume();
     await access.front.throttle({ remaining: 30, userAgent: 'rekindle' });
     await expectRecovered(world, await recover(world));
@@ -116,7 +116,7 @@ describe('a lost volume comes back with exactly one new volume', () => {
     await expectRecovered(world, handle);
   });
 
-  it('when the worker is killed at one moment after another until it is through', async () => {
+  it('when the worker is killed at one moment after another until it is through', { tags: ['matrix'] }, async () => {
     const world = await lostVolume();
     const handle = await recover(world);
     let killed = 0;

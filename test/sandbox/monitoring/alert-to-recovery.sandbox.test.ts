@@ -25,7 +25,7 @@ import { type ClaimWorld, lightWorld, workflowIdOf } from '../../worlds/claim-wo
 import { type NodeWorld, nodeWorld } from '../../worlds/nodes/node-world.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { metricsOf, watchWithPrometheus } from '../../worlds/prometheus.ts';
-import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
+import { awaitsApproval, progressAtRest } from '../../worlds/recovery-in-namespace.ts';
 import { deleteByForce } from '../../worlds/restores/objects-deleted.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
@@ -177,7 +177,7 @@ it('a lost claim fires a rule, its plan is prepared, a person is told, approves 
 
 it('a node whose instance has died fires a rule, and the plan that replaces it waits for a person', async () => {
   const handle = temporal.client.workflow.getHandle(workflowId({ cluster: 'prod' }));
-  const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval);
+  const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval);
   expect(JSON.stringify(plan)).toContain(nodes.nodeOf(dead));
   await expect.poll(async () => JSON.stringify(await access.front.notices())).toContain(plan?.hash);
   await handle.terminate('the test is over');

@@ -13,7 +13,7 @@ import { budgetOf, deploymentOn, type NodePods, statefulSetOn } from '../../worl
 import { type NodeWorld, nodeWorld, replacedProblems } from '../../worlds/nodes/node-world.ts';
 import {
   openRecoveryGround,
-  progressUntil,
+  progressAtRest,
   type RecoveryGround,
   resultOf,
 } from '../../worlds/recovery-in-namespace.ts';
@@ -76,7 +76,7 @@ describe('pods of a dead node and of a living node that is drained', () => {
       drainTimeoutSeconds: 40,
       stuckPodSeconds: 5,
     });
-    const parked = await progressUntil(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
+    const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
     expect(parked.operatorRequest).toMatchObject({
       stepId: 'drain-2',
       code: 'budget-blocks-eviction',
@@ -90,7 +90,7 @@ describe('pods of a dead node and of a living node that is drained', () => {
     await api.patch(resources.budgets, { namespace, name: 'web' }, { spec: { minAvailable: 1 } });
     await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'drain-2', decision: 'retry' }] });
     expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
-    const { evidence } = await progressUntil(handle, 'the end', ({ result }) => result !== null);
+    const { evidence } = await progressAtRest(handle, 'the end', ({ result }) => result !== null);
     const waiting = expect.stringMatching(/[1-9]\d* for resources \(/);
     expect(evidence).toContainEqual(expect.objectContaining({ claim: 'ready', detail: waiting }));
 

@@ -19,7 +19,7 @@ import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { type NodeWorld, nodeWorld, replacedProblems, settingsProblems } from '../../worlds/nodes/node-world.ts';
 import {
   openRecoveryGround,
-  progressUntil,
+  progressAtRest,
   type RecoveryGround,
   resultOf,
 } from '../../worlds/recovery-in-namespace.ts';
@@ -98,7 +98,7 @@ describe('dead nodes', () => {
     await withoutCapacity('us-east-1c', async () => {
       const handle = await start(twoZones, { maxParallel: 1 });
       expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
-      const progress = await progressUntil(handle, 'the end', ({ result }) => result !== null);
+      const progress = await progressAtRest(handle, 'the end', ({ result }) => result !== null);
       expect(progress.steps.filter(({ id }) => id.startsWith('retire-'))).toHaveLength(2);
       // With capacity in that zone again the group, which goes on by itself now, would balance its zones.
       expect(await replacedProblems(twoZones, before, twoZones.instances.slice(0, 2))).toEqual([]);
@@ -120,7 +120,7 @@ describe('dead nodes', () => {
     const mark = await access.front.journalMark();
     await hookStuck.break(sandbox, { group: hooked.group, seconds: '3600' });
     const handle = await start(hooked, { joinTimeoutSeconds: 20 });
-    const parked = await progressUntil(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
+    const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
     expect(parked.operatorRequest).toMatchObject({ stepId: 'launch-1', code: 'lifecycle-hook-waiting' });
     const members = (await hooked.read()).Instances?.map(({ InstanceId }) => InstanceId);
     expect(members).toEqual(expect.arrayContaining([...hooked.instances]));

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import type { V1CronJob, V1NetworkPolicy, V1ServiceAccount } from '@kubernetes/client-node';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Evidence } from '../../../client/evidence/evidence.ts';
 import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
@@ -18,6 +18,7 @@ import type { ClusterReadiness } from '../../../workflows/readiness/contract.ts'
 import { medians } from '../../../workflows/recovery/rehearsed-times.ts';
 import { drillKinds, workflowId, workflowType } from '../../../workflows/recovery-drill/contract.ts';
 import { remainsOf } from '../../worlds/drill-world.ts';
+import { startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import {
   inTheMiddle,
@@ -171,7 +172,9 @@ describe('the loss of a namespace of prod, rehearsed in dr', () => {
     expect(await production()).toEqual(before);
   });
 
-  it('again, although its worker is killed, is compared with the first time, and says which target was missed', async () => {
+  it('again, although its worker is killed, is compared with the first time, and says which target was missed', {
+    tags: ['matrix'],
+  }, async () => {
     withInventory(known, 'recovery-drill', ({ clusters: { prod: source, ...others }, ...inventory }) => {
       if (source === undefined) throw new Error('the inventory has no prod');
       const targets = { recoveryTimeMinutes: 60, recoveryPointMinutes: 1 };
@@ -208,6 +211,11 @@ const rekindle = (...args: string[]) => runRekindle(ground.temporal.env, ...args
 
 describe('the readiness of production', () => {
   it('is better by a drill that brings it back: what none has rehearsed is overdue', async () => {
+    // Readiness asks the agents too, and waits more than a minute for one that is not there.
+    const agents = await Promise.all(sandbox.hosts('prod').map((host) => startHostAgent(host, ground.temporal.env)));
+    onTestFinished(async () => {
+      await Promise.all(agents.map((agent) => agent.kill()));
+    });
     const { stdout, stderr } = await rekindle('readiness', '-c', 'prod', '-o', 'json');
     const [found] = (JSON.parse(stdout || '{"clusters":[]}') as { clusters: ClusterReadiness[] }).clusters;
     const proved = found?.targets.filter(({ kind }) => kind === 'namespace').map((one) => [one.name, one.proved]);

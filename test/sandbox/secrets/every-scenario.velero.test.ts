@@ -25,7 +25,7 @@ import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts
 import { lookInBucket, lookInHistories } from '../../worlds/leak-places.ts';
 import { LeakSearch, searchedPlaces } from '../../worlds/leak-search.ts';
 import { type NodeWorld, nodeWorld } from '../../worlds/nodes/node-world.ts';
-import { openRecoveryGround, progressUntil, type RecoveryGround } from '../../worlds/recovery-in-namespace.ts';
+import { openRecoveryGround, progressAtRest, type RecoveryGround } from '../../worlds/recovery-in-namespace.ts';
 import { openPort, webNamespace } from '../../worlds/restores/restore-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -108,7 +108,8 @@ beforeAll(async () => {
   stopWatching = search.watchArguments();
   const env = { ...sandbox.env, ...environment(await sandbox.context.state.port('test-metrics')) };
   ground = await openRecoveryGround({ ...sandbox, env }, namespace);
-  const starting = sandbox.hosts('prod').map((host) => startHostAgent(host, withoutMetrics()));
+  // Of both clusters: readiness waits more than a minute for an agent that is not there.
+  const starting = ['prod', 'dr'].flatMap(sandbox.hosts).map((host) => startHostAgent(host, withoutMetrics()));
   await webNamespace(port, namespace);
   const world = nodeWorld(sandbox, access, namespace, { nodes: 1 });
   [nodes] = await Promise.all([world, plantSecrets(), plantDatabase()]);
@@ -187,7 +188,7 @@ async function run(slug: Slug, more: object): Promise<RecoveryStatus> {
   const handle = await ground.start(scenario.workflowType, scenario.workflowId(input), input);
   const ended = ({ result, standstill }: { result: unknown; standstill: string | null }) =>
     result !== null || standstill === 'needs-operator';
-  const { result, operatorRequest } = await progressUntil(handle, `the end of ${slug}`, ended);
+  const { result, operatorRequest } = await progressAtRest(handle, `the end of ${slug}`, ended);
   if (result === null && operatorRequest !== null) {
     const decision = { actor: 'test', decision: 'abort', stepId: operatorRequest.stepId } as const;
     await handle.executeUpdate(decideUpdate, { args: [decision] });

@@ -14,7 +14,7 @@ import { openBrowser } from '../../worlds/browser.ts';
 import {
   awaitsApproval,
   openRecoveryGround,
-  progressUntil,
+  progressAtRest,
   type RecoveryGround,
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
@@ -33,7 +33,7 @@ let plan: Plan | null;
 beforeAll(async () => {
   [ground, browser] = await Promise.all([openRecoveryGround(sandbox, namespace), openBrowser()]);
   recovery = await ground.start(workflowType, workflowId(input), input);
-  ({ plan } = await progressUntil(recovery, 'the question for an approval', awaitsApproval));
+  ({ plan } = await progressAtRest(recovery, 'the question for an approval', awaitsApproval));
 });
 
 afterAll(async () => {

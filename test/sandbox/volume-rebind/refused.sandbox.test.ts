@@ -7,7 +7,7 @@ import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deployLightWorkloads, type LightWorkload } from '../../../sandbox/seed/light-workloads.ts';
 import type { VolumeRebindInput } from '../../../workflows/volume-rebind/contract.ts';
-import { awaitsApproval, progressUntil, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { rebindGround } from './rebind-ground.ts';
 import { fingerprint } from './unchanged.ts';
 
@@ -116,7 +116,7 @@ describe('volume-rebind refuses, with its reason and nothing changed,', () => {
 
     // That it carries another cluster's name is a person's to judge, although this ground approves by itself.
     const handle = await ground.start({ namespace: app.namespace, pvc: app.name, snapshotId: north });
-    const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval);
+    const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval);
     expect(plan?.approvalBecause).toContain('north');
     const approval = { actor: 'jo', planHash: plan?.hash ?? '', decision: 'approve' } as const;
     await handle.executeUpdate(approveUpdate, { args: [approval] });

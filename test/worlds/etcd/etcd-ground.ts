@@ -12,7 +12,7 @@ import * as restore from '../../../workflows/etcd-restore/contract.ts';
 import {
   awaitsApproval,
   openRecoveryGround,
-  progressUntil,
+  progressAtRest,
   type RecoveryGround,
   resultOf,
   type StartedRecovery,
@@ -82,7 +82,7 @@ export async function openEtcdGround(sandbox: Sandbox, namespace: string): Promi
     async rejected(input) {
       const before = untouched();
       const handle = await startRestore(input);
-      const { plan } = await progressUntil(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
+      const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
       if (plan === null) throw new Error('an approval is asked for, and there is no plan');
       await handle.executeUpdate(approveUpdate, {
         args: [{ actor: 'tester', planHash: plan.hash, decision: 'reject' }],

@@ -1,3 +1,4 @@
+/** Needs no Velero, but the cluster to itself: an archive holds the roles of every namespace, also those that other tests make and delete. */
 import { execFile, execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
