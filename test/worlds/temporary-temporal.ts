@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openContext } from '../../sandbox/context.ts';
+import { guardDirectory } from '../../sandbox/guard-directory.ts';
 import { stopProcess } from '../../sandbox/processes/detached-process.ts';
 import { temporalPartWith } from '../../sandbox/temporal/temporal-part.ts';
 
@@ -12,7 +13,7 @@ export interface TemporaryTemporal {
   readonly uiUrl: string;
   /** Kills the server, deletes its database, and starts an empty one at the same address. */
   loseStore(): Promise<void>;
-  /** Leaves no trace. */
+  /** Leaves no trace. Nor does a process that ends without having called it. */
   stop(): Promise<void>;
 }
 
@@ -20,10 +21,12 @@ export interface TemporaryTemporal {
 export async function startTemporal(dynamicConfig: readonly string[] = []): Promise<TemporaryTemporal> {
   const temporalPart = temporalPartWith(dynamicConfig);
   const dir = await mkdtemp(join(tmpdir(), 'rekindle-temporal-'));
+  const release = guardDirectory(dir);
   const context = openContext(dir, (line) => console.log(`temporal: ${line}`));
   const stop = async (): Promise<void> => {
     await temporalPart.stop(context);
     await rm(dir, { recursive: true, force: true });
+    release();
   };
   try {
     await temporalPart.start(context);
