@@ -1,8 +1,9 @@
 import { msToTs } from '@temporalio/common/lib/time';
-import { afterEach, beforeEach, describe, expect, inject, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, inject, it, onTestFinished, vi } from 'vitest';
 import { reportDetail } from '../../activities/report.ts';
 import { follow } from '../../client/cli/follow.ts';
 import { withSession } from '../../client/cli/session.ts';
+import { startTemporal } from '../worlds/temporary-temporal.ts';
 import { CliWorld } from './cli/cli-world.ts';
 import { barrier, fail } from './engine/ladder-run.ts';
 
@@ -150,6 +151,11 @@ describe('a second start on the same target', () => {
 
 describe('a shell', () => {
   it('completes what is under way, which `watch` without an id shows', async () => {
+    // Both list everything that is under way, and cannot read what other files have started with keys of their own.
+    const alone = await startTemporal();
+    onTestFinished(alone.stop);
+    await world.close();
+    world = await CliWorld.open(alone.address);
     await world.startWorker();
     await world.start('--approval', 'required');
     await world.untilAsked();

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { get, type IncomingMessage, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, inject, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, inject, it, onTestFinished, vi } from 'vitest';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { type ServerProcess, startServerProcess, writeCallers } from '../worlds/server-process.ts';
@@ -89,6 +89,8 @@ it('a thousand who follow a recovery each see every event once, and the server s
     goOn = resolve;
   });
   world.ladder.onClimb = () => held;
+  // After a failure the worker could not shut down while its activity is held.
+  onTestFinished(goOn);
   const { workflowId } = (await (
     await post('volume-rebind', { cluster: world.cluster, namespace: world.namespace, pvc: 'followed' }, 'followed')
   ).json()) as { workflowId: string };
@@ -110,7 +112,7 @@ it('a thousand who follow a recovery each see every event once, and the server s
   const all = Promise.all(Array.from({ length: 1_000 }, (_, index) => follow(callers[index % callers.length] ?? '')));
   await expect.poll(() => open).toBe(1_000);
   const headers = { authorization: `Bearer ${callers[0]}` };
-  expect((await fetch(`${server.url}/v1/recoveries?limit=1`, { headers })).status).toBe(200);
+  expect((await fetch(`${server.url}/v1/recoveries?cluster=${world.cluster}&limit=1`, { headers })).status).toBe(200);
   goOn();
   const seen = await all;
   const { recoveryId, timeline } = await world.client.workflow.getHandle(workflowId).query<Progress>(progressQuery);
