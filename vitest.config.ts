@@ -9,8 +9,8 @@ import { longFiles } from './test/matrix/long-files.ts';
  * `*.velero.test.ts` what needs Velero or the second cluster: one file after another on one sandbox that has both;
  * `*.faults.test.ts` what breaks parts that all share (the API server, Temporal): each file on a sandbox of its own.
  *
- * Those on real parts wait half of the time, so files run side by side, in two rounds: first those that share the sandbox or Temporal, then those
- * with control planes of their own. More at once is slower (docs/decisions/test-time.md).
+ * Those on real parts wait half of the time, so files run side by side, in two rounds: first those of the shared sandbox, then all
+ * others. More at once is slower (docs/decisions/test-time.md).
  */
 function onRealParts(round: 1 | 2, mode: string) {
   // `--mode matrix` has the long files and tests as well.
@@ -56,7 +56,7 @@ export default defineConfig(({ mode }) => ({
           globalSetup: ['test/built.ts', 'test/workflow/global-setup.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
-          ...onRealParts(1, mode),
+          ...onRealParts(2, mode),
           ...inKeptProcesses,
         },
       },

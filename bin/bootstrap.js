@@ -54,7 +54,8 @@ if (!installed()) {
 const checks = [
   ['tsc', ['--noEmit']],
   ['biome', ['ci', '.']],
-  ['vitest', ['run', '--project', 'unit']],
+  // Without `test/fuzz/`, a quarter of the time, which `npm test` runs.
+  ['vitest', ['run', '--project', 'unit', 'test/unit/']],
 ];
 const [command, ...words] = process.argv.slice(2);
 const withSlowest = ['--reporter=default', '--reporter=./test/slowest-files.ts'];

@@ -10,11 +10,12 @@ export class FileOrder extends BaseSequencer {
 
 /** The stretch of its round, from 0 to 1, over which the files of a project are spread. Default: all of it. */
 const stretches: Readonly<Record<string, readonly [from: number, to: number]>> = {
-  // One project after the other, because a process is kept only for a file of the same one. The short files fill the end.
-  sandbox: [0, 0.5],
-  workflow: [0.5, 1],
-  // Between those of `velero`, which wait for each other; and early, so that none is left to run alone for minutes at the end.
-  faults: [0, 0.5],
+  // They wait for each other, and together take longer than all others: they begin first, and the last is not left to run alone.
+  velero: [0, 0.8],
+  // Each has control planes of its own, which leave no processor time for a third kind.
+  faults: [0, 0.36],
+  // They need no control plane, and use the time in which the rest of `velero` waits.
+  workflow: [0.35, 1],
 };
 
 /** Pure. */

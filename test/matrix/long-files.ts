@@ -6,7 +6,9 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/cluster-backup',
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
+  'test/sandbox/etcd-restore/fallback.velero.test.ts': 'test/workflow/etcd-restore/velero-fallback.workflow.test.ts',
   'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/cluster-backup',
+  'test/sandbox/faults/cluster-recovery.faults.test.ts': 'test/sandbox/cluster-recovery/volumes.sandbox.test.ts',
   'test/sandbox/faults/consistency-check.faults.test.ts': 'test/unit/databases',
   'test/sandbox/faults/cross-cluster-restore.velero.test.ts': 'test/unit/restores/planned-from-backup.unit.test.ts',
   'test/sandbox/faults/etcd-backup.faults.test.ts': 'test/unit/etcd-backup',
@@ -35,6 +37,7 @@ export const longFiles: Readonly<Record<string, string>> = {
  * the subjects of those tests in `npm test`.
  */
 export const filesWithLongTests: Readonly<Record<string, readonly string[]>> = {
+  'test/sandbox/cli/cli.sandbox.test.ts': ['test/workflow/cli.workflow.test.ts'],
   'test/sandbox/faults/etcd-restore.faults.test.ts': [
     'test/unit/etcd-restore/decide.unit.test.ts',
     'test/unit/etcd-restore/advice.unit.test.ts',
@@ -47,4 +50,5 @@ export const filesWithLongTests: Readonly<Record<string, readonly string[]>> = {
   ],
   'test/sandbox/namespace-restore/applied.faults.test.ts': ['test/sandbox/namespace-restore/direct.velero.test.ts'],
   'test/sandbox/recovery-drill/rehearsed.velero.test.ts': ['test/unit/recovery-drill/report.unit.test.ts'],
+  'test/sandbox/volume-rebind/cancelled.sandbox.test.ts': ['test/workflow/engine/steering.workflow.test.ts'],
 };

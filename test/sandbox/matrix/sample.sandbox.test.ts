@@ -4,7 +4,7 @@ import { runMatrix } from '../../matrix/run-matrix.ts';
 import { scenarioMatrices } from '../../matrix/scenarios.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
-const sampled = 6;
+const sampled = 3;
 
 // `npm run matrix` runs all of them.
 it(`${sampled} of the cases of the crash matrix end as they must`, { timeout: 900_000 }, async () => {

@@ -19,6 +19,8 @@ const revertible = [
   'swap-volume-object',
   'wait-bound',
 ] as const;
+/** A cancel in the last one takes back all that the others did; one in `create-volume` meets a volume that is still being made. */
+const telling: readonly string[] = ['create-volume', 'wait-bound'];
 
 /** `startupSeconds`: how long the pods take once their volume is there. */
 async function startedUntil(stepId: string, word: string, startupSeconds = 0) {
@@ -78,27 +80,35 @@ async function cancelledAt(stepId: string, startupSeconds = 0) {
   }
 }
 
-describe('a recovery that is cancelled', () => {
-  it.each(revertible)('at %s takes back what it did and says so', async (stepId) => {
-    const { app, ended } = await cancelledAt(stepId);
-    const { result, report, recoveryId } = ended;
+async function expectTakenBack(stepId: string): Promise<void> {
+  const { app, ended } = await cancelledAt(stepId);
+  const { result, report, recoveryId } = ended;
 
-    expect(result).toMatchObject({ status: 'cancelled', reason: `cancelled by tester: at ${stepId}`, left: [] });
-    expect(await ground.volumesOf(recoveryId)).toEqual([]);
-    const claim = await ground.claim(app.namespace, app.name);
-    expect(claim?.metadata?.uid).toBe(app.claimUid);
-    expect(claim?.spec?.volumeName).toBe(app.volumeName);
-    const volume = await ground.access.api.get<V1PersistentVolume>(resources.volumes, { name: app.volumeName });
-    expect(volume.spec?.csi?.volumeHandle).toBe(app.volumeId);
-    expect(volume.spec?.persistentVolumeReclaimPolicy).toBe('Delete');
-    expect(Object.keys(volume.metadata?.annotations ?? {}).filter((key) => key.startsWith('rekindle.io/'))).toEqual([]);
-    const deployment = await ground.deployment(app.namespace, app.name);
-    expect(deployment.spec?.replicas).toBe(1);
-    expect(isHeld(deployment)).toBe(false);
-    const done = report.steps.filter(({ state }) => state === 'undone').map(({ title }) => title);
-    for (const title of done) expect(report.timeline.some(({ what }) => what.startsWith(title))).toBe(true);
-    expect(report.undone.length).toBeGreaterThanOrEqual(stepId === 'save-definitions' ? 0 : 1);
-  });
+  expect(result).toMatchObject({ status: 'cancelled', reason: `cancelled by tester: at ${stepId}`, left: [] });
+  expect(await ground.volumesOf(recoveryId)).toEqual([]);
+  const claim = await ground.claim(app.namespace, app.name);
+  expect(claim?.metadata?.uid).toBe(app.claimUid);
+  expect(claim?.spec?.volumeName).toBe(app.volumeName);
+  const volume = await ground.access.api.get<V1PersistentVolume>(resources.volumes, { name: app.volumeName });
+  expect(volume.spec?.csi?.volumeHandle).toBe(app.volumeId);
+  expect(volume.spec?.persistentVolumeReclaimPolicy).toBe('Delete');
+  expect(Object.keys(volume.metadata?.annotations ?? {}).filter((key) => key.startsWith('rekindle.io/'))).toEqual([]);
+  const deployment = await ground.deployment(app.namespace, app.name);
+  expect(deployment.spec?.replicas).toBe(1);
+  expect(isHeld(deployment)).toBe(false);
+  const done = report.steps.filter(({ state }) => state === 'undone').map(({ title }) => title);
+  for (const title of done) expect(report.timeline.some(({ what }) => what.startsWith(title))).toBe(true);
+  expect(report.undone.length).toBeGreaterThanOrEqual(stepId === 'save-definitions' ? 0 : 1);
+}
+
+describe('a recovery that is cancelled', () => {
+  it.each(telling)('at %s takes back what it did and says so', expectTakenBack);
+
+  it.each(revertible.filter((stepId) => !telling.includes(stepId)))(
+    'at %s takes back what it did and says so',
+    { tags: ['matrix'] },
+    expectTakenBack,
+  );
 
   it('after the workload was started keeps the new volume, because of its new writes, and says so', async () => {
     const { app, ended } = await cancelledAt('wait-ready', 20);
