@@ -54,7 +54,7 @@ if (!installed()) {
 const checks = [
   ['tsc', ['--noEmit']],
   ['biome', ['ci', '.']],
-  // Without `test/fuzz/`, a quarter of the time, which `npm test` runs.
+  // `test/fuzz/` would add ten seconds, and is left to `npm test`.
   ['vitest', ['run', '--project', 'unit', 'test/unit/']],
 ];
 const [command, ...words] = process.argv.slice(2);
