@@ -17,6 +17,8 @@ export function acceptanceOf(port: number, question?: Question): Promise<Accepta
     };
     socket.setTimeout(3_000, () => end(Acceptance.rejecting));
     socket.once('error', () => end(Acceptance.absent));
+    // A socket that the other side has closed has no error, and no time-out any more.
+    socket.once('close', () => end(Acceptance.absent));
     socket.once('connect', () => (question === undefined ? end(Acceptance.accepting) : socket.write(question.text)));
     socket.once('data', (answer) => question !== undefined && end(question.judge(answer.toString())));
   });
