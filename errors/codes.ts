@@ -8,7 +8,7 @@ import { serverCodes } from './registry/server.ts';
 import { veleroCodes } from './registry/velero.ts';
 import { volumeCodes } from './registry/volumes.ts';
 
-/** The one registry of codes; each domain keeps its own table under `registry/`. */
+/** The one registry of codes; each domain keeps its own table under `registry/`. A test checks that the tables are disjoint. */
 export const codes = {
   ...coreCodes,
   ...codecCodes,

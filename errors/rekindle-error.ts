@@ -1,5 +1,11 @@
 import { type Code, entryOf } from './codes.ts';
 
+interface RekindleErrorOptions {
+  readonly cause?: unknown;
+  readonly details?: Record<string, unknown>;
+  readonly advice?: string;
+}
+
 /**
  * The only error that leaves an adapter. `message` says what was asked of which target and what came back; it never carries a
  * secret, a manifest or raw command output, because it is written to Temporal's history.
@@ -9,11 +15,19 @@ export class RekindleError extends Error {
   readonly code: Code;
   /** Structured, non-secret facts: names, ids, counts. */
   readonly details: Readonly<Record<string, unknown>>;
+  /** Advice for this cause, when the code's general advice is not specific enough. Like `message`, it holds no secret. */
+  readonly advice: string | undefined;
 
-  constructor(code: Code, message: string, options: { cause?: unknown; details?: Record<string, unknown> } = {}) {
+  constructor(code: Code, message: string, options: RekindleErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.details = options.details ?? {};
+    this.advice = options.advice;
+  }
+
+  /** What the operator should do next. */
+  get next(): string {
+    return this.advice ?? entryOf(this.code).next;
   }
 
   get retryable(): boolean {

@@ -5,6 +5,7 @@ import { activityPace, type Pace } from '../pace.ts';
 import type { S3Regions } from '../s3/port.ts';
 import { waitApiServerReady } from './api-server.ts';
 import type { HostActivities } from './contract.ts';
+import { translateDiskFull } from './data/disk-full.ts';
 import { dropPreparedData, prepareData, putBackData, setAsideData, swapData } from './data/restore-data.ts';
 import { readRewind } from './data/rewind.ts';
 import { checkSnapshot, clearScratch } from './data/snapshot-files.ts';
@@ -53,7 +54,7 @@ export function createHostActivities({
   const alone = <T>(work: () => Promise<T> | T): Promise<T> => {
     const mine = last.then(work, work);
     last = mine.catch(() => {});
-    return mine;
+    return mine.catch((error: unknown) => Promise.reject(translateDiskFull(name, error)));
   };
   const activities: HostActivities = {
     /** Safe to retry: reads only. */

@@ -5,7 +5,6 @@ import { loadEnvironmentFile } from '../../config/environment-file.ts';
 import { readProxy } from '../../config/proxy.ts';
 import { chooseServer, readRemoteServer } from '../../config/remote-server.ts';
 import { sandboxHint } from '../../config/sandbox-hint.ts';
-import { entryOf } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { ClientError } from '../client-error.ts';
@@ -68,7 +67,7 @@ try {
 
 /** Errors that are made for people show their sentence alone; anything else is a defect and shows where it came from. */
 function explained(error: unknown): string {
-  if (error instanceof RekindleError) return `${error.code}: ${error.message}. ${entryOf(error.code).next}`;
+  if (error instanceof RekindleError) return `${error.code}: ${error.message}. ${error.next}`;
   const made = [UsageError, ClientError, ConfigError, EnvironmentError];
   if (made.some((kind) => error instanceof kind)) return (error as Error).message;
   return error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -1,6 +1,6 @@
 import type { InputProblem } from '../../config/explain-issues.ts';
 import type { Code } from '../../errors/codes.ts';
-import { codes, entryOf, isCode } from '../../errors/codes.ts';
+import { codes, isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ClientError, type ClientErrorCode } from '../client-error.ts';
 
@@ -60,7 +60,7 @@ export function problemOf(error: unknown): Problem {
   if (error instanceof ClientError) return problem(error.code, byClientCode[error.code], error.message);
   if (error instanceof RekindleError && isCode(error.code)) {
     const { problems } = error.details as { readonly problems?: readonly InputProblem[] };
-    const told = problem(error.code, byCode[error.code] ?? 503, error.message, entryOf(error.code).next);
+    const told = problem(error.code, byCode[error.code] ?? 503, error.message, error.next);
     return problems === undefined
       ? told
       : { ...told, problems: problems.map(({ path, given, expected, advice }) => ({ path, given, expected, advice })) };

@@ -59,6 +59,10 @@ export const coreCodes = {
   'run-superseded': permanent(
     'Follow the recovery on the other Temporal, and stop the workers of this one. Nothing was undone here.',
   ),
+  // Raised for etcd hosts and for Velero. Each failure carries the advice for its cause; this is the fallback.
+  'restore-failed': permanent(
+    'Fix the cause in the message (the agent log has details for an etcd host, the Velero log for a Velero restore), then decide `retry`.',
+  ),
   'step-skipped': permanent('Do the step by hand, or start the recovery again.'),
   'claim-unproved': permanent('Check the named claim by hand; the evidence says what was seen.'),
   internal: permanent('A defect of Rekindle: keep the workflow id and report it.'),

@@ -86,6 +86,5 @@ export const etcdCodes = {
       'for a plan of what is so now; `retry` looks once more.',
   ),
   'not-fenced': transient('EC2 has not said yet that the instance is stopped; the wait is repeated.'),
-  'restore-failed': permanent('Read the log of the agent, fix the host (often space), then decide `retry`.'),
   'host-files-unreadable': permanent('Look at the named file on the host, then decide `retry`.'),
 } as const satisfies Record<string, CodeEntry>;

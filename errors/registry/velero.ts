@@ -68,5 +68,4 @@ export const veleroCodes = {
   'restore-stalled': transient(
     'Velero makes no progress: look at its Deployment and its log, then decide `retry`; the same restore is waited for on.',
   ),
-  'restore-failed': permanent('Fix what Velero names, then decide `retry`: it is asked again under another name.'),
 } as const satisfies Record<string, CodeEntry>;

@@ -1,5 +1,6 @@
 import { ApplicationFailure, CancelledFailure, TemporalFailure } from '@temporalio/common';
 import { vendorWords, withoutSecrets, withoutValues } from '../../contracts/vendor-words.ts';
+import { failureDetails } from '../../errors/advice.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 /** Longest message of a foreign error that is kept, and how deep its causes are followed. */
@@ -32,7 +33,7 @@ function fromRekindleError(error: RekindleError): ApplicationFailure {
     type: error.code,
     message: withoutValues(error.message).slice(0, longestMessage),
     nonRetryable: !error.retryable,
-    details: [withoutSecrets(error.details)],
+    details: failureDetails(withoutSecrets(error.details), error.advice),
     ...cause(error, causeDepth),
   });
   return withStackOf(error, failure);

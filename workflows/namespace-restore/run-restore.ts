@@ -1,5 +1,6 @@
 import { ApplicationFailure } from '@temporalio/workflow';
 import type { RestoreProgress } from '../../activities/restores/contract.ts';
+import { failureDetails } from '../../errors/advice.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { createRestore, limits, watchRestore } from '../velero/proxies.ts';
@@ -38,7 +39,11 @@ export async function runRestore(
     memory.attempts[index] = attempt + 1;
     given += 1;
     if (!ended.abandoned || given >= mostAttempts) {
-      throw failure('restore-failed', `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero gives no reason'}`);
+      throw failure(
+        'restore-failed',
+        `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero gives no reason'}`,
+        `Fix the cause that Velero reports (\`velero restore describe ${name} -n ${veleroNamespace}\`), then decide \`retry\` to create a new Restore.`,
+      );
     }
     context.report(`Velero was restarted and gave ${name} up: attempt ${attempt + 1}`);
   }
@@ -79,6 +84,11 @@ async function untilEnded(
   }
 }
 
-export function failure(type: Code, message: string): ApplicationFailure {
-  return ApplicationFailure.create({ type, message, nonRetryable: true });
+export function failure(type: Code, message: string, advice?: string): ApplicationFailure {
+  return ApplicationFailure.create({
+    type,
+    message,
+    nonRetryable: true,
+    ...(advice !== undefined && { details: failureDetails({}, advice) }),
+  });
 }

@@ -91,9 +91,9 @@ export async function attempt<T>(
     try {
       return await call();
     } catch (error) {
-      const { ends, code, message } = failureFacts(error);
+      const { ends, code, message, next } = failureFacts(error);
       if (isCancellation(error) || !ends) throw error;
-      ended = run.ending(code, message);
+      ended = run.ending(code, message, next);
       return null;
     }
   });

@@ -1,5 +1,6 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/workflow';
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
+import { findAdvice } from '../../errors/advice.ts';
 import { type Code, entryOf, isCode } from '../../errors/codes.ts';
 
 export interface FailureFacts {
@@ -17,7 +18,8 @@ export function failureFacts(error: unknown): FailureFacts {
   const entry = entryOf(code);
   const message =
     inner instanceof TimeoutFailure ? timedOut(inner) : inner instanceof Error ? inner.message : String(inner);
-  return { code, message, next: entry.next, ends: entry.kind !== 'failure' };
+  const advice = inner instanceof ApplicationFailure ? findAdvice(inner.details) : undefined;
+  return { code, message, next: advice ?? entry.next, ends: entry.kind !== 'failure' };
 }
 
 /** Temporal's own words name none of its limits: what the activity reported last says more. */

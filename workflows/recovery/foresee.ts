@@ -35,9 +35,9 @@ export async function foresee<Input extends RecoveryInput, Facts, Work, Memory>(
     const asked = planned(scenario, approved, facts, own);
     return asked.kind === 'planned' ? { ...asked, plan: { approvalBecause: found.message, ...asked.plan } } : found;
   } catch (error) {
-    const { ends, code, message } = failureFacts(error);
+    const { ends, code, message, next } = failureFacts(error);
     if (isCancellation(error) || !ends) throw error;
-    return ending(code, message);
+    return ending(code, message, next);
   }
 }
 

@@ -28,9 +28,12 @@ import {
   renamedIn,
   syncFolders,
 } from './data-layout.ts';
+import { diskFullError, reportsDiskFull } from './disk-full.ts';
 import { downloadSnapshot, dropKeptSnapshots, keptSnapshot } from './snapshot-files.ts';
 
 const restoreLimitSeconds = 900;
+const tokenAdvice =
+  'Check who deletes or changes objects in the etcd bucket, then decide `abort` and start the restore again.';
 
 /** The `member` folder that a recovery moved aside on this host; null when it moved none. Nobody writes to it any more. */
 export function oldMember(host: Host, recoveryId: string): string | null {
@@ -47,9 +50,13 @@ export async function prepareData(
   const layout = layoutOf(host, input.recoveryId);
   const began = pace.now();
   const token = await store.getText(input.snapshot.bucket, input.tokenKey, pace.signal());
-  if (token === null) throw new RekindleError('restore-failed', 'the token of this attempt is not in the bucket');
+  if (token === null)
+    throw new RekindleError('restore-failed', 'the token of this attempt is not in the bucket', {
+      advice: tokenAdvice,
+    });
   // It becomes an argument.
-  if (!/^[\w-]{8,128}$/.test(token.trim())) throw new RekindleError('restore-failed', `${input.tokenKey} is no token`);
+  if (!/^[\w-]{8,128}$/.test(token.trim()))
+    throw new RekindleError('restore-failed', `${input.tokenKey} is no token`, { advice: tokenAdvice });
   const tokenDigest = createHash('sha256').update(token).digest('hex').slice(0, 16);
   const wanted = { sha256: input.sha256, tokenDigest, bumpRevision: input.bumpRevision };
   const known = readMarker(layout.marker);
@@ -70,7 +77,7 @@ export async function prepareData(
   const { size: bytes } = statSync(file);
   pace.report('restoring it beside the data');
   const { flags } = manifestOf(host, 'etcd').pod;
-  const { exitCode } = await etcdutl(
+  const { exitCode, stderr } = await etcdutl(
     host,
     [
       ...['snapshot', 'restore', file, `--data-dir=${dirname(layout.member.restored)}`],
@@ -86,7 +93,16 @@ export async function prepareData(
   );
   if (exitCode !== 0 || !isPrepared(layout)) {
     dropRestored(layout);
-    throw new RekindleError('restore-failed', `${host.settings.host}: etcdutl snapshot restore ended with ${exitCode}`);
+    const message = `${host.settings.host}: etcdutl snapshot restore ended with ${exitCode}`;
+    if (reportsDiskFull(stderr)) {
+      throw diskFullError(
+        message,
+        layout.log !== null && stderr.includes(layout.log.folder) ? layout.log.folder : layout.folder,
+      );
+    }
+    throw new RekindleError('restore-failed', message, {
+      advice: `Check the etcdutl version on the host, and the free space and permissions of ${layout.folder}, then decide \`retry\`.`,
+    });
   }
   rmSync(file, { force: true });
   writeFileSync(layout.marker, `${JSON.stringify({ ...wanted, bytes })}\n`, { mode: 0o600 });
@@ -123,7 +139,10 @@ export async function swapData(host: Host, recoveryId: string, pace: Pace): Prom
   const old = beforeFolder(layout);
   if (old !== null && !isWaiting(layout)) return swapped(member.live, old); // done before
   if (old === null && !isPrepared(layout)) {
-    throw new RekindleError('restore-failed', `${host.settings.host}: no restored data in ${layout.folder}`);
+    throw new RekindleError('restore-failed', `${host.settings.host}: no restored data in ${layout.folder}`, {
+      advice:
+        'The restored data was removed from the host before it was used. Decide `abort`, then start the restore again.',
+    });
   }
   await proveStopped(host, ['etcd'], pace);
   const before = old ?? newBeforeFolder(layout, pace);
@@ -163,7 +182,9 @@ export async function putBackData(host: Host, recoveryId: string, pace: Pace): P
   const madeHere = existsSync(layout.marker);
   putBack(member, old, madeHere);
   if (inode !== null && statSync(member.live).ino !== inode) {
-    throw new RekindleError('restore-failed', `${host.settings.host}: ${member.live} is not the old data`);
+    throw new RekindleError('restore-failed', `${host.settings.host}: ${member.live} is not the old data`, {
+      advice: `Keep etcd stopped on this host. Compare ${member.live} with ${old}, move the previous data into place, then decide \`retry\`.`,
+    });
   }
   if (log !== null) putBack(log, log.before, madeHere);
   syncFolders(renamedIn(layout));

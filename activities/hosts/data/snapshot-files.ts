@@ -12,7 +12,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -24,6 +24,7 @@ import type { CheckSnapshotInput, SnapshotAddress } from '../contract.ts';
 import { etcdutl, type Host } from '../host.ts';
 import { inside } from '../inside.ts';
 import { newestRevision } from './bolt-keys.ts';
+import { diskFullError, isDiskFull, reportsDiskFull } from './disk-full.ts';
 
 /** Longest that a restore of one snapshot may take, seconds; 8 GiB at 10 MB/s. */
 const restoreLimitSeconds = 900;
@@ -86,10 +87,9 @@ export async function downloadSnapshot(
     found.body.destroy();
     rmSync(file, { force: true });
     if (signal.aborted) throw cause;
-    const full = (cause as NodeJS.ErrnoException).code === 'ENOSPC';
-    throw new RekindleError(full ? 'restore-failed' : 'unavailable', `${uri} could not be copied to the host`, {
-      cause,
-    });
+    const message = `${uri} could not be copied to the host`;
+    if (isDiskFull(cause)) throw diskFullError(message, dirname(file), cause);
+    throw new RekindleError('unavailable', message, { cause });
   }
   const digest = hash.digest('hex');
   if (digest !== sha256) {
@@ -122,7 +122,14 @@ export async function tryRestore(host: Host, file: string, scratch: string, sign
   rmSync(trial, { recursive: true, force: true });
   try {
     const args = ['snapshot', 'restore', file, `--data-dir=${trial}`];
-    const { exitCode } = await etcdutl(host, args, restoreLimitSeconds, signal);
+    const { exitCode, stderr } = await etcdutl(host, args, restoreLimitSeconds, signal);
+    // A full disk says nothing about the snapshot: `snapshot-broken` would send the recovery to an older one.
+    if (exitCode !== 0 && reportsDiskFull(stderr)) {
+      throw new RekindleError(
+        'host-not-ready',
+        `${host.settings.host}: the trial restore failed because the disk that holds ${host.settings.scratch} is full`,
+      );
+    }
     if (exitCode !== 0) throw new RekindleError('snapshot-broken', 'a trial restore by etcdutl failed');
   } finally {
     rmSync(trial, { recursive: true, force: true });

@@ -1,0 +1,17 @@
+/**
+ * Cause-specific advice crosses Temporal as the second element of an ApplicationFailure's `details`. The first element holds the error's
+ * own details. A worker of an earlier release ignores the second element and shows the code's general advice.
+ */
+
+/** Advice is one or two sentences. The limit keeps a faulty sender from filling a report. */
+const maxAdviceLength = 1_000;
+
+export function failureDetails(details: unknown, advice: string | undefined): unknown[] {
+  return advice === undefined ? [details] : [details, { advice }];
+}
+
+/** The advice in the `details` of a failure, or undefined when there is none. */
+export function findAdvice(details: readonly unknown[] | null | undefined): string | undefined {
+  const advice = (details?.[1] as { readonly advice?: unknown } | null | undefined)?.advice;
+  return typeof advice === 'string' && advice !== '' ? advice.slice(0, maxAdviceLength) : undefined;
+}
