@@ -13,8 +13,10 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
   const { temporal, clusters } = settings.inventory;
   const { address, namespace } = temporal;
   const mend = `Start Temporal, or set TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (now ${address}, ${namespace}).`;
-  const ask = async () => {
+  const ask = async (signal: AbortSignal) => {
     const { connection, close } = await connectClient(settings, 5_000);
+    // A call that hangs past the time limit would keep the connection open and the process alive.
+    signal.addEventListener('abort', close, { once: true });
     try {
       const service = connection.workflowService;
       await service.describeNamespace({ namespace });
@@ -38,8 +40,8 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
       await close();
     }
   };
-  return look('Temporal', mend, () =>
-    ask().catch((error: unknown) => {
+  return look('Temporal', mend, (signal) =>
+    ask(signal).catch((error: unknown) => {
       const denial = denialOf(error);
       if (denial === null) throw error;
       return [fail('Temporal', `${address} does not allow it (${denial})`, afterDenial)];
