@@ -1,4 +1,5 @@
 import { Agent, type AgentOptions } from 'node:https';
+import { loadConfig, NODE_REGION_CONFIG_FILE_OPTIONS } from '@smithy/core/config';
 import { AdaptiveRetryStrategy, DefaultRateLimiter } from '@smithy/core/retry';
 import { HttpsProxyAgent } from 'hpagent';
 import type { OutgoingProxy } from '../../config/proxy.ts';
@@ -74,4 +75,19 @@ export function traced<Client extends { readonly middlewareStack: { add(middlewa
 ): Client {
   client.middlewareStack.add(asSpan);
   return client;
+}
+
+/**
+ * The region from AWS_REGION, AWS_DEFAULT_REGION or the current profile, in the order that the AWS CLI uses; null when none is set. Unlike
+ * the SDK's own chain, it never queries the instance metadata service: a command may run in another region than its target.
+ */
+export function findConfiguredRegion(): Promise<string | null> {
+  return loadConfig<string | null>(
+    {
+      environmentVariableSelector: (variables) => variables.AWS_REGION || variables.AWS_DEFAULT_REGION || undefined,
+      configFileSelector: (profile) => profile.region || undefined,
+      default: async () => null,
+    },
+    NODE_REGION_CONFIG_FILE_OPTIONS,
+  )();
 }

@@ -31,7 +31,10 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   runbook: ['rekindle runbook -c prod --output runbooks', 'rekindle runbook -c prod --live --store'],
   backups: ['rekindle backups -c prod', 'rekindle backups -c prod --namespace shop --claim data-db-0 -o json'],
   readiness: ['rekindle readiness -c prod', 'rekindle readiness --page readiness.html'],
-  init: ['rekindle init --context prod staging --bucket rekindle-artefacts'],
+  init: [
+    'rekindle init --context prod staging --bucket rekindle-artefacts',
+    'rekindle init --bucket rekindle-artefacts --region eu-central-1',
+  ],
   config: ['rekindle config check'],
   server: ['rekindle server', 'rekindle server --tls-cert server.crt --tls-key server.key --client-ca clients-ca.crt'],
   agent: ['rekindle agent --config /etc/rekindle/agent.yaml'],

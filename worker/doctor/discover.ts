@@ -7,6 +7,7 @@ import { veleroKinds } from '../../activities/velero/kinds.ts';
 import type { StorageLocationObject } from '../../activities/velero/objects.ts';
 import type { InventoryFile } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { readConfiguredRegion } from './configured-region.ts';
 
 export { kubeconfigContexts };
 
@@ -22,16 +23,18 @@ export interface ClusterFacts {
 }
 
 const limitMs = 30_000;
+const regionLabel = 'topology.kubernetes.io/region';
 
 /** The entry of the inventory for the cluster behind a context of the kubeconfig, as far as it can be found out. Reads only. */
-export async function discoverCluster(context: string, artefacts: string): Promise<ClusterEntry> {
+export async function discoverCluster(
+  context: string,
+  artefacts: string,
+  regionOption?: string,
+): Promise<ClusterEntry> {
   const signal = AbortSignal.timeout(limitMs);
   const cluster = connectKubernetes({ [context]: { context, kubeconfig: null } }, 'rekindle-init').cluster(context);
   const nodes = await cluster.list<Node>(nodeKinds.node, {}, signal);
-  const region = regionOf(nodes);
-  if (region === null) {
-    throw new RekindleError('precondition-unmet', `context ${context}: no node says in which AWS region it is`);
-  }
+  const region = await chooseRegion(context, nodes, regionOption);
   const instances = nodes.map(instanceIdOf).filter((id) => id !== null);
   const [machines, locations, account] = await Promise.all([
     awsAutoScalingRegions().region(region).machines(instances, signal),
@@ -41,8 +44,24 @@ export async function discoverCluster(context: string, artefacts: string): Promi
   return clusterEntry(context, region, artefacts, { nodes, machines, locations, account });
 }
 
+/** The region label of the nodes, else `--region`, else the AWS environment or profile. Without a cloud controller, nodes have no such label. */
+export async function chooseRegion(context: string, nodes: readonly Node[], regionOption?: string): Promise<string> {
+  const labelled = regionOf(nodes);
+  if (labelled !== null && regionOption !== undefined && labelled !== regionOption) {
+    const message = `context ${context}: --region is ${regionOption}, but the nodes have the label ${regionLabel}=${labelled}`;
+    throw new RekindleError('invalid-input', message, { advice: 'Omit --region, or correct the label.' });
+  }
+  const region = labelled ?? regionOption ?? (await readConfiguredRegion());
+  if (region !== null) return region;
+  throw new RekindleError(
+    'precondition-unmet',
+    `context ${context}: the AWS region is unknown because no node has the label ${regionLabel}`,
+    { advice: 'Pass --region, set AWS_REGION or a region in the AWS profile, or label the nodes.' },
+  );
+}
+
 export function regionOf(nodes: readonly Node[]): string | null {
-  const said = nodes.map(({ metadata }) => metadata.labels?.['topology.kubernetes.io/region']);
+  const said = nodes.map(({ metadata }) => metadata.labels?.[regionLabel]);
   return said.find((region) => region !== undefined) ?? null;
 }
 

@@ -3,7 +3,10 @@ import { Command } from 'commander';
 import { stringify } from 'yaml';
 import { readEnvironment } from '../../../config/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
+import type { InventoryFile } from '../../../config/schema.ts';
+import { region } from '../../../contracts/names.ts';
 import { askLine } from '../ask-line.ts';
+import { parseName } from '../name-option.ts';
 import { printText } from '../output.ts';
 import { renderFindings } from '../render/findings.ts';
 import { printable } from '../render/printable.ts';
@@ -13,6 +16,7 @@ import { UsageError } from '../usage-error.ts';
 interface InitOptions {
   readonly context?: readonly string[];
   readonly bucket?: string;
+  readonly region?: string;
 }
 
 const introduction = [
@@ -29,6 +33,11 @@ export function initCommand(): Command {
     )
     .option('--context <name...>', 'contexts of the kubeconfig; default: the only one, or you are asked')
     .option('--bucket <name>', 'S3 bucket for saved definitions and reports; without it you are asked')
+    .option(
+      '--region <name>',
+      'AWS region, for nodes without the label topology.kubernetes.io/region; default: AWS_REGION or the AWS profile',
+      parseName('--region', region),
+    )
     .action(init);
 }
 
@@ -39,8 +48,9 @@ async function init(options: InitOptions): Promise<void> {
   const { discoverCluster, kubeconfigContexts } = await import('../../../worker/doctor/discover.ts');
   const contexts = options.context ?? (await chosenContexts(kubeconfigContexts()));
   const bucket = options.bucket ?? (await needed('--bucket', 'S3 bucket for saved definitions and reports'));
-  const clusters: Record<string, unknown> = {};
-  for (const context of contexts) clusters[clusterName(context)] = await discoverCluster(context, bucket);
+  const clusters: InventoryFile['clusters'] = {};
+  for (const context of contexts)
+    clusters[clusterName(context)] = await discoverCluster(context, bucket, options.region);
   const text = stringify({ version: 1, approval: { default: 'required' }, clusters });
   parseInventory(text, inventoryPath);
   const comment = introduction.map((line) => `# ${line}\n`).join('');

@@ -1,9 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Node } from '../../../activities/nodes/node-objects.ts';
 import type { StorageLocationObject } from '../../../activities/velero/objects.ts';
-import { clusterName } from '../../../client/cli/commands/init.ts';
+import { clusterName, initCommand } from '../../../client/cli/commands/init.ts';
 import { clusterSchema } from '../../../config/schema/cluster.ts';
-import { clusterEntry, regionOf } from '../../../worker/doctor/discover.ts';
+import { chooseRegion, clusterEntry, regionOf } from '../../../worker/doctor/discover.ts';
 
 function node(name: string, instance: string, role = 'worker'): Node {
   return {
@@ -70,5 +73,56 @@ describe('the first inventory', () => {
     ['prod', 'prod'],
   ])('calls the cluster of the context %s %s', (context, name) => {
     expect(clusterName(context)).toBe(name);
+  });
+});
+
+describe('the region of a cluster', () => {
+  const labelled = [node('a', 'i-1')];
+  const unlabelled = [{ metadata: { name: 'a' } } as Node];
+  let directory: string;
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'rekindle-region-'));
+    writeFileSync(join(directory, 'config'), '[profile dr]\nregion = ap-south-1\n');
+    vi.stubEnv('AWS_CONFIG_FILE', join(directory, 'config'));
+    vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(directory, 'credentials'));
+    vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
+    for (const name of ['AWS_REGION', 'AWS_DEFAULT_REGION', 'AWS_PROFILE']) vi.stubEnv(name, undefined);
+  });
+  afterEach(() => {
+    vi.unstubAllEnvs();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('comes from the label, --region, AWS_REGION, AWS_DEFAULT_REGION or the profile, in that order', async () => {
+    vi.stubEnv('AWS_PROFILE', 'dr');
+    expect(await chooseRegion('prod', unlabelled)).toBe('ap-south-1');
+    vi.stubEnv('AWS_DEFAULT_REGION', 'eu-west-1');
+    expect(await chooseRegion('prod', unlabelled)).toBe('eu-west-1');
+    vi.stubEnv('AWS_REGION', 'eu-west-2');
+    expect(await chooseRegion('prod', unlabelled)).toBe('eu-west-2');
+    expect(await chooseRegion('prod', unlabelled, 'eu-west-3')).toBe('eu-west-3');
+    expect(await chooseRegion('prod', labelled)).toBe('us-east-1');
+    expect(await chooseRegion('prod', labelled, 'us-east-1')).toBe('us-east-1');
+  });
+
+  it('names the label and the flag when it is unknown', async () => {
+    await expect(chooseRegion('prod', unlabelled)).rejects.toMatchObject({
+      code: 'precondition-unmet',
+      message: expect.stringContaining('topology.kubernetes.io/region'),
+      next: expect.stringContaining('--region'),
+    });
+  });
+
+  it('rejects a --region that contradicts the label', async () => {
+    await expect(chooseRegion('prod', labelled, 'eu-west-3')).rejects.toThrow(/eu-west-3.*region=us-east-1/);
+  });
+
+  it('rejects a value that is not a region', async () => {
+    await expect(initCommand().parseAsync(['--region', 'Frankfurt'], { from: 'user' })).rejects.toThrow(
+      '--region: got "Frankfurt"',
+    );
+    vi.stubEnv('AWS_REGION', 'Frankfurt');
+    await expect(chooseRegion('prod', unlabelled)).rejects.toThrow(/AWS_REGION.*got "Frankfurt"/);
   });
 });
