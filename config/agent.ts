@@ -18,6 +18,11 @@ const agentSchema = z.strictObject({
   scratch: path
     .default('/var/lib/rekindle/scratch')
     .describe('Room for a snapshot and a trial restore of it; emptied afterwards.'),
+  daemonSet: z
+    .string()
+    .regex(/^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/, 'namespace/name')
+    .exactOptional()
+    .describe('The DaemonSet of the agent, if it is a pod of the cluster that it restores. The chart sets it.'),
   tools: z
     .strictObject({
       crictl: path.default('crictl'),

@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from '@temporalio/worker';
 import { createHostActivities } from '../activities/hosts/activities.ts';
+import { isHeld, maxHoldMs } from '../activities/hosts/restore-hold.ts';
 import { awsS3Regions } from '../activities/s3/client.ts';
-import { childEnvironment, loadAgentSettings, placesOf } from '../config/agent.ts';
+import { type AgentSettings, childEnvironment, loadAgentSettings, placesOf } from '../config/agent.ts';
 import { bucketOwners } from '../config/bucket-owners.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';
@@ -11,7 +13,7 @@ import { connect } from './connect.ts';
 import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
 import { heartbeatInterceptor } from './interceptors/heartbeat.ts';
-import { createLogger } from './logger.ts';
+import { createLogger, type Logger } from './logger.ts';
 import type { WorkerOverrides } from './main.ts';
 import { installRuntime } from './runtime.ts';
 import { openTraces } from './traces/open.ts';
@@ -23,7 +25,7 @@ export function hostTaskQueue(cluster: string, host: string): string {
 
 /**
  * `rekindle agent`: the worker of one control-plane host. It runs no workflow and knows no activity but those of a host. Runs until
- * SIGTERM or SIGINT. `file` is `agent.yaml`. Throws ConfigError, EnvironmentError or RekindleError when it cannot start.
+ * SIGTERM or SIGINT; an agent that is a pod first finishes a restore in progress. `file` is `agent.yaml`. Throws ConfigError, EnvironmentError or RekindleError when it cannot start.
  */
 export async function runAgent(
   file: string,
@@ -33,10 +35,12 @@ export async function runAgent(
   const agent = loadAgentSettings(file);
   const keys = settings.codecKeyFile === null ? null : readKeyFile(settings.codecKeyFile);
   const logger = createLogger(settings.environment.logLevel);
-  installRuntime(logger, settings.environment.metricsAddress);
+  installRuntime(logger, settings.environment.metricsAddress, ['SIGINT']);
   const interrupted = new AbortController();
   const interrupt = () => interrupted.abort(new Error('interrupted before Temporal was reached'));
   process.once('SIGTERM', interrupt).once('SIGINT', interrupt);
+  // Stays registered: a repeated SIGTERM must not kill the process.
+  const terminated = new Promise<void>((resolve) => process.on('SIGTERM', () => resolve()));
   const { native, temporal } = await connect(settings, logger, interrupted.signal);
   await temporal.close();
   const taskQueue = hostTaskQueue(agent.cluster, agent.host);
@@ -72,9 +76,24 @@ export async function runAgent(
   });
   logger.info({ taskQueue }, 'agent ready');
   try {
-    await worker.run();
+    const running = worker.run();
+    void terminated.then(async () => {
+      await waitForRestore(agent, logger);
+      if (worker.getState() === 'RUNNING') worker.shutdown();
+    });
+    await running;
   } finally {
     await traces.close();
     await native.close();
   }
+}
+
+async function waitForRestore(agent: AgentSettings, logger: Logger): Promise<void> {
+  if (!isHeld(agent, Date.now())) return;
+  logger.warn(
+    { maxSeconds: maxHoldMs / 1000 },
+    'SIGTERM during an etcd restore: the agent keeps running until the restore ends',
+  );
+  const deadline = Date.now() + maxHoldMs;
+  while (Date.now() < deadline && isHeld(agent, Date.now())) await sleep(500, undefined, { ref: false });
 }

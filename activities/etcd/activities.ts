@@ -13,6 +13,7 @@ import { cloudRewind } from './cloud-rewind.ts';
 import { checkClusterApi } from './cluster-api.ts';
 import type { EtcdActivities, ListedSnapshots, SnapshotRecord, SnapshotsOfCluster } from './contract.ts';
 import { fenceHosts, proveFenced, unfenceHosts } from './fence-hosts.ts';
+import { deleteKubeletProbes, probeKubelets } from './kubelet-probes.ts';
 import { keysToPrune } from './retention.ts';
 import { isRecordOf, readStoredRecord, recordKey, snapshotPrefix, storedSnapshots } from './snapshot-record.ts';
 
@@ -122,6 +123,12 @@ export function createEtcdActivities({
 
     /** Safe to retry: its canary is named after the recovery, found again and removed. */
     checkClusterApi: async (input) => checkClusterApi(clusters.cluster(input.cluster), input, pace.signal()),
+
+    /** Safe to retry: a probe pod is named after the recovery and its node, so a retry finds it. */
+    probeKubelets: async (input) => probeKubelets(clusters.cluster(input.cluster), input, pace),
+
+    /** Safe to retry: deletes the probe pods that are left. */
+    deleteKubeletProbes: async ({ cluster }) => deleteKubeletProbes(clusters.cluster(cluster), pace.signal()),
   };
 }
 

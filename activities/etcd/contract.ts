@@ -94,6 +94,28 @@ export interface CheckApiInput {
   readonly staleRevision: number | null;
 }
 
+export interface ProbeKubeletsInput {
+  readonly cluster: string;
+  readonly recoveryId: string;
+  readonly workflowId: string;
+  readonly limitSeconds: number;
+}
+
+/** A count of nodes, and the names of the first ones. */
+export interface NodeNames {
+  readonly count: number;
+  readonly names: readonly string[];
+}
+
+export interface ProbedKubelets {
+  /** Number of kubelets that wrote the status of their probe pod. */
+  readonly responded: number;
+  /** Ready nodes whose kubelet did not. */
+  readonly silent: NodeNames;
+  /** Nodes that were not checked because they are not Ready. */
+  readonly notReady: NodeNames;
+}
+
 /** Names of objects that a return to a snapshot takes away or brings back. */
 export interface CloudRewindInput {
   readonly cluster: string;
@@ -135,4 +157,6 @@ export interface EtcdActivities {
   unfenceHosts(input: FenceInput): Promise<string>;
   readCloudRewind(input: CloudRewindInput): Promise<readonly string[]>;
   checkClusterApi(input: CheckApiInput): Promise<readonly ApiFinding[]>;
+  probeKubelets(input: ProbeKubeletsInput): Promise<ProbedKubelets>;
+  deleteKubeletProbes(input: { readonly cluster: string }): Promise<number>;
 }

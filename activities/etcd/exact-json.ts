@@ -1,10 +1,10 @@
 /**
- * Parses JSON whose whole numbers may exceed 2^53: etcd's ids are uint64. Whole numbers of more than 15 digits become strings,
- * digit for digit; everything else is as by JSON.parse.
+ * Parses JSON whose whole numbers may exceed 2^53: etcd's ids are uint64. Those become strings, digit for digit;
+ * everything else, a large revision included, is as by JSON.parse.
  */
 export function parseExactJson(text: string): unknown {
   const guarded = text.replace(/"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g, (token) =>
-    /^-?\d{16,}$/.test(token) ? `"${token}"` : token,
+    /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token,
   );
   return JSON.parse(guarded);
 }

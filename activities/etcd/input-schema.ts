@@ -42,4 +42,6 @@ export const etcdInputs = inputsOf<EtcdActivities>()({
     returningNodes: texts,
   }),
   checkClusterApi: z.strictObject({ ...ofCluster, ...identity, staleRevision: count.nullable() }),
+  probeKubelets: z.strictObject({ ...ofCluster, ...identity, limitSeconds: seconds }),
+  deleteKubeletProbes: z.strictObject(ofCluster),
 });

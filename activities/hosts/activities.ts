@@ -5,7 +5,7 @@ import { activityPace, type Pace } from '../pace.ts';
 import type { S3Regions } from '../s3/port.ts';
 import { waitApiServerReady } from './api-server.ts';
 import type { HostActivities } from './contract.ts';
-import { translateDiskFull } from './data/disk-full.ts';
+import { translateFileError } from './data/disk-full.ts';
 import { dropPreparedData, prepareData, putBackData, setAsideData, swapData } from './data/restore-data.ts';
 import { readRewind } from './data/rewind.ts';
 import { checkSnapshot, clearScratch } from './data/snapshot-files.ts';
@@ -21,6 +21,7 @@ import { waitEtcdHealthy } from './members/etcd-health.ts';
 import { etcdClusterFacts } from './members/etcd-members.ts';
 import { addLearner, promoteLearner, removeMember } from './members/membership.ts';
 import { proveStopped, startPods, stopPods } from './pods.ts';
+import { releaseHold, renewHold } from './restore-hold.ts';
 import { saveHostFiles } from './saved-files.ts';
 
 export interface HostDependencies {
@@ -52,9 +53,17 @@ export function createHostActivities({
   // A repeat may come while the try before it is still ending: what changes the host happens one at a time.
   let last: Promise<unknown> = Promise.resolve();
   const alone = <T>(work: () => Promise<T> | T): Promise<T> => {
-    const mine = last.then(work, work);
+    const held = async (): Promise<T> => {
+      renewHold(settings);
+      try {
+        return await work();
+      } finally {
+        renewHold(settings);
+      }
+    };
+    const mine = last.then(held, held);
     last = mine.catch(() => {});
-    return mine.catch((error: unknown) => Promise.reject(translateDiskFull(name, error)));
+    return mine.catch((error: unknown) => Promise.reject(translateFileError(name, error)));
   };
   const activities: HostActivities = {
     /** Safe to retry: reads only. */
@@ -88,7 +97,7 @@ export function createHostActivities({
     /** Safe to retry: the key is the recovery's, and is written only where nothing is. */
     saveHostFiles: async (input) => saveHostFiles(host, stores.region(input.region), sealing, input),
 
-    /** Safe to retry: data that was prepared from the same snapshot and token is kept; anything else is recreated. */
+    /** Safe to retry: data that was prepared from the same snapshot, token and bump is kept; anything else is recreated. */
     prepareEtcdData: (input) => alone(() => prepareData(host, stores.region(input.snapshot.region), input, pace)),
 
     /** Safe to retry: takes away only what this recovery prepared and nobody used. */
@@ -133,6 +142,12 @@ export function createHostActivities({
 
     /** Safe to retry: reads only. @throws RekindleError `static-pod-not-started` at the limit */
     waitApiServerReady: async ({ limitSeconds }) => waitApiServerReady(host, limitSeconds, pace),
+
+    /** Safe to retry: a hold that was released stays released. */
+    releaseAgent: async () => {
+      releaseHold(settings);
+      return `${name}: released`;
+    },
   };
   return withCheckedInputs(activities, hostInputSchemas(settings.cluster, places));
 }

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { Agent, get } from 'node:https';
 import { join } from 'node:path';
 import type { Pace } from '../pace.ts';
-import { poll } from '../polling.ts';
+import { monitorStart } from './back-off.ts';
 import type { Host } from './host.ts';
 import { manifestOf } from './manifests.ts';
-import { onThisHost } from './pauses.ts';
+import { pollHost } from './pauses.ts';
 import { addressesOf } from './static-pod.ts';
 
 /** Asks the host's own API server, not the balancer. The certificate names `kubernetes`, whatever the address. */
@@ -39,22 +39,15 @@ function readyz(host: Host): Promise<{ status: number; text: string }> {
 }
 
 export async function waitApiServerReady(host: Host, limitSeconds: number, pace: Pace): Promise<string> {
-  return poll(
-    pace,
-    limitSeconds,
-    'static-pod-not-started',
-    async () => {
-      const { status, text } = await readyz(host);
-      const bad = text.split('\n').filter((line) => line.startsWith('[-]'));
-      if (status === 200) {
-        const good = text.split('\n').filter((line) => line.startsWith('[+]')).length;
-        return { done: `${host.settings.host}: /readyz is ok, ${good} checks` };
-      }
-      return {
-        missing: `${host.settings.host}: /readyz answers ${status || 'nothing'} ${bad[0]?.slice(3, 80) ?? ''}`.trim(),
-      };
-    },
-    pace.now(),
-    onThisHost,
-  );
+  const containerState = monitorStart(host, 'kube-apiserver', limitSeconds, pace);
+  return pollHost(pace, limitSeconds, 'static-pod-not-started', async () => {
+    const { status, text } = await readyz(host);
+    const bad = text.split('\n').filter((line) => line.startsWith('[-]'));
+    if (status === 200) {
+      const good = text.split('\n').filter((line) => line.startsWith('[+]')).length;
+      return { done: `${host.settings.host}: /readyz is ok, ${good} checks` };
+    }
+    const answer = `${host.settings.host}: /readyz answers ${status || 'nothing'} ${bad[0]?.slice(3, 80) ?? ''}`.trim();
+    return { missing: status === 0 ? `${answer}${await containerState()}` : answer };
+  });
 }

@@ -59,7 +59,13 @@ export interface HostEtcdFacts {
   readonly version: string | null;
   /** Version of etcdutl, which makes the data that the member will open. */
   readonly toolVersion: string;
+  /** Flags of `etcdutl snapshot restore` that a restore needs and this etcdutl lacks. Absent from older agents. */
+  readonly missingRestoreFlags?: readonly string[];
   readonly dataFound: boolean;
+  /** The data directory itself does not exist: it was deleted or moved. */
+  readonly dataDirectoryMissing?: true;
+  /** Highest revision in the db files on the host, old data included; null when none can be read. Absent from older agents. */
+  readonly storedRevision?: number | null;
   readonly freeBytes: number;
   /** Null when the member does not answer. */
   readonly status: MemberStatus | null;
@@ -91,6 +97,8 @@ export interface HostFacts {
   readonly serviceAccountKey: string | null;
   /** Those that etcd, its clients and the API server use. Absent from older agents. */
   readonly certificates?: readonly CertificateFacts[];
+  /** `namespace/name` of the DaemonSet, if the agent is a pod of this cluster. */
+  readonly agentDaemonSet?: string;
   /** What keeps the host from a restore, one sentence each. */
   readonly problems: readonly string[];
 }
@@ -167,6 +175,13 @@ export interface SnapshotAddress {
 export interface CheckSnapshotInput extends SnapshotAddress {
   /** A restore comes next: the checked file stays on the host for `readEtcdRewind` and `prepareEtcdData`. Default false. */
   readonly keep?: boolean;
+  /** Also report whether the snapshot contains the agent's DaemonSet. Default false. */
+  readonly findAgent?: boolean;
+}
+
+export interface CheckedRecord extends SnapshotRecord {
+  /** With `findAgent`, from an agent that is a pod: whether the snapshot contains its DaemonSet. Not a part of the stored record. */
+  readonly hasAgentDaemonSet?: boolean;
 }
 
 export interface TakeSnapshotInput extends RecoveryIdentity {
@@ -303,7 +318,7 @@ export interface HostActivities {
   readHostFacts(): Promise<HostFacts>;
   readEtcdCluster(input: { readonly endpoints: readonly string[] }): Promise<EtcdClusterFacts>;
   measureEtcdDisk(input: MeasureDiskInput): Promise<EtcdDisk | null>;
-  checkEtcdSnapshot(input: CheckSnapshotInput): Promise<SnapshotRecord>;
+  checkEtcdSnapshot(input: CheckSnapshotInput): Promise<CheckedRecord>;
   takeEtcdSnapshot(input: TakeSnapshotInput): Promise<SnapshotRecord>;
   saveHostFiles(
     input: RecoveryIdentity & { readonly region: string; readonly bucket: string },
@@ -327,4 +342,5 @@ export interface HostActivities {
   startStaticPods(input: StartPodsInput): Promise<string>;
   waitEtcdHealthy(input: HealthyEtcdInput): Promise<HealthyEtcd>;
   waitApiServerReady(input: { readonly limitSeconds: number }): Promise<string>;
+  releaseAgent(): Promise<string>;
 }

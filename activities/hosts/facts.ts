@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { httpsEndpoint } from '../../contracts/names.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { encryptionKeyIds } from '../etcd/encryption-keys.ts';
@@ -9,11 +9,13 @@ import { readContainers } from './containers.ts';
 import type { HostEtcdFacts, HostFacts, PodFacts } from './contract.ts';
 import { lookForMember, type MemberPlaces } from './data/member-places.ts';
 import { readLogOwner } from './data/raft-log.ts';
+import { readStoredRevision } from './data/stored-revision.ts';
 import { etcdutl, firstUrl, type Host } from './host.ts';
 import { onHost } from './host-paths.ts';
 import { doubtAbout, findManifest } from './manifests.ts';
 import { memberStatus } from './members/etcd-members.ts';
 import { parseInitialCluster, staticPods, versionOfImage } from './static-pod.ts';
+import { findUnwritable, nearestExisting } from './writable.ts';
 
 /** Everything that a plan needs to know of the host. Changes nothing. */
 export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<HostFacts> {
@@ -27,7 +29,7 @@ export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<H
   const etcd = await etcdFacts(host, typeof places === 'string' ? null : places, signal);
   const doubts = staticPods.filter((name) => name !== 'etcd' && findManifest(host, name) !== null);
   const problems = [
-    ...(typeof places === 'string' ? [places] : [await strangeData(places, etcd)]),
+    ...(typeof places === 'string' ? [places] : [findUnwritable(host, places), await strangeData(places, etcd)]),
     ...doubts.map((name) => doubtAbout(host, name)),
   ].filter((problem) => problem !== null);
   const apiServer = findManifest(host, 'kube-apiserver')?.pod;
@@ -43,6 +45,7 @@ export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<H
     encryptionKeys: encryptionKeys(fileOf('encryption-provider-config'), problems),
     serviceAccountKey: digestOf(join(host.settings.pki, 'sa.pub')),
     certificates: readCertificates(host, Date.now()),
+    ...(host.settings.daemonSet !== undefined && { agentDaemonSet: host.settings.daemonSet }),
     problems,
   };
 }
@@ -58,7 +61,11 @@ async function etcdFacts(host: Host, places: MemberPlaces | null, signal?: Abort
       `${host.settings.host}: etcd has no --advertise-client-urls with https://`,
     );
   }
-  const { stdout } = await etcdutl(host, ['version'], 10, signal);
+  const [{ stdout }, missingRestoreFlags, status] = await Promise.all([
+    etcdutl(host, ['version'], 10, signal),
+    findMissingRestoreFlags(host, signal),
+    memberStatus(host, clientUrl, signal),
+  ]);
   return {
     name: flags.name ?? '',
     peerUrl: firstUrl(flags['initial-advertise-peer-urls']),
@@ -66,23 +73,36 @@ async function etcdFacts(host: Host, places: MemberPlaces | null, signal?: Abort
     initialCluster: parseInitialCluster(flags['initial-cluster'] ?? ''),
     version: versionOfImage(image),
     toolVersion: /etcdutl version: (\S+)/.exec(stdout)?.[1] ?? '',
+    missingRestoreFlags,
     dataFound: places !== null && existsSync(join(places.data, 'member')),
+    ...(places !== null && !existsSync(places.data) && { dataDirectoryMissing: true }),
+    storedRevision: places === null ? null : await readStoredRevision(places.data, status !== null),
     freeBytes: places === null ? 0 : freeBytes(places.data),
-    status: await memberStatus(host, clientUrl, signal),
+    status,
   };
 }
 
+/** etcdutl 3.5.0 to 3.5.9 has neither. Its help is read instead of its version, because distributions backport flags. */
+const restoreFlags = ['--bump-revision', '--mark-compacted'];
+
+async function findMissingRestoreFlags(host: Host, signal?: AbortSignal): Promise<string[]> {
+  const { stdout, stderr } = await etcdutl(host, ['snapshot', 'restore', '--help'], 10, signal);
+  const words = new Set(`${stdout} ${stderr}`.split(/[\s=[]/));
+  return restoreFlags.filter((flag) => !words.has(flag));
+}
+
 function freeBytes(directory: string): number {
-  const { bavail, bsize } = statfsSync(existsSync(directory) ? directory : dirname(directory));
+  const { bavail, bsize } = statfsSync(nearestExisting(directory));
   return bavail * bsize;
 }
 
 /** Why the data is not the member's; null where nothing says so. A member that answers writes to its log. Where that is not the log that we would move, its data lies somewhere else. */
 export async function strangeData(
   { data, log }: MemberPlaces,
-  { status, dataFound }: HostEtcdFacts,
+  { status, dataFound, dataDirectoryMissing }: HostEtcdFacts,
 ): Promise<string | null> {
-  if (status === null) return null;
+  // A running container had the directory mounted, so a missing one was deleted or moved. The restore replaces that member.
+  if (status === null || dataDirectoryMissing) return null;
   if (!dataFound) {
     return (
       `etcd answers, and there is no data in ${data}: it was deleted under the running member, or the member runs on other data than its ` +

@@ -46,7 +46,11 @@ export function hostInputSchemas(clusterName: string, own: OwnPlaces): InputSche
     readHostFacts: noInput,
     readEtcdCluster: z.strictObject({ endpoints }),
     measureEtcdDisk: z.strictObject({ enoughSyncs: count, limitSeconds: seconds }),
-    checkEtcdSnapshot: z.strictObject({ ...address, keep: z.exactOptional(z.boolean()) }),
+    checkEtcdSnapshot: z.strictObject({
+      ...address,
+      keep: z.exactOptional(z.boolean()),
+      findAgent: z.exactOptional(z.boolean()),
+    }),
     takeEtcdSnapshot: z.strictObject({ ...identity, region, bucket: ownSnapshotBucket, lockDays: count.max(36_500) }),
     saveHostFiles: z.strictObject({ ...identity, region, bucket: oneOf([own.artefactBucket]) }),
     readSurvivingData: noInput,
@@ -92,6 +96,7 @@ export function hostInputSchemas(clusterName: string, own: OwnPlaces): InputSche
       clearLeftAlarms: z.exactOptional(z.boolean()),
     }),
     waitApiServerReady: z.strictObject({ limitSeconds: seconds }),
+    releaseAgent: noInput,
   };
 }
 

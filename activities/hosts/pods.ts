@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Pace } from '../pace.ts';
-import { type Look, poll } from '../polling.ts';
+import type { Look } from '../polling.ts';
+import { clearBackOff, monitorStart, removeContainers } from './back-off.ts';
 import { readContainers } from './containers.ts';
 import type { StopPodsInput, StopProof } from './contract.ts';
 import { memberPlaces } from './data/member-places.ts';
@@ -10,9 +11,10 @@ import { firstUrl, type Host } from './host.ts';
 import { doubtAbout, type FoundManifest, findManifest, manifestOf } from './manifests.ts';
 import { answersPeers } from './members/answers.ts';
 import { listens } from './members/listens.ts';
-import { onThisHost } from './pauses.ts';
+import { pollHost } from './pauses.ts';
 import { runTool } from './run-tool.ts';
 import { addressesOf, addressText, type StaticPodName } from './static-pod.ts';
+import { findUnwritable } from './writable.ts';
 
 /** A member that is ready answers within milliseconds; one that is not keeps the question until it is. */
 const answerMs = 5_000;
@@ -70,7 +72,9 @@ export async function stopPods(
   const { manifests, parked } = host.settings;
   // All is understood before anything is stopped: also how the data of etcd lies, which is moved next.
   const found = names.map((name) => manifestOf(host, name));
-  if (findManifest(host, 'etcd') !== null) memberPlaces(host);
+  const places = findManifest(host, 'etcd') === null ? null : memberPlaces(host);
+  const unwritable = places === null ? null : findUnwritable(host, places);
+  if (unwritable !== null) throw new RekindleError('host-not-ready', `${host.settings.host}: ${unwritable}`);
   mkdirSync(parked, { recursive: true, mode: 0o700 });
   for (const { file, place } of found) {
     if (place === 'in-place') renameSync(join(manifests, file), join(parked, file));
@@ -82,7 +86,13 @@ export async function stopPods(
     if (graceSeconds !== undefined && pace.now() - began >= graceSeconds * 1000) await endContainers(host, names);
     return { missing: proofs };
   };
-  return poll(pace, limitSeconds, 'static-pod-running', look, pace.now(), onThisHost);
+  const proofs = await pollHost(pace, limitSeconds, 'static-pod-running', look);
+  // Now, so that the kubelet's cached pod status has dropped them by the time the manifests return.
+  await removeContainers(
+    host,
+    proofs.flatMap(({ exitedContainers }) => exitedContainers),
+  );
+  return proofs;
 }
 
 /** At once. The proof that follows shows how it went. */
@@ -95,7 +105,7 @@ async function endContainers(host: Host, names: readonly StaticPodName[]): Promi
   await runTool({ program: settings.tools.crictl, args, env: environment, limitSeconds: 45 });
 }
 
-/** Puts the manifests back; with `untilListening` waits until each has begun to serve. */
+/** Clears the kubelet's crash back-off and puts the manifests back; with `untilListening` waits until each has begun to serve. */
 export async function startPods(
   host: Host,
   names: readonly StaticPodName[],
@@ -104,6 +114,8 @@ export async function startPods(
   pace: Pace,
 ): Promise<string> {
   const { manifests, parked } = host.settings;
+  const stopped = names.filter((name) => manifestOf(host, name).place === 'parked');
+  if (stopped.length > 0) await clearBackOff(host, stopped);
   for (const name of names) {
     const { file, place } = manifestOf(host, name);
     if (place === 'parked') renameSync(join(parked, file), join(manifests, file));
@@ -111,9 +123,13 @@ export async function startPods(
   }
   if (!untilListening) return `manifests in place: ${names.join(', ')}`;
   await Promise.all(
-    names.map((name) =>
-      poll(pace, limitSeconds, 'static-pod-not-started', () => lookForStart(host, name), pace.now(), onThisHost),
-    ),
+    names.map((name) => {
+      const containerState = monitorStart(host, name, limitSeconds, pace);
+      return pollHost(pace, limitSeconds, 'static-pod-not-started', async () => {
+        const seen = await lookForStart(host, name);
+        return 'done' in seen ? seen : { missing: `${seen.missing}${await containerState()}` };
+      });
+    }),
   );
   return `running: ${names.join(', ')}`;
 }

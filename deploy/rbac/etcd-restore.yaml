@@ -46,6 +46,10 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, create, patch, delete, watch]
+  # One probe pod per node shows that its kubelet acts on changes. The kubelet rejects the pod, so it never runs.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [create, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -67,15 +67,23 @@ export const etcdCodes = {
   ),
   'no-healthy-member': refusal('No member is fit for a snapshot: look at etcd, or run etcd-restore.'),
   // Work on the hosts
-  'static-pod-running': transient('The static pod has not ended yet; the wait is repeated until the proof is there.'),
-  'static-pod-not-started': transient('The static pod does not answer yet; the wait is repeated.'),
+  'static-pod-running': transient(
+    'Check the kubelet on the named host (`journalctl -u kubelet`), or stop the container with `crictl stop`. Then decide `retry`.',
+  ),
+  'static-pod-not-started': transient(
+    'On the named host, read `crictl logs` of the container and `journalctl -u kubelet`, and fix the cause. Then decide `retry`, which also clears the crash back-off.',
+  ),
   'not-proved-stopped': permanent('Data was left alone because etcd may still run; find out why, then decide `retry`.'),
-  'etcd-not-healthy': transient('The members do not agree yet; the wait is repeated.'),
+  'etcd-not-healthy': transient(
+    'Check the named member (`etcdctl endpoint status`, `crictl logs`), then decide `retry`.',
+  ),
   // One look may fall into an election or find a member busy: only what stays so for the length of the step is asked of a person.
   'quorum-at-risk': transient(
     'Nothing was removed; the step is repeated for its time. If it stays so, bring another member back first, then decide `retry`.',
   ),
-  'learner-not-in-sync': transient('The new member still copies the data; the wait is repeated.'),
+  'learner-not-in-sync': transient(
+    'The new member has not caught up with the leader. Check its log and its peer port, then decide `retry` to wait again.',
+  ),
   'other-etcd-alarm': permanent('Solve the named alarm and clear it by `etcdctl alarm disarm`, then decide `retry`.'),
   'fenced-host-runs': permanent(
     'An instance runs again that was off when the plan was made, and nobody was asked whether it may be stopped. Decide `abort`, then start ' +
@@ -85,6 +93,8 @@ export const etcdCodes = {
     'etcd is no longer as the plan found it, and nothing was stopped. Decide `abort`, which puts back what was prepared, then start again ' +
       'for a plan of what is so now; `retry` looks once more.',
   ),
-  'not-fenced': transient('EC2 has not said yet that the instance is stopped; the wait is repeated.'),
+  'not-fenced': transient(
+    'EC2 does not report the instance as stopped. Check it in EC2, then decide `retry` to wait again.',
+  ),
   'host-files-unreadable': permanent('Look at the named file on the host, then decide `retry`.'),
 } as const satisfies Record<string, CodeEntry>;

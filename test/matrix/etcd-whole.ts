@@ -156,6 +156,8 @@ export const matrix: ScenarioMatrix<'forced' | 'fenced' | 'fence-cancelled'> = {
   entries: {
     makeRestoreToken: rewound,
     checkClusterApi: rewound,
+    probeKubelets: rewound,
+    deleteKubeletProbes: rewound,
     readHostMachines: fenced,
     fenceHosts: fenced,
     proveFenced: fenced,

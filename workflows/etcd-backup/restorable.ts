@@ -4,7 +4,7 @@
  */
 import type { HostFacts } from '../../activities/hosts/contract.ts';
 import type { Precondition } from '../../contracts/recovery/plan.ts';
-import { unfitHosts } from '../etcd/refusals.ts';
+import { checkRestoreTool, runsWithoutDataDirectory, unfitHosts } from '../etcd/refusals.ts';
 import { room } from '../etcd/room.ts';
 import type { SeenHost } from '../etcd/seen-host.ts';
 
@@ -27,8 +27,11 @@ function reasons(facts: HostFacts, saved: HostFacts): readonly string[] {
   const space = room(facts, (saved.etcd.status?.dbBytes ?? 0) * 3);
   const missing = saved.encryptionKeys.filter((key) => !encryptionKeys.includes(key));
   const pinned = 'is pinned by its digest alone: name the version beside it, which nobody can ask a stopped pod for';
+  const tool = checkRestoreTool(facts);
   return [
     ...unfitHosts([facts]).map(({ found }) => found),
+    ...(tool === null ? [] : [`${tool.found}: install etcdutl 3.5.10 or later, of the member's minor version`]),
+    ...(runsWithoutDataDirectory(facts) ? ['its etcd data directory was deleted or moved: run etcd-restore'] : []),
     ...(etcd.version === null ? [`the image of etcd ${pinned}`] : []),
     ...(kubernetesVersion === null ? [`the image of the API server ${pinned}`] : []),
     ...(missing.length > 0 ? [`it lacks the encryption key ${missing.join(', ')} of ${saved.host}`] : []),

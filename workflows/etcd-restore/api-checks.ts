@@ -19,7 +19,8 @@ export function apiChecks(
   let looked: Promise<readonly ApiFinding[]> | null = null;
   const { cluster, remedy } = work;
   const look = () => {
-    const staleRevision = remedy === 'restore-all' ? sourceOf(work, memory).revision : null;
+    const staleRevision =
+      remedy === 'restore-all' ? (memory.revisions?.highestKnown ?? sourceOf(work, memory).revision) : null;
     looked ??= checkClusterApi({ cluster, recoveryId, workflowId, staleRevision });
     return looked;
   };

@@ -3,7 +3,16 @@ import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { Verdict } from '../../contracts/recovery/plan.ts';
 import { badCertificates, misnamedCertificates } from '../etcd/certificates.ts';
 import { type EtcdVerdict, judgeEtcd } from '../etcd/members.ts';
-import { membersWithoutHost, refuse, refuseStrangers, type Stranger, unfitHosts } from '../etcd/refusals.ts';
+import {
+  checkRestoreTool,
+  membersWithoutHost,
+  refuse,
+  refuseStrangers,
+  refuseUnfit,
+  runsWithoutDataDirectory,
+  type Stranger,
+  unfitHosts,
+} from '../etcd/refusals.ts';
 import { slowDisks } from '../etcd/slow-disks.ts';
 import type { EtcdRestoreInput } from './contract.ts';
 import type { RestoreFacts } from './facts.ts';
@@ -24,10 +33,7 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
   if ('kind' in silent) return silent;
   const hosts = reachedHosts(facts);
   const unfit = unfitHosts(hosts);
-  if (unfit.length > 0) {
-    const found = unfit.map((one) => `${one.host}: ${one.found}`).join('; ');
-    return refuse('host-not-ready', found, unfit.map(({ next }) => next).join(' '));
-  }
+  if (unfit.length > 0) return refuseUnfit(unfit);
   const bad = badCertificates(hosts);
   if (bad.length > 0) return refuse('certificates-invalid', bad.join('; '));
   const strangers = unaccounted(membersWithoutHost(hosts, facts.etcd), silent);
@@ -38,6 +44,16 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
     return refuse('etcd-two-clusters', `members follow leaders of two clusters: ${state.detail}`);
   }
   if (!force && state.kind !== 'lost') return whileQuorumHolds(admitted, state, hosts, silent, facts);
+  if (!force && stillServes(facts)) {
+    return refuse(
+      'host-not-ready',
+      `etcd still serves, but too many members run on a data directory that was deleted or moved: ${hosts
+        .filter(runsWithoutDataDirectory)
+        .map(({ host }) => host)
+        .join(', ')}`,
+      'Do not restart etcd. Run etcd-backup now to save the current data, then start etcd-restore again with `force`.',
+    );
+  }
   const slow = slowDisks(facts.disks);
   if (!force && state.kind === 'lost' && state.leaderless) {
     if (slow.length > 0) return merelySlow(state.detail, slow);
@@ -49,6 +65,8 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
       ].join('; '),
     );
   }
+  const oldTools = hosts.flatMap((host) => checkRestoreTool(host) ?? []);
+  if (oldTools.length > 0) return refuseUnfit(oldTools);
   return restoreAll(admitted, { state, hosts, silent, strangers }, facts, now);
 }
 
@@ -72,8 +90,17 @@ function reachedHosts({ hosts }: RestoreFacts): readonly HostFacts[] {
 }
 
 function stateOf(facts: RestoreFacts): EtcdVerdict {
-  const members = reachedHosts(facts).map(({ etcd }) => etcd);
+  const members = reachedHosts(facts).map((host) => ({
+    ...host.etcd,
+    lostDataDirectory: runsWithoutDataDirectory(host),
+  }));
   return judgeEtcd(facts.etcd, members, facts.hosts.length);
+}
+
+/** Whether the quorum holds when members without a data directory are counted. Their data is newer than any snapshot. */
+function stillServes(facts: RestoreFacts): boolean {
+  const members = reachedHosts(facts).map(({ etcd }) => etcd);
+  return judgeEtcd(facts.etcd, members, facts.hosts.length).kind !== 'lost';
 }
 
 /** Those on silent hosts are known by the name of their host, as kubeadm gives it, or else by their number. */

@@ -9,7 +9,11 @@ import type { SeenDisk } from '../etcd/slow-disks.ts';
 /** The chosen snapshot after a trial restore on a host, or the reason against it. */
 export type CheckedSnapshot = AskedSnapshot &
   (
-    | { readonly kind: 'good'; readonly record: SnapshotRecord }
+    | {
+        readonly kind: 'good';
+        readonly record: SnapshotRecord /** Absent unless an agent is a pod. */;
+        readonly hasAgentDaemonSet?: boolean;
+      }
     | { readonly kind: 'bad'; readonly code: RefusalCode; readonly message: string }
   );
 

@@ -3,6 +3,7 @@
  * of one leave it unknown.
  */
 
+import type { NodeNames, ProbedKubelets } from '../../activities/etcd/contract.ts';
 import type { HealthyEtcd, HostFacts, Rewind } from '../../activities/hosts/contract.ts';
 import type { Judgement } from '../../contracts/recovery/evidence.ts';
 import { comparable, judgeEtcd, quorumOf } from '../etcd/members.ts';
@@ -89,6 +90,40 @@ export function judgeSigningKey(facts: readonly HostFacts[], wanted: string | nu
   }
   if (unread.length > 0) return unknown(`the service-account key of ${unread.join(', ')} cannot be read`);
   return { outcome: 'proved', detail: `all ${facts.length} hosts have the service-account key of the snapshot` };
+}
+
+const checkKubeletsManually = 'Run `systemctl restart kubelet` on every node, or check that a new pod starts on each.';
+
+/** Nodes that are not Ready are named but do not fail the check: they are the job of node-replacement. */
+export function judgeKubelets({ responded, silent, notReady }: ProbedKubelets): Judgement {
+  const skipped = notReady.count === 0 ? '' : `; not Ready, so not checked: ${listNodes(notReady)}`;
+  if (silent.count > 0) {
+    return {
+      outcome: 'disproved',
+      detail: `${silent.count} of ${silent.count + responded} kubelets ignored a pod created after the restore: ${listNodes(silent)}${skipped}`,
+      next: `Run \`systemctl restart kubelet\` on ${listNodes(silent)}. Until then these nodes start no new pods and keep running deleted ones.`,
+    };
+  }
+  if (responded === 0) {
+    return unknown(`no node is Ready${skipped}`, 'Bring the nodes back, then check that a new pod starts on each.');
+  }
+  return { outcome: 'proved', detail: `${responded} kubelets acted on a pod created after the restore${skipped}` };
+}
+
+export function judgeProbeFailure({ code, message }: { readonly code: string; readonly message: string }): Judgement {
+  const fix =
+    code === 'forbidden'
+      ? 'Apply deploy/rbac/etcd-restore.yaml again: the restore also reverted RBAC, and the check must create and delete pods in kube-system.'
+      : 'Allow pods with the label rekindle.io/kubelet-probe in kube-system.';
+  const isRejected = ['forbidden', 'admission-refused', 'rejected-by-api'].includes(code);
+  return unknown(
+    `the kubelets were not checked: ${code}: ${message}`,
+    isRejected ? `${fix} ${checkKubeletsManually}` : checkKubeletsManually,
+  );
+}
+
+function listNodes({ count, names }: NodeNames): string {
+  return `${names.join(', ')}${count > names.length ? ` and ${count - names.length} more` : ''}`;
 }
 
 const namedAtMost = 30;

@@ -16,14 +16,27 @@ export async function requireStillLost({ cluster, hosts, fenced, forced }: Snaps
 }
 
 /** Fails as `etcd-changed` unless the member is still broken, and the others still hold the quorum without it. */
-export async function requireStillBroken({ cluster, hosts }: ReplaceWork, { member }: BrokenHost): Promise<void> {
-  const state = await judged(cluster, hosts, hosts.length);
+export async function requireStillBroken(
+  { cluster, hosts }: ReplaceWork,
+  { member, lostDataDirectory }: BrokenHost,
+): Promise<void> {
+  const state = await judged(cluster, hosts, hosts.length, lostDataDirectory ? member : null);
   if (state.kind === 'minority-broken' && state.broken.some(({ name }) => name === member)) return;
   throw changed(`${member} was broken while the others held the quorum when the plan was made, and now ${told(state)}`);
 }
 
-async function judged(cluster: string, hosts: readonly RestoreHost[], known: number): Promise<EtcdVerdict> {
-  const members = hosts.map(({ member: name, peerUrl, clientUrl }) => ({ name, peerUrl, clientUrl }));
+async function judged(
+  cluster: string,
+  hosts: readonly RestoreHost[],
+  known: number,
+  withoutData: string | null = null,
+): Promise<EtcdVerdict> {
+  const members = hosts.map(({ member: name, peerUrl, clientUrl }) => ({
+    name,
+    peerUrl,
+    clientUrl,
+    lostDataDirectory: name === withoutData,
+  }));
   return judgeEtcd(await seeEtcd(cluster, hosts), members, known);
 }
 

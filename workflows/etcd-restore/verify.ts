@@ -6,24 +6,34 @@ import { reading } from '../recovery/retries.ts';
 import type { Check, ScenarioContext } from '../recovery/scenario.ts';
 import { apiChecks } from './api-checks.ts';
 import { judgeAgreement, judgeApiServers, judgeOldData, judgeSigningKey } from './judge-restored.ts';
+import { releasingAgents } from './release-agents.ts';
 import { replacedHealthy } from './replace-members/steps.ts';
+import { kubeletChecks } from './restore-all/kubelets.ts';
 import { rewound } from './restore-all/rewound.ts';
 import { restoredHealthy } from './restore-all/steps.ts';
 import { veleroChecks } from './velero/steps.ts';
-import { type HostsWork, type RestoreMemory, type RestoreWork, type SnapshotWork, sourceOf } from './work.ts';
+import {
+  type HostsWork,
+  type RestoreMemory,
+  type RestoreWork,
+  type SnapshotWork,
+  sourceOf,
+  targetRevision,
+} from './work.ts';
 
 /** Each claim by calls of its own; `judge-restored.ts` says what their answers prove. */
 export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
   if (work.remedy === 'velero') return veleroChecks(work, memory);
   const key = signingKey(work, memory);
-  return [
+  return releasingAgents(work, [
     members(work, memory),
     oldData(work, memory),
     apiServers(work),
     ...(work.remedy === 'restore-all' ? [tokens(work, key), ...rewound(work, context)] : []),
     ...apiChecks(work, memory, context, key),
     ...namedData(work, context),
-  ];
+    ...(work.remedy === 'restore-all' ? kubeletChecks(work, context) : []),
+  ]);
 }
 
 /**
@@ -47,8 +57,9 @@ function members(work: HostsWork, memory: RestoreMemory): Check {
         return { ...about, ...judgeAgreement(await replacedHealthy(work, 60), work.hosts, 0) };
       }
       const { revision } = sourceOf(work, memory);
-      const judged = judgeAgreement(await restoredHealthy(work, memory, 60), work.hosts, revision + work.bumpRevision);
-      return { ...about, ...judged, detail: `${judged.detail} (snapshot ${revision} + ${work.bumpRevision})` };
+      const target = targetRevision(work, memory);
+      const judged = judgeAgreement(await restoredHealthy(work, memory, 60), work.hosts, target);
+      return { ...about, ...judged, detail: `${judged.detail} (snapshot ${revision} + ${target - revision})` };
     },
   };
 }

@@ -8,6 +8,10 @@ export interface RestoreHost {
   readonly clientUrl: string;
   /** Whether data of a member was there when the plan was made. Absent in runs of earlier versions. */
   readonly hadData?: boolean;
+  /** The member still runs, on a data directory that was deleted or moved. */
+  readonly lostDataDirectory?: true;
+  /** The agent is a pod of the cluster that is being restored. */
+  readonly agentInCluster?: true;
 }
 
 interface CommonWork {
@@ -28,7 +32,7 @@ export interface SnapshotWork extends CommonWork {
   readonly fenced: readonly FencedHost[];
   /** Asked for whatever the state of etcd: then it is not looked at again before everything is stopped. */
   readonly forced: boolean;
-  /** Added to the revision of the snapshot, so that no watch continues from a revision that never was. */
+  /** The fixed bump of runs that an earlier release began. Other runs use `RestoreMemory.revisions`. */
   readonly bumpRevision: number;
 }
 
@@ -102,8 +106,17 @@ export interface EndedWave {
   readonly nothing: boolean;
 }
 
+export interface RestoreRevisions {
+  /** The highest revision found in members, db files and snapshots. */
+  readonly highestKnown: number;
+  /** The revision at which the restored cluster starts. */
+  readonly target: number;
+}
+
 /** What the steps learn. */
 export interface RestoreMemory {
+  /** Set before any data is prepared, so that every host gets the same bump. Absent in runs that an earlier release began. */
+  revisions?: RestoreRevisions;
   /** Where the token of this attempt lies, and its digest; the token itself is nowhere in a history. */
   tokenKey: string | null;
   tokenDigest: string | null;
@@ -122,4 +135,9 @@ export function sourceOf(work: SnapshotWork, memory: RestoreMemory): SnapshotSou
   const source = work.snapshot ?? memory.snapshot;
   if (source === null) throw new Error('the survivor has given no snapshot yet');
   return source;
+}
+
+/** The revision at which the restored cluster starts. */
+export function targetRevision(work: SnapshotWork, memory: RestoreMemory): number {
+  return memory.revisions?.target ?? sourceOf(work, memory).revision + work.bumpRevision;
 }

@@ -80,6 +80,8 @@ export function stopPods(names: readonly string[]): string {
 until IDS=$(crictl ps --quiet --name '^(${names.join('|')})$') && [ -z "$IDS" ]; do sleep 2; done; echo "stopped on $(hostname)"`;
 }
 
+/** Removes the exited containers first: while one exists, the kubelet's crash back-off delays the start by up to 5 minutes. */
 export function startPods(names: readonly string[]): string {
-  return `mv -n ${names.map((name) => `${parked}/${name}.yaml`).join(' ')} ${manifests}/`;
+  return `crictl ps --quiet --state exited --name '^(${names.join('|')})$' | xargs -r crictl rm
+mv -n ${names.map((name) => `${parked}/${name}.yaml`).join(' ')} ${manifests}/`;
 }

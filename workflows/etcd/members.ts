@@ -41,6 +41,8 @@ export interface ExpectedMember {
   readonly name: string;
   readonly peerUrl: string;
   readonly clientUrl: string;
+  /** It counts as broken although it answers. */
+  readonly lostDataDirectory?: boolean;
 }
 
 /**
@@ -139,11 +141,12 @@ function complaintsOf(
   const isListRead = (facts?.members.length ?? 0) > 0;
   const late = (text: string): Complaint => ({ text, late: true });
   const broken = (text: string): Complaint => ({ text, late: false });
-  const complaintOf = ({ peerUrl, clientUrl }: ExpectedMember): Complaint | null => {
+  const complaintOf = ({ peerUrl, clientUrl, lostDataDirectory }: ExpectedMember): Complaint | null => {
     const listed = facts?.members.find((member) => member.peerUrl === peerUrl);
     const status = statuses.find(({ endpoint }) => endpoint === clientUrl);
     if (clusterId !== null && isListRead && listed === undefined) return broken('is not in the list of the members');
     if (status === undefined) return broken('does not answer');
+    if (lostDataDirectory) return broken('runs on a data directory that was deleted or moved');
     const own = hashes.get(clientUrl);
     const differs = own !== undefined && own.compactRevision === compacted && own.hash !== common;
     const isCleared = isDecided && hasDifferent && own?.hash === common;

@@ -23,6 +23,8 @@ export const limits = {
   etcd: 300,
   /** The API server waits for its caches. */
   apiServer: 180,
+  /** After an outage a kubelet backs off for up to a minute before it reconnects, and once more before it lists again. */
+  kubelets: 180,
 } as const;
 
 /** What a wait on a host may take beyond its limit: an agent that dies in it has to come back first. */
@@ -52,5 +54,6 @@ export { changing };
 
 export const { readControlPlane, listEtcdSnapshots, readCloudRewind, readHostMachines, proveFenced, checkClusterApi } =
   proxyActivities<EtcdActivities>(reading);
-export const { makeRestoreToken, pruneEtcdSnapshots } = proxyActivities<EtcdActivities>(changing);
+export const { makeRestoreToken, pruneEtcdSnapshots, deleteKubeletProbes } = proxyActivities<EtcdActivities>(changing);
+export const { probeKubelets } = proxyActivities<EtcdActivities>(awaiting(limits.kubelets));
 export const fencing = proxyActivities<EtcdActivities>(awaiting(limits.fence));

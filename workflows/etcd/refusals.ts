@@ -40,7 +40,7 @@ function reasonOf(facts: HostFacts): Omit<Unfit, 'host'> | null {
       next: `Put the manifest of ${gone.name} back on ${host} (etcd-restore saves manifests in the artefact bucket before it changes a host), then start again.`,
     };
   }
-  if (etcd.status !== null && !etcd.dataFound) {
+  if (etcd.status !== null && !etcd.dataFound && !etcd.dataDirectoryMissing) {
     return {
       found: 'its member answers, and there is no data where the manifest says that it is',
       next: `Find out where the member on ${host} keeps its data (--data-dir and the volumes of its manifest), and correct the manifest, then start again.`,
@@ -60,6 +60,27 @@ function reasonOf(facts: HostFacts): Omit<Unfit, 'host'> | null {
     };
   }
   return null;
+}
+
+/** Why etcdutl on the host cannot restore a snapshot; null when it can. Replacing a member does not use it. */
+export function checkRestoreTool({ host, etcd }: HostFacts): Unfit | null {
+  const { toolVersion, missingRestoreFlags = [] } = etcd;
+  if (missingRestoreFlags.length === 0) return null;
+  return {
+    host,
+    found: `etcdutl ${toolVersion} lacks ${missingRestoreFlags.join(' and ')}, which a snapshot restore needs`,
+    next: `Install the latest etcdutl ${minorOf(toolVersion)} patch release on ${host} (3.5.10 is the first with these flags), then start again.`,
+  };
+}
+
+export function refuseUnfit(unfit: readonly Unfit[]): Refusal {
+  const found = unfit.map((one) => `${one.host}: ${one.found}`).join('; ');
+  return refuse('host-not-ready', found, unfit.map(({ next }) => next).join(' '));
+}
+
+/** The member answers, but its data directory was deleted or moved: it will not survive its next restart. */
+export function runsWithoutDataDirectory({ etcd }: HostFacts): boolean {
+  return etcd.status !== null && etcd.dataDirectoryMissing === true;
 }
 
 /** A member that is on no host which could be asked. */

@@ -28,3 +28,14 @@ export function translateDiskFull(host: string, error: unknown): unknown {
   const directory = path === undefined ? 'the etcd data directory or the static pod manifests' : dirname(path);
   return diskFullError(`${host}: a write failed`, directory, error);
 }
+
+/** Translates any failed file system call of a restore: it is a fault of the host, not a defect of Rekindle. */
+export function translateFileError(host: string, error: unknown): unknown {
+  if (isDiskFull(error)) return translateDiskFull(host, error);
+  const { code, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
+  if (syscall === undefined || path === undefined) return error;
+  return new RekindleError('restore-failed', `${host}: ${syscall} ${path} failed with ${code}`, {
+    cause: error,
+    advice: `Make ${dirname(path)} writable for the agent on ${host}, restart the agent if that directory was replaced, then decide \`retry\`.`,
+  });
+}

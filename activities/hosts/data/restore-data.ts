@@ -61,10 +61,12 @@ export async function prepareData(
   const wanted = { sha256: input.sha256, tokenDigest, bumpRevision: input.bumpRevision };
   const known = readMarker(layout.marker);
   if (known !== null && known.sha256 === input.sha256 && known.tokenDigest === tokenDigest) {
-    if (isPrepared(layout) || beforeFolder(layout) !== null) {
+    if ((isPrepared(layout) && known.bumpRevision === input.bumpRevision) || beforeFolder(layout) !== null) {
       return { bytes: known.bytes, tokenDigest, seconds: 0 };
     }
   }
+  // The marker goes first: it must never describe data that is half restored.
+  rmSync(layout.marker, { force: true });
   dropRestored(layout);
   mkdirSync(layout.folder, { recursive: true, mode: 0o700 });
   // The check before the plan may have left it here, with the digest of the plan; etcdutl compares the digest inside once more.
@@ -112,6 +114,7 @@ export async function prepareData(
 interface Marker {
   readonly sha256: string;
   readonly tokenDigest: string;
+  readonly bumpRevision: number;
   readonly bytes: number;
 }
 

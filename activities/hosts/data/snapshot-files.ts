@@ -20,10 +20,10 @@ import type { SnapshotRecord } from '../../etcd/contract.ts';
 import { parseExactJson } from '../../etcd/exact-json.ts';
 import { readStoredRecord, recordKey } from '../../etcd/snapshot-record.ts';
 import type { S3Region } from '../../s3/port.ts';
-import type { CheckSnapshotInput, SnapshotAddress } from '../contract.ts';
+import type { CheckedRecord, CheckSnapshotInput, SnapshotAddress } from '../contract.ts';
 import { etcdutl, type Host } from '../host.ts';
 import { inside } from '../inside.ts';
-import { newestRevision } from './bolt-keys.ts';
+import { newestRevision, readKeys } from './bolt-keys.ts';
 import { diskFullError, isDiskFull, reportsDiskFull } from './disk-full.ts';
 
 /** Longest that a restore of one snapshot may take, seconds; 8 GiB at 10 MB/s. */
@@ -144,9 +144,9 @@ export async function tryRestore(host: Host, file: string, scratch: string, sign
 export async function checkSnapshot(
   host: Host,
   store: S3Region,
-  { keep = false, ...address }: CheckSnapshotInput,
+  { keep = false, findAgent = false, ...address }: CheckSnapshotInput,
   signal: AbortSignal,
-): Promise<SnapshotRecord> {
+): Promise<CheckedRecord> {
   const record = await readRecord(host, store, address, signal);
   const scratch = freshScratch(host, 'check');
   try {
@@ -162,11 +162,20 @@ export async function checkSnapshot(
       );
     }
     if (!triedNext) await tryRestore(host, file, scratch, signal);
+    const agent = findAgent ? await findAgentDaemonSet(host, file) : {};
     if (keep) keepSnapshot(host, file, record.sha256);
-    return record;
+    return { ...record, ...agent };
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** Empty when the agent is no pod, or the keys cannot be read. */
+async function findAgentDaemonSet({ settings }: Host, file: string): Promise<Pick<CheckedRecord, 'hasAgentDaemonSet'>> {
+  if (settings.daemonSet === undefined) return {};
+  const key = `/registry/daemonsets/${settings.daemonSet}`;
+  const keys = await readKeys(file, key).catch(() => null);
+  return keys === null ? {} : { hasAgentDaemonSet: keys.has(key) };
 }
 
 async function revisionOf(file: string): Promise<number> {

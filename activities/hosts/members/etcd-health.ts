@@ -1,10 +1,9 @@
 /** Whether the members agree, and the wait until they do. */
 
 import type { Pace } from '../../pace.ts';
-import { poll } from '../../polling.ts';
 import type { EtcdAlarm, EtcdClusterFacts, HealthyEtcd, HealthyEtcdInput } from '../contract.ts';
 import type { Host } from '../host.ts';
-import { onThisHost } from '../pauses.ts';
+import { pollHost } from '../pauses.ts';
 import { clearAlarms, leftAlarms } from './alarms.ts';
 import { greets } from './answers.ts';
 import { etcdClusterFacts } from './etcd-members.ts';
@@ -66,5 +65,5 @@ export async function waitEtcdHealthy(
     const complaint = etcdComplaint(facts, members, minimumRevision);
     return complaint === null ? { done: { ...facts, clearedAlarms } } : { missing: complaint };
   };
-  return poll(pace, limit, 'etcd-not-healthy', look, pace.now(), onThisHost);
+  return pollHost(pace, limit, 'etcd-not-healthy', look);
 }

@@ -4,9 +4,9 @@
  */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Pace } from '../../pace.ts';
-import { poll } from '../../polling.ts';
 import type { AddedLearner, AddLearnerInput, PromoteInput, RemoveMemberInput } from '../contract.ts';
 import { etcdctl, type Host } from '../host.ts';
+import { pollHost } from '../pauses.ts';
 import { etcdClusterFacts } from './etcd-members.ts';
 import { changeEtcd, changeLimitSeconds, ledFacts } from './led-etcd.ts';
 import { notInSync, quorumWithout } from './quorum.ts';
@@ -63,7 +63,7 @@ export async function promoteLearner(
   { endpoints, memberId, limitSeconds }: PromoteInput,
   pace: Pace,
 ): Promise<string> {
-  return poll(pace, limitSeconds, 'learner-not-in-sync', async () => {
+  return pollHost(pace, limitSeconds, 'learner-not-in-sync', async () => {
     const facts = await etcdClusterFacts(host, endpoints, pace.signal());
     const member = facts.members.find(({ id }) => id === memberId);
     if (member === undefined) return { missing: `member ${memberId} is not in the list` };

@@ -25,6 +25,7 @@ const ofRestore: readonly HostActivity[] = [
   'swapEtcdData',
   'startStaticPods',
   'waitApiServerReady',
+  'releaseAgent',
 ];
 /** What one of the agents does for all. */
 const ofOneAgent: readonly HostActivity[] = ['readEtcdCluster', 'readEtcdRewind', 'waitEtcdHealthy'];

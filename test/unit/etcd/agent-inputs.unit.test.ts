@@ -132,7 +132,9 @@ it('what a recovery asks for is let through', async () => {
 });
 
 it('no input at all makes an agent fail in another way than by a short refusal', async () => {
-  const names = Object.keys(agent).filter((name) => !['readHostFacts', 'readSurvivingData'].includes(name));
+  const names = Object.keys(agent).filter(
+    (name) => !['readHostFacts', 'readSurvivingData', 'releaseAgent'].includes(name),
+  );
   await fc.assert(
     fc.asyncProperty(
       fc.constantFrom(...names),

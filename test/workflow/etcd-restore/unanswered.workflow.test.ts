@@ -48,7 +48,14 @@ const findings = [
   'tokens from before',
   'watchers from before',
 ].map(proved);
-const ofWorker: Partial<EtcdActivities> = { checkClusterApi: async () => by(findings, [], findings.slice(0, 1)) };
+const noNodes = { count: 0, names: [] };
+const kubelets = { responded: 3, silent: noNodes, notReady: noNodes };
+const ofWorker: Partial<EtcdActivities> = {
+  checkClusterApi: async () => by(findings, [], findings.slice(0, 1)),
+  probeKubelets: async () =>
+    by(kubelets, { ...kubelets, responded: 0 }, { ...kubelets, silent: { count: 1, names: ['a'] } }),
+  deleteKubeletProbes: async () => 0,
+};
 
 const hosts = names.map((name) => ({
   host: `host-${name}`,

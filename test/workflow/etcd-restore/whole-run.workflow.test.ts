@@ -53,7 +53,7 @@ function rewinding(cluster: string, found: () => typeof record): Partial<HostAct
   const counted = { count: 1, kinds: { pods: 1 }, names: ['pods a'] };
   const rewind = { basis: 'its db file', revision: 9, lost: counted, returning: counted, changed: counted };
   const after = etcdOf();
-  const statuses = after.statuses.map((status) => ({ ...status, revision: 2_000_000_000 }));
+  const statuses = after.statuses.map((status) => ({ ...status, revision: 2 ** 50 }));
   return {
     checkEtcdSnapshot: async ({ key }) => ({ ...found(), cluster, key }),
     readSurvivingData: async () => null,
@@ -72,9 +72,12 @@ function rewinding(cluster: string, found: () => typeof record): Partial<HostAct
   };
 }
 
+const noNodes = { count: 0, names: [] };
 const worker = {
   makeRestoreToken: async () => ({ tokenKey: 't', tokenDigest: 't' }),
   readCloudRewind: async () => [],
+  probeKubelets: async () => ({ responded: 3, silent: noNodes, notReady: noNodes }),
+  deleteKubeletProbes: async () => 3,
   checkClusterApi: async () =>
     ['a canary', 'every kind', 'the Secrets of every namespace', 'tokens from before', 'watchers from before'].map(
       (target) => ({ target, outcome: 'proved' as const, detail: 'seen', source: 'GET' }),

@@ -16,7 +16,7 @@ export function replaceMember(hosts: readonly EtcdHost[]): ByHand {
         commands: `
 ${stopPods([...clients, 'etcd'])}
 ASIDE=/var/lib/etcd/by-hand-$(date -u +%Y%m%dT%H%M%SZ)
-mkdir "$ASIDE" && mv /var/lib/etcd/member "$ASIDE/"
+(umask 077; mkdir -p "$ASIDE") && { [ ! -e /var/lib/etcd/member ] || mv /var/lib/etcd/member "$ASIDE/"; }
 grep -E -- '--(name|initial-advertise-peer-urls|data-dir|wal-dir)=' ${parked}/etcd.yaml`,
         note:
           'Another `--data-dir` than `/var/lib/etcd`: its `member` folder is the one to move. Nothing is deleted. Note `--name` and ' +

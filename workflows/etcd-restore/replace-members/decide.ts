@@ -4,7 +4,7 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { adviceOn, corruptMembers, namesOf, otherAlarms } from '../../etcd/alarms.ts';
 import type { EtcdVerdict } from '../../etcd/members.ts';
-import { type Refusal, refuse } from '../../etcd/refusals.ts';
+import { type Refusal, refuse, runsWithoutDataDirectory } from '../../etcd/refusals.ts';
 import { type SlowDisk, slowDisks } from '../../etcd/slow-disks.ts';
 import type { EtcdRestoreInput } from '../contract.ts';
 import type { RestoreFacts } from '../facts.ts';
@@ -88,6 +88,15 @@ function replace(
   return { kind: 'proceed', reason, work, draft: replaceDraft(work, hosts, etcd, disks, { whole, late }) };
 }
 
-export function hostOf({ host, etcd }: HostFacts): RestoreHost {
-  return { host, member: etcd.name, peerUrl: etcd.peerUrl, clientUrl: etcd.clientUrl, hadData: etcd.dataFound };
+export function hostOf(facts: HostFacts): RestoreHost {
+  const { host, etcd, agentDaemonSet } = facts;
+  return {
+    host,
+    member: etcd.name,
+    peerUrl: etcd.peerUrl,
+    clientUrl: etcd.clientUrl,
+    hadData: etcd.dataFound,
+    ...(runsWithoutDataDirectory(facts) && { lostDataDirectory: true }),
+    ...(agentDaemonSet !== undefined && { agentInCluster: true }),
+  };
 }

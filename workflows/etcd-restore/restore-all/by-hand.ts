@@ -1,4 +1,4 @@
-import { snapshotPrefix } from '../../../contracts/etcd-snapshots.ts';
+import { revisionMargin, revisionsPerSecond, snapshotPrefix } from '../../../contracts/etcd-snapshots.ts';
 import {
   type EtcdHost,
   etcdHosts,
@@ -37,8 +37,9 @@ export function restoreSnapshot(cluster: NamedCluster): ByHand {
 (umask 077; tar -czf "/var/lib/kubernetes-$(date -u +%Y%m%dT%H%M%SZ).tar.gz" /etc/kubernetes)
 grep -E -- '--(name|initial-advertise-peer-urls|data-dir|wal-dir)=' /etc/kubernetes/manifests/etcd.yaml
 etcdutl version
+etcdutl snapshot restore --help | grep -e --bump-revision
 etcdutl snapshot status ${file} --write-out=table`,
-        note: 'These steps are for `--data-dir=/var/lib/etcd` and no `--wal-dir`.',
+        note: 'These steps are for `--data-dir=/var/lib/etcd` and no `--wal-dir`. If `grep` prints nothing, install etcdutl 3.5.10 or later before you stop anything.',
       },
       {
         what: `On ${all}: stop the API servers and controllers.`,
@@ -47,9 +48,15 @@ etcdutl snapshot status ${file} --write-out=table`,
       },
       { what: `On ${all}: stop etcd.`, commands: stopPods(['etcd']), note: fencing(cluster, hosts) },
       {
-        what: 'On your own machine: make one token for this attempt.',
-        commands: 'echo "TOKEN=by-hand-$(openssl rand -hex 16)"',
-        note: 'Paste the line that it prints into the shell of every host. A second attempt needs a new token, or members of the first one could join it.',
+        what: 'On your own machine: create one token and choose one revision for this attempt.',
+        commands: `
+HIGHEST=0
+CLOCK=$(( $(date +%s) * ${revisionsPerSecond} ))
+echo "TOKEN=by-hand-$(openssl rand -hex 16) REVISION=$(( HIGHEST + ${revisionMargin} > CLOCK ? HIGHEST + ${revisionMargin} : CLOCK ))"`,
+        note:
+          'Paste the line that it prints into the shell of every host. A second attempt needs a new line, or members of the first one could join it. ' +
+          'The revision must exceed every revision that a client has seen, or kubelets stop seeing changes. The clock ensures that, unless an earlier ' +
+          'restore used another bump: set `HIGHEST` to the highest revision that `etcdutl snapshot status /var/lib/etcd/member/snap/db` prints on any host.',
       },
       {
         what: `On ${all}: restore beside the old data, then exchange them. The same lines everywhere.`,
@@ -58,8 +65,9 @@ ${missingAddresses(hosts)}INITIAL_CLUSTER=${hosts.map((host) => `${host.name}=${
 NAME=$(sed -n 's/^ *- --name=//p' ${parked}/etcd.yaml)
 PEER_URL=$(sed -n 's/^ *- --initial-advertise-peer-urls=//p' ${parked}/etcd.yaml)
 ASIDE=/var/lib/etcd/by-hand-$(date -u +%Y%m%dT%H%M%SZ)
+FROM=$(etcdutl snapshot status ${file} --write-out=json | sed -n 's/.*"revision":\\([0-9]*\\).*/\\1/p')
 etcdutl snapshot restore ${file} --data-dir "$ASIDE/restored" --name "\${NAME:?}" --initial-advertise-peer-urls "\${PEER_URL:?}" \\
-  --initial-cluster "$INITIAL_CLUSTER" --initial-cluster-token "\${TOKEN:?}" --bump-revision 1000000000 --mark-compacted &&
+  --initial-cluster "$INITIAL_CLUSTER" --initial-cluster-token "\${TOKEN:?}" --bump-revision "$(( \${REVISION:?} - \${FROM:?} ))" --mark-compacted &&
   { [ ! -e /var/lib/etcd/member ] || mv /var/lib/etcd/member "$ASIDE/"; } && mv "$ASIDE/restored/member" /var/lib/etcd/ && echo "restored on $(hostname)"`,
         note:
           '**Wait until every host has said `restored`.** If etcdutl does not find the name or the URL in `INITIAL_CLUSTER`, write there what the manifests say, the same ' +
@@ -72,7 +80,7 @@ etcdutl snapshot restore ${file} --data-dir "$ASIDE/restored" --name "\${NAME:?}
         note: `Then look again, as in step 1: ${hosts.length === 1 ? 'the member answers and leads' : `${hosts.length} members, one leader, no learner`}, no alarm.`,
       },
       {
-        what: `On ${all}: start the API servers. From here on there is no way back.`,
+        what: `On ${all}: start the API servers. From here on there is no way back: the old data has a lower revision than clients have seen.`,
         commands: startPods(['kube-apiserver']),
       },
       {

@@ -20,7 +20,7 @@ import {
   signsOfAnother,
 } from './snapshot-reasons.ts';
 
-/** Covers about a week of writes at fewer than 1,500 a second (facts, section 1). */
+/** Part of the plan hash, so it stays for runs that an earlier release began. `target-revision.ts` chooses the actual bump. */
 const bumpRevision = 1_000_000_000;
 
 /** What was found out before it came to a restore of all members. */

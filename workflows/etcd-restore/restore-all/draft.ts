@@ -25,15 +25,18 @@ export function draftOf(
   record: SnapshotRecord,
   { hosts }: { readonly hosts: readonly HostFacts[] },
   toAsk: readonly string[],
-  { controlPlane, rewind, disks }: RestoreFacts,
+  { controlPlane, rewind, disks, snapshot: checked }: RestoreFacts,
   now: number,
 ): PlanDraft {
   const age = Math.max(0, Math.round((now - Date.parse(record.takenAt)) / 1000));
   const bucket = snapshot?.bucket;
   const old = oldObjects(record.kubernetesVersion, hosts);
   const names = planned.map(({ host }) => host).join(', ');
+  const keepsAgents = checked?.kind === 'good' ? checked.hasAgentDaemonSet : undefined;
+  const removal =
+    keepsAgents === false ? `; this removes the Rekindle agents (reinstall them with \`helm upgrade --install\`)` : '';
   return {
-    summary: `etcd of ${cluster} on ${names} goes back to s3://${bucket}/${record.key} of ${record.takenAt}`,
+    summary: `etcd of ${cluster} on ${names} goes back to s3://${bucket}/${record.key} of ${record.takenAt}${removal}`,
     recoveryPoint: {
       seconds: age,
       basis: `the snapshot was taken at ${record.takenAt}`,
@@ -53,11 +56,35 @@ export function draftOf(
       ...standing,
       ...(old === null ? [] : [`${old[0]?.toUpperCase()}${old.slice(1)}.`]),
       ...fenceWarnings(fenced, planned.length),
+      ...agentWarnings(hosts, keepsAgents),
       ...(controlPlane.bucket === bucket
         ? []
         : [`The snapshot is in ${bucket}, which is not the bucket of ${cluster}.`]),
     ],
   };
+}
+
+/** `inSnapshot` is undefined when it is not known whether the snapshot contains the DaemonSet. */
+function agentWarnings(hosts: readonly HostFacts[], inSnapshot: boolean | undefined): string[] {
+  const daemonSet = hosts.find(({ agentDaemonSet }) => agentDaemonSet !== undefined)?.agentDaemonSet;
+  if (daemonSet === undefined) return [];
+  const [namespace] = daemonSet.split('/');
+  const helm = `\`helm upgrade --install RELEASE CHART --namespace ${namespace} --create-namespace -f VALUES\``;
+  if (inSnapshot === true) {
+    return [
+      `DaemonSet ${daemonSet} of the Rekindle agents reverts to its state in the snapshot. Agent pods that are newer finish this restore ` +
+        `and are then replaced. If the chart was upgraded after the snapshot, run ${helm} again.`,
+    ];
+  }
+  const condition =
+    inSnapshot === false
+      ? `The snapshot does not contain DaemonSet ${daemonSet}, so`
+      : `If the snapshot is older than DaemonSet ${daemonSet},`;
+  return [
+    `${condition} the Rekindle agents will be removed. They finish this restore first. etcd-backup and etcd-restore will not work until ` +
+      `you recreate the credentials Secret and reinstall the agents with ${helm}.`,
+    'A worker of the same Helm release is removed too, and does not wait for the restore. Run a worker outside this cluster before you approve.',
+  ];
 }
 
 function fenceWarnings(fenced: SnapshotWork['fenced'], left: number): string[] {

@@ -1,12 +1,15 @@
+import { patched } from '@temporalio/workflow';
+import { revisionMargin } from '../../../contracts/etcd-snapshots.ts';
 import { onEveryHost, onHost } from '../../etcd/on-host.ts';
-import { awaiting, limits, makeRestoreToken, preparing, proveFenced } from '../../etcd/proxies.ts';
-import { undoing } from '../../recovery/retries.ts';
+import { awaiting, limits, listEtcdSnapshots, makeRestoreToken, preparing, proveFenced } from '../../etcd/proxies.ts';
+import { reading, undoing } from '../../recovery/retries.ts';
 import type { ScenarioContext, Step } from '../../recovery/scenario.ts';
 import { clients, hostWork } from '../host-work.ts';
 import { requireStillLost } from '../look-again.ts';
-import { type RestoreMemory, type SnapshotWork, sourceOf } from '../work.ts';
+import { type RestoreMemory, type SnapshotWork, sourceOf, targetRevision } from '../work.ts';
 import { fenceSteps } from './fence.ts';
 import { survivorSteps } from './survivor.ts';
+import { chooseRevisions, revisionsOnHosts } from './target-revision.ts';
 
 /**
  * The order of facts section 1. Every step ends on all hosts before the next begins: that is the barrier, and `prove-stopped` takes
@@ -18,6 +21,44 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
   const identity = { recoveryId, workflowId };
   const onHosts = hostWork(work, hosts, context);
   const { target, each, agent } = onHosts;
+
+  const readHostRevisions = async () => revisionsOnHosts(await each((host) => agent(host, reading).readHostFacts()));
+
+  const prepareData = async (): Promise<string> => {
+    const { bucket, key, sha256, revision } = sourceOf(work, memory);
+    const prepared = await each((host) =>
+      agent(host, preparing).prepareEtcdData({
+        ...identity,
+        snapshot: { region, bucket, key },
+        sha256,
+        initialCluster: hosts.map(({ member, peerUrl }) => ({ name: member, peerUrl })),
+        tokenKey: memory.tokenKey ?? '',
+        bumpRevision: targetRevision(work, memory) - revision,
+      }),
+    );
+    const digests = new Set(prepared.map(({ tokenDigest }) => tokenDigest));
+    return `${prepared.length} members from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
+  };
+
+  /** Clients can write between `prepare-data` and the stop. If they came close to the target, the data is prepared again. */
+  const confirmRevisions = async (): Promise<string[]> => {
+    const chosen = memory.revisions;
+    if (chosen === undefined) return [];
+    const final = chooseRevisions([chosen.highestKnown, ...(await readHostRevisions())], Date.now());
+    if (final.highestKnown + revisionMargin / 2 <= chosen.target) {
+      memory.revisions = { ...final, target: chosen.target };
+      return [];
+    }
+    memory.revisions = final;
+    try {
+      await prepareData();
+    } catch (error) {
+      // A retry must find the target too low again, so that it prepares every host.
+      memory.revisions = chosen;
+      throw error;
+    }
+    return [`etcd reached revision ${final.highestKnown}, so the data was prepared again at revision ${final.target}`];
+  };
 
   const fromSource: readonly Step[] = [
     {
@@ -38,7 +79,16 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
         });
         memory.tokenKey = made.tokenKey;
         memory.tokenDigest = made.tokenDigest;
-        return `token ${made.tokenDigest} (digest)`;
+        if (!patched('etcd-restore-target-revision')) return `token ${made.tokenDigest} (digest)`;
+        // Chosen one step before it is used: the checkpoint in between gives a run that takes over the same target.
+        const { bucket, revision } = sourceOf(work, memory);
+        const [stored, { records }] = await Promise.all([
+          readHostRevisions(),
+          listEtcdSnapshots({ region, bucket, cluster }),
+        ]);
+        const revisions = chooseRevisions([revision, ...stored, ...records.map((one) => one.revision)], Date.now());
+        memory.revisions = revisions;
+        return `token ${made.tokenDigest} (digest); target revision ${revisions.target}, highest known ${revisions.highestKnown}`;
       },
     },
     {
@@ -53,21 +103,7 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
         title: 'Take the prepared data away',
         run: async () => (await each((host) => agent(host, undoing).dropPreparedData({ recoveryId }))).join('; '),
       },
-      run: async () => {
-        const { bucket, key, sha256 } = sourceOf(work, memory);
-        const prepared = await each((host) =>
-          agent(host, preparing).prepareEtcdData({
-            ...identity,
-            snapshot: { region, bucket, key },
-            sha256,
-            initialCluster: hosts.map(({ member, peerUrl }) => ({ name: member, peerUrl })),
-            tokenKey: memory.tokenKey ?? '',
-            bumpRevision: work.bumpRevision,
-          }),
-        );
-        const digests = new Set(prepared.map(({ tokenDigest }) => tokenDigest));
-        return `${prepared.length} members from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
-      },
+      run: prepareData,
     },
   ];
   const standstill: readonly Step[] = [
@@ -90,7 +126,8 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
       run: async () => {
         const proofs = await each((host) => agent(host).proveStopped({ pods: [...clients, 'etcd'] }));
         const fenced = work.fenced.length === 0 ? [] : [await proveFenced({ region, machines: work.fenced })];
-        return [`${proofs.flat().length} proofs from ${proofs.length} of ${hosts.length} hosts`, ...fenced].join('; ');
+        const proved = `${proofs.flat().length} proofs from ${proofs.length} of ${hosts.length} hosts`;
+        return [proved, ...fenced, ...(await confirmRevisions())].join('; ');
       },
     },
   ];
@@ -163,12 +200,12 @@ export function restoredHealthy(
   limitSeconds: number,
   clearLeftAlarms = false,
 ) {
-  const { cluster, hosts, bumpRevision } = work;
+  const { cluster, hosts } = work;
   const [first] = hosts;
   return onHost(cluster, first?.host ?? '', awaiting(limitSeconds)).waitEtcdHealthy({
     endpoints: hosts.map(({ clientUrl }) => clientUrl),
     members: hosts.map(({ member }) => member),
-    minimumRevision: sourceOf(work, memory).revision + bumpRevision,
+    minimumRevision: targetRevision(work, memory),
     limitSeconds,
     clearLeftAlarms,
   });

@@ -12,19 +12,21 @@ import type { CheckedSnapshot } from '../facts.ts';
  */
 export async function trySnapshot(
   cluster: string,
-  hosts: readonly { readonly host: string }[],
+  hosts: readonly { readonly host: string; readonly agentDaemonSet?: string }[],
   input: CheckSnapshotInput,
 ): Promise<CheckedSnapshot | null> {
   const { bucket, key } = input;
-  const checked = await onEveryHost(hosts, async ({ host }): Promise<CheckedSnapshot> => {
+  const checked = await onEveryHost(hosts, async ({ host, agentDaemonSet }): Promise<CheckedSnapshot> => {
     try {
-      const record = await onHost(cluster, host, trying).checkEtcdSnapshot(input);
-      return { kind: 'good', bucket, key, record };
+      const question = agentDaemonSet === undefined ? input : { ...input, findAgent: true };
+      const { hasAgentDaemonSet, ...record } = await onHost(cluster, host, trying).checkEtcdSnapshot(question);
+      return { kind: 'good', bucket, key, record, ...(hasAgentDaemonSet !== undefined && { hasAgentDaemonSet }) };
     } catch (error) {
       const { code, message } = failureFacts(error);
       if (isCancellation(error) || !isRefusal(code)) throw error;
       return { kind: 'bad', bucket, key, code, message };
     }
   });
-  return checked.find(({ kind }) => kind === 'bad') ?? checked[0] ?? null;
+  const withAgent = checked.find((one) => 'hasAgentDaemonSet' in one);
+  return checked.find(({ kind }) => kind === 'bad') ?? withAgent ?? checked[0] ?? null;
 }
