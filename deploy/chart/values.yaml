@@ -65,6 +65,7 @@ agent:
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 512Mi }
+  env: {}
 
 networkPolicy:
   enabled: true

@@ -17,7 +17,9 @@ spec:
       priorityClassName: system-node-critical
       hostNetwork: true # etcd serves its metrics on the loopback of the host; and no network of pods may be needed here
       dnsPolicy: Default
-      terminationGracePeriodSeconds: 90
+      # A restore can delete this pod from the API. The agent then keeps running until the restore ends, at most 55 minutes.
+      # At any other time it exits at once.
+      terminationGracePeriodSeconds: 3600
       nodeSelector: { node-role.kubernetes.io/control-plane: "" }
       tolerations: [{ operator: Exists }]
       volumes:
@@ -26,9 +28,9 @@ spec:
         - name: scratch
           emptyDir: {}
         {{- include "rekindle.credentialsVolume" . | nindent 8 }}
-        {{- range $volume, $path := dict "kubernetes" "/etc/kubernetes" "etcd" "/var/lib/etcd" "state" "/var/lib/rekindle" "runtime" "/run/containerd" "tools" "/usr/local/bin" }}
+        {{- range $volume, $path := dict "kubernetes" "/etc/kubernetes" "var-lib" "/var/lib" "runtime" "/run/containerd" "tools" "/usr/local/bin" }}
         - name: {{ $volume }}
-          hostPath: { path: {{ $path }}, type: {{ ternary "DirectoryOrCreate" "Directory" (eq $volume "state") }} }
+          hostPath: { path: {{ $path }}, type: Directory }
         {{- end }}
         - name: crictl
           hostPath: { path: /etc/crictl.yaml, type: File }
@@ -40,11 +42,12 @@ spec:
           command: [/bin/sh, -c]
           args:
             - |
-              printf 'cluster: %s\nhost: %s\n' "$CLUSTER" "$NODE" > /tmp/agent.yaml
+              printf 'cluster: %s\nhost: %s\ndaemonSet: %s\n' "$CLUSTER" "$NODE" "$DAEMON_SET" > /tmp/agent.yaml
               exec node /opt/rekindle/bin/rekindle.js agent --config /tmp/agent.yaml
-          env: {{- include "rekindle.environment" (list . dict) | nindent 12 }}
+          env: {{- include "rekindle.environment" (list . .Values.agent.env) | nindent 12 }}
             - { name: CLUSTER, value: {{ required "agent.cluster: name the cluster of the inventory whose hosts these are" .Values.agent.cluster }} }
             - { name: NODE, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            - { name: DAEMON_SET, value: {{ printf "%s/%s" .Release.Namespace $name | quote }} }
             - { name: PATH, value: "/usr/local/sbin:/usr/bin:/bin:/opt/host/bin:/usr/local/bin" }
           securityContext:
             runAsUser: 0 # manifests, keys and the data of etcd belong to root
@@ -55,8 +58,9 @@ spec:
           resources: {{- toYaml .Values.agent.resources | nindent 12 }}
           volumeMounts: {{- include "rekindle.mounts" . | nindent 12 }}
             - { name: kubernetes, mountPath: /etc/kubernetes }
-            - { name: etcd, mountPath: /var/lib/etcd }
-            - { name: state, mountPath: /var/lib/rekindle }
+            # The parent of /var/lib/etcd and /var/lib/rekindle: a mount of either dies with `rm -rf` and follows a `mv`.
+            # HostToContainer passes unmounts on, so this pod does not pin the volumes under /var/lib/kubelet.
+            - { name: var-lib, mountPath: /var/lib, mountPropagation: HostToContainer }
             - { name: runtime, mountPath: /run/containerd }
             - { name: tools, mountPath: /opt/host/bin, readOnly: true }
             - { name: crictl, mountPath: /etc/crictl.yaml, readOnly: true }
