@@ -33,10 +33,11 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
     async readGroups(input) {
       const region = regions.region(input.region);
       const names = input.groups ?? groupsOf(input.cluster);
-      if (names.length === 0) {
+      if (names.length === 0 && input.allowNoGroups !== true) {
         throw new RekindleError('group-unknown', `no Auto Scaling group is named for cluster ${input.cluster}`);
       }
-      const groups = await region.groups(names, pace.signal());
+      // Without names, DescribeAutoScalingGroups would return every group of the account.
+      const groups = names.length === 0 ? [] : await region.groups(names, pace.signal());
       const facts = groups.map(async (group): Promise<GroupFacts> => {
         const { members, tags: _tags, ...rest } = group;
         return {

@@ -42,6 +42,8 @@ export interface ReadGroupsInput {
   readonly region: string;
   /** Null: those that the inventory names for the cluster. */
   readonly groups: readonly string[] | null;
+  /** Describe the instances even when the inventory names no group. Default: fail with `group-unknown`. */
+  readonly allowNoGroups?: boolean;
   /** Instances of the nodes, members or not. */
   readonly instanceIds: readonly string[];
 }

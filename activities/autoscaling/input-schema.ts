@@ -24,7 +24,12 @@ const groups = <Fields extends z.core.$ZodLooseShape>(fields: Fields) =>
   z.array(z.object({ name: autoScalingGroup, ...fields }));
 
 export const autoscalingInputs = inputsOf<AutoscalingActivities>()({
-  readGroups: z.strictObject({ ...place, groups: z.array(autoScalingGroup).nullable(), instanceIds }),
+  readGroups: z.strictObject({
+    ...place,
+    groups: z.array(autoScalingGroup).nullable(),
+    allowNoGroups: z.exactOptional(z.boolean()),
+    instanceIds,
+  }),
   holdGroups: z.strictObject({ ...held, groups: groups({ min: count, max: count, desired: count }) }),
   raiseCapacity: z.strictObject({ ...held, groups: groups({ desired: count }) }),
   waitReplacements: z.strictObject({

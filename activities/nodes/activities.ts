@@ -5,8 +5,10 @@ import { clearNodes } from './clear-nodes.ts';
 import type { NodeActivities } from './contract.ts';
 import { drainNodes, uncordonNodes } from './drain.ts';
 import { fenceNodes, unfenceNodes } from './fencing.ts';
+import { readNodeWorkloads } from './node-workloads.ts';
 import { waitPodsStarted } from './pods-started.ts';
 import { readNodes } from './read-nodes.ts';
+import { waitPodsRescheduled } from './rescheduled-pods.ts';
 
 export interface NodeDependencies {
   readonly clusters: KubernetesClusters;
@@ -19,6 +21,9 @@ export function createNodeActivities({ clusters, regions, pace = activityPace }:
   return {
     /** Safe to retry: reads only. Lists of nodes, leases, pods, VolumeAttachments and of what else repairs nodes. */
     readNodes: async ({ cluster, named }) => readNodes(clusters.cluster(cluster), named, pace.now(), pace.signal()),
+
+    /** Safe to retry: reads only. Lists pods, VolumeAttachments, PVCs and ReplicaSets. */
+    readNodeWorkloads: async ({ cluster, nodes }) => readNodeWorkloads(clusters.cluster(cluster), nodes, pace.signal()),
 
     /**
      * Safe to retry: a node that carries this recovery's taint is left as it is.
@@ -47,5 +52,8 @@ export function createNodeActivities({ clusters, regions, pace = activityPace }:
 
     /** Safe to retry: reads only; at its limit it reports how many pods still start, and does not fail. */
     waitPodsStarted: async (input) => waitPodsStarted(clusters.cluster(input.cluster), input, pace),
+
+    /** Safe to retry: reads only. At its limit it returns the unavailable workloads and does not fail. */
+    waitPodsRescheduled: async (input) => waitPodsRescheduled(clusters.cluster(input.cluster), input, pace),
   };
 }

@@ -92,12 +92,64 @@ export interface WaitPodsStartedInput {
   readonly limitSeconds: number;
 }
 
+/** The controller of a pod; the Deployment where the pod's ReplicaSet has one. */
+export interface ControllerRef {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface DisplacedWorkload extends ControllerRef {
+  /** Names of its pods that are on the node, or that wait for a volume attached to the node. */
+  readonly pods: readonly string[];
+}
+
+/** What a dead node blocks. Mirror pods, DaemonSet pods and finished pods are left out. */
+export interface NodeWorkloads {
+  readonly node: string;
+  readonly workloads: readonly DisplacedWorkload[];
+  /** Pods of `workloads` that tolerate the out-of-service taint without a time limit, as `namespace/name`. */
+  readonly pinnedPods: readonly string[];
+  /** Pods without a controller that the taint deletes, as `namespace/name`. */
+  readonly unmanagedPods: readonly string[];
+}
+
+export interface WaitPodsRescheduledInput {
+  readonly cluster: string;
+  readonly nodes: readonly {
+    readonly node: string;
+    /** ISO 8601; null where Kubernetes does not report it. */
+    readonly notReadySince: string | null;
+    readonly workloads: readonly DisplacedWorkload[];
+  }[];
+  /** 0 checks once. */
+  readonly limitSeconds: number;
+}
+
+export interface WorkloadStatus {
+  /** `pinned`: unavailable, and waiting does not help because a pod never leaves the dead node. */
+  readonly state: 'available' | 'unavailable' | 'pinned';
+  readonly detail: string;
+}
+
+export interface RescheduledNode {
+  readonly node: string;
+  /** Whether the node itself is Ready again. */
+  readonly ready: boolean;
+  readonly workloads: readonly WorkloadStatus[];
+}
+
 export interface NodeActivities {
   readNodes(input: { readonly cluster: string; readonly named: readonly string[] }): Promise<NodesView>;
+  readNodeWorkloads(input: {
+    readonly cluster: string;
+    readonly nodes: readonly string[];
+  }): Promise<readonly NodeWorkloads[]>;
   fenceNodes(input: FenceInput): Promise<string>;
   unfenceNodes(input: Pick<Marked, 'cluster' | 'recoveryId'>): Promise<string>;
   clearNodes(input: ClearNodesInput): Promise<string>;
   drainNodes(input: DrainInput): Promise<string>;
   uncordonNodes(input: Pick<Marked, 'cluster' | 'recoveryId'>): Promise<string>;
   waitPodsStarted(input: WaitPodsStartedInput): Promise<string>;
+  waitPodsRescheduled(input: WaitPodsRescheduledInput): Promise<readonly RescheduledNode[]>;
 }

@@ -17,6 +17,13 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
     verbs: [list]
+  # Finds the workloads that a fenced node blocks, and checks that they are available again.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [replicasets, statefulsets]
+    verbs: [list]
   # What else repairs nodes here.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]

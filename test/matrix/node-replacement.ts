@@ -1,7 +1,13 @@
+import type { V1Namespace, V1VolumeAttachment } from '@kubernetes/client-node';
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
+import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
+import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
+import { readyPods } from '../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
 import { endedMachines, wronglyEnded } from '../worlds/nodes/ended-machines.ts';
+import { statefulSetOn } from '../worlds/nodes/node-pods.ts';
 import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';
+import { settled } from '../worlds/settled-pods.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 /** One of two instances of a group died, or lives and is to be drained. */
@@ -45,7 +51,49 @@ function situation(which: 'dead' | 'drained', cancelledIn?: string): Situation {
   };
 }
 
+/** A node that is never replaced dies while it runs a StatefulSet pod with a volume. */
+const fenceOnly: Situation = {
+  workflowId: (name) => `${workflowId({ cluster: 'prod' })}/${name}`,
+  async prepare({ sandbox, access }, name) {
+    const { api } = access;
+    const world = await nodeWorld(sandbox, access, name);
+    const node = world.nodeOf(world.instances[0] ?? '');
+    const db = { namespace: name, name: 'db', node };
+    await api.patch(resources.nodes, { name: node }, { metadata: { labels: { 'node-role.kubernetes.io/etcd': '' } } });
+    await api.create<V1Namespace>(resources.namespaces, { metadata: { name } });
+    await api.create(resources.statefulSets, statefulSetOn(db, true));
+    await settled(api, db);
+    await world.kill(1);
+    const before = await world.read();
+    const mark = await access.front.journalMark();
+    return {
+      input: world.input,
+      async problems(result) {
+        if (result.status !== 'recovered') return [`the run ended ${JSON.stringify(result)} instead of recovered`];
+        const nodes = await world.nodes();
+        const [pod] = await readyPods(api, name, db.name, 1);
+        const { items: attachments } = await api.list<V1VolumeAttachment>(resources.attachments);
+        return [
+          ...(await wronglyEnded(access, world.group, mark, [])),
+          ...settingsProblems(before, await world.read(), nodes),
+          ...(nodes.some(({ metadata }) => metadata?.name === node) ? [] : [`Node ${node} was deleted`]),
+          ...(pod?.spec?.nodeName === node ? [`the pod is still on ${node}`] : []),
+          ...(attachments.some(({ spec }) => spec.nodeName === node) ? [`a volume is still attached to ${node}`] : []),
+        ];
+      },
+      async remove() {
+        try {
+          await removeNamespace(access, name);
+        } finally {
+          await world.remove();
+        }
+      },
+    };
+  },
+};
+
 const situations = {
+  'fence-only': fenceOnly,
   'node-dead': situation('dead'),
   'node-drained': situation('drained'),
   'cancelled-early': situation('dead', 'waitReplacements'),
@@ -67,6 +115,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   steeredIn: { situation: 'node-dead', activity: 'raiseCapacity' },
   entries: {
     readNodes: everyTime,
+    readNodeWorkloads: [{ situation: 'fence-only' }],
     readGroups: everyTime,
     readVcpuQuota: everyTime,
     holdGroups: everyTime,
@@ -76,6 +125,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     retireMachines: [...everyTime, ...drained],
     clearNodes: [...everyTime, { situation: 'node-dead', call: 2 }],
     waitPodsStarted: everyTime,
+    waitPodsRescheduled: [{ situation: 'fence-only' }, { situation: 'fence-only', call: 2, points: ['before'] }],
     drainNodes: drained,
     uncordonNodes: [...drained, { situation: 'cancelled-draining' }],
     unfenceNodes: [...everyTime, { situation: 'cancelled-late' }],

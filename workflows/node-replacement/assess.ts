@@ -1,15 +1,17 @@
-import { sleep } from '@temporalio/workflow';
+import { patched, sleep } from '@temporalio/workflow';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { missingNodes } from './account.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import type { NodeFacts } from './facts.ts';
+import { findFenceCandidates, isFenceOnly } from './fence-plan.ts';
 import { type Extent, type JudgedNode, judgeExtent, judgeNodes, namesOf, settlingNodes } from './judge.ts';
-import { readGroups, readNodes, readVcpuQuota } from './proxies.ts';
+import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 
 /** Kubernetes calls a silent node NotReady after 50 s: twice that is enough for both to agree. */
 const looks = 10;
 const pauseMs = 10_000;
+const fenceOnlyPatch = 'fence-unreplaced-nodes';
 
 /** Reads everything that `decide` looks at; changes nothing. Looks again while another look may settle something. */
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
@@ -18,9 +20,10 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
     const judged = judgeNodes(facts);
     const extent = judgeExtent(judged);
     const launches = extent.kind === 'isolated' || extent.kind === 'zone-outage' || asksForMore(admitted.input);
-    const awaited = awaitedOf(facts, judged, extent, launches);
+    const awaited = awaitedOf(admitted.input, facts, judged, extent, launches);
     if (awaited === null || look === looks) {
-      return launches ? { ...facts, quota: await quotaOf(admitted, facts) } : facts;
+      const complete = await addWorkloads(admitted.input, facts, judged);
+      return launches ? { ...complete, quota: await quotaOf(admitted, facts) } : complete;
     }
     context.report(awaited);
     await sleep(pauseMs);
@@ -29,13 +32,16 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
 
 /** What may be settled by another look, or null. Instances that are about to join matter only where there is nothing else to do. */
 function awaitedOf(
+  input: NodeReplacementInput,
   facts: NodeFacts,
   judged: readonly JudgedNode[],
   { kind }: Extent,
   launches: boolean,
 ): string | null {
   if (kind === 'observer') return null;
-  const settling = settlingNodes(judged);
+  const settling = settlingNodes(judged).filter(
+    (one) => one.group !== null || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
+  );
   if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${namesOf(settling)}`;
   const missing = kind === 'none' && !launches ? missingNodes(facts, judged) : [];
   return missing.length === 0 ? null : missing.join('; ');
@@ -47,12 +53,23 @@ async function observe({ input, settings }: Admitted<NodeReplacementInput>): Pro
     cluster: input.cluster,
     region: settings.region,
     groups: input.autoScalingGroups ?? null,
+    allowNoGroups: true,
     instanceIds: [
       ...cluster.nodes.flatMap(({ instanceId }) => instanceId ?? []),
       ...cluster.ready.flatMap(([instanceId]) => instanceId ?? []),
     ],
   });
   return { cluster, cloud, quota: null };
+}
+
+async function addWorkloads(
+  input: NodeReplacementInput,
+  facts: NodeFacts,
+  judged: readonly JudgedNode[],
+): Promise<NodeFacts> {
+  const nodes = findFenceCandidates(judged, input).map(({ node }) => node);
+  if (nodes.length === 0 || !patched(fenceOnlyPatch)) return facts;
+  return { ...facts, workloads: await readNodeWorkloads({ cluster: input.cluster, nodes }) };
 }
 
 function asksForMore({ desiredCapacity, drainNodes }: NodeReplacementInput): boolean {

@@ -9,9 +9,13 @@ export const procedure: Procedure = {
   symptom: () =>
     'Nodes are `NotReady`, their pods hang in `Terminating` or `Pending`, volumes stay attached to instances that are gone.',
   starts: ({ name }) => [
-    { when: 'Replaces every node that Kubernetes and EC2 both call dead', cluster: name, input: {} },
+    {
+      when: 'Replaces dead worker nodes, and moves pods off stopped nodes that cannot be replaced',
+      cluster: name,
+      input: {},
+    },
   ],
-  byHand: (cluster) => [deadNode(cluster)],
+  byHand: (cluster) => [deadNode(cluster), fenceOnlyNode(cluster)],
 };
 
 function deadNode({ kubectl, aws, facts }: NamedCluster): ByHand {
@@ -20,7 +24,7 @@ function deadNode({ kubectl, aws, facts }: NamedCluster): ByHand {
     title: 'a dead worker node',
     before:
       `Auto Scaling groups of this cluster: ${listed(groups, 'none in the inventory')}. ` +
-      (facts.kind === 'self-managed' ? 'For a control-plane host see “etcd-restore”. ' : '') +
+      (facts.kind === 'self-managed' ? 'For a control-plane host see the next procedure and “etcd-restore”. ' : '') +
       'One node after another.',
     steps: [
       {
@@ -75,6 +79,49 @@ ${kubectl} get pods --all-namespaces --field-selector status.phase=Pending`,
         note:
           '`InsufficientInstanceCapacity`: the zone has no such instances now; use a group in another zone. A pod that stays `Pending` says why in ' +
           '`kubectl describe pod`.',
+      },
+    ],
+  };
+}
+
+function fenceOnlyNode({ kubectl, aws }: NamedCluster): ByHand {
+  return {
+    title: 'pods on a stopped node that is not replaced',
+    before:
+      'Use this for a control-plane node, or a node in no Auto Scaling group. The instance and the Node are kept, and the node stays down.',
+    steps: [
+      {
+        what: 'Choose the NotReady node.',
+        commands: `
+${kubectl} get nodes
+NODE=`,
+      },
+      {
+        what: 'List its pods and check the state of its instance.',
+        commands: `
+${kubectl} get pods --all-namespaces --field-selector "spec.nodeName=\${NODE:?}"
+INSTANCE=$(${kubectl} get node "\${NODE:?}" -o jsonpath='{.spec.providerID}'); INSTANCE=\${INSTANCE##*/}
+${aws} ec2 describe-instances --instance-ids "\${INSTANCE:?}" --query 'Reservations[].Instances[].State.Name' --output text`,
+        note: '**Continue only if the state is `stopped` or `terminated`.** In any other state the pods may still write to their volumes.',
+      },
+      {
+        what: 'Apply the out-of-service taint.',
+        commands: `
+${kubectl} taint nodes "\${NODE:?}" ${outOfService}`,
+        note: 'Kubernetes force-deletes the pods and detaches their volumes. A pod without a controller is not recreated.',
+      },
+      {
+        what: 'Repeat until the node has no VolumeAttachment and the pods are Ready on other nodes.',
+        commands: `
+${kubectl} get volumeattachments
+${kubectl} get pods --all-namespaces -o wide`,
+        note: 'Mirror pods and DaemonSet pods stay on the node. A pod with an EBS volume needs a node in the same Availability Zone.',
+      },
+      {
+        what: 'Remove the taint.',
+        commands: `
+${kubectl} taint nodes "\${NODE:?}" ${outOfService}-`,
+        note: 'The node is still down. Start it with `aws ec2 start-instances --instance-ids ID`. If a control-plane host is lost for good, see “etcd-restore”.',
       },
     ],
   };

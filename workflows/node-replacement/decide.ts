@@ -6,6 +6,7 @@ import type { NodeReplacementInput } from './contract.ts';
 import { draftOf } from './draft.ts';
 import { candidateOf, drainedNodes, undrainable } from './drained.ts';
 import type { NodeFacts } from './facts.ts';
+import { planFencing } from './fence-plan.ts';
 import { type Extent, type JudgedNode, judgeExtent, judgeNodes } from './judge.ts';
 import { type Candidate, planWaves } from './waves.ts';
 import type { GroupPlan, ReplacementWork } from './work.ts';
@@ -28,20 +29,27 @@ export function decide(
   facts: NodeFacts,
 ): Verdict<ReplacementWork> {
   const { cloud } = facts;
+  const judged = judgeNodes(facts);
+  const fenced = planFencing(facts, judged, input);
+  // Fencing needs no Auto Scaling group.
+  const lacksGroups = cloud.groups.length === 0 && fenced.length === 0;
   // A group of the inventory that is gone keeps nobody from repairing the others.
   const unknown = `Auto Scaling knows no group ${cloud.unknown.join(', ')} in ${settings.region}`;
-  if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || cloud.groups.length === 0)) {
+  if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || lacksGroups)) {
     return refuse('group-unknown', unknown);
+  }
+  if (lacksGroups) {
+    const message = `no Auto Scaling group is named for cluster ${input.cluster}`;
+    return refuse('group-unknown', [message, ...leftAlone(judged, new Set(), 'cluster')].join('; '));
   }
   const held = cloud.groups.find(({ heldBy }) => heldBy !== null);
   if (held !== undefined) return refuse('scope-held', `group ${held.name} is held by recovery ${held.heldBy}`);
-  const judged = judgeNodes(facts);
   const extent = judgeExtent(judged);
   if (extent.kind === 'observer') return refuse('observer-suspected', extent.reason);
   const refused = undrainable(facts, judged, input.drainNodes ?? []);
   if (refused !== null) return refuse(refused.code, refused.message);
   const drained = drainedNodes(judged, input.drainNodes ?? []);
-  const dead = deadNodes(judged, cloud.groups);
+  const dead = deadNodes(judged, cloud.groups, fenced.length > 0);
   const replaced = [...dead, ...drained];
   const groups = groupPlans(facts, judged, replaced, input.desiredCapacity ?? null);
   const names = groups.map(({ name }) => name).join(', ');
@@ -56,10 +64,10 @@ export function decide(
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
   const aside = [
     ...(cloud.unknown.length === 0 ? [] : [`${unknown}: correct the inventory`]),
-    ...leftAlone(judged, new Set(replaced.map(({ instanceId }) => instanceId)), scope),
+    ...leftAlone(judged, new Set([...replaced, ...fenced].map(({ instanceId }) => instanceId)), scope),
   ];
   const missing = missingNodes(facts, judged);
-  if (replaced.length === 0 && !growing)
+  if (replaced.length === 0 && fenced.length === 0 && !growing)
     return idle(extent, [...aside, ...missing, ...reports(judged)], `${tally(judged)}; groups ${names}`);
   const involved = groups.filter(
     ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
@@ -75,6 +83,7 @@ export function decide(
     region: settings.region,
     groups: involved,
     waves: planWaves(dead, drained, involved, { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave }),
+    ...(fenced.length > 0 && { fenced }),
     joinTimeoutSeconds: input.joinTimeoutSeconds ?? defaults.joinTimeoutSeconds,
     launchPatienceSeconds: input.launchPatienceSeconds ?? defaults.launchPatienceSeconds,
     drainTimeoutSeconds: input.drainTimeoutSeconds ?? defaults.drainTimeoutSeconds,
@@ -83,7 +92,9 @@ export function decide(
   };
   const maxUnhealthyPercent = input.maxUnhealthyPercent ?? defaults.maxUnhealthyPercent;
   const draft = draftOf({ work, facts, judged, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
-  const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : 'no node is dead';
+  const fallback =
+    fenced.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : 'no node is dead';
+  const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
   return { kind: 'proceed', reason: [reason, tally(judged), ...missing].join('; '), work, draft };
 }
 
@@ -116,13 +127,17 @@ function groupPlans(
 
 /**
  * Dead workers, each with its group. Control-plane and etcd nodes are never replaced here: their quorum is not ours to judge. Those of a
- * group that is stopped or being refreshed are left for later where there are others.
+ * group that is stopped or being refreshed are left for later where there are others, or nodes to fence.
  */
-function deadNodes(judged: readonly JudgedNode[], groups: NodeFacts['cloud']['groups']): readonly Candidate[] {
+function deadNodes(
+  judged: readonly JudgedNode[],
+  groups: NodeFacts['cloud']['groups'],
+  fencing: boolean,
+): readonly Candidate[] {
   const all = judged.flatMap((one) => (one.state === 'dead' ? (candidateOf(one) ?? []) : []));
   const busy = new Set(groups.filter((group) => isStopped(group) || group.refresh !== null).map(({ name }) => name));
   const free = all.filter(({ group }) => !busy.has(group));
-  return free.length > 0 ? free : all;
+  return free.length > 0 || fencing ? free : all;
 }
 
 function isStopped({ suspended }: NodeFacts['cloud']['groups'][number]): boolean {

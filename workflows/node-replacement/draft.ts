@@ -1,5 +1,6 @@
 import type { PlanDraft, Precondition } from '../../contracts/recovery/plan.ts';
 import type { NodeFacts } from './facts.ts';
+import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
 import type { JudgedNode } from './judge.ts';
 import { vcpuPrecondition } from './vcpu-quota.ts';
 import { nodesOf, type ReplacementWork } from './work.ts';
@@ -26,13 +27,17 @@ export function draftOf(parts: DraftParts): PlanDraft {
   const replaced = new Set(dead.map(({ instanceId }) => instanceId));
   const ours = judged.filter(({ node }) => replaced.has(node.instanceId ?? ''));
   return {
-    summary: summaryOf(work, dead.length, drained.length),
+    summary: [
+      ...summaryOf(work, dead.length, drained.length),
+      ...(work.fenced === undefined ? [] : [summarizeFencing(work.fenced)]),
+    ].join('. '),
     recoveryPoint: {
       seconds: 0,
       basis: 'volumes stay; what pods of dead nodes held in memory or on local disks is lost',
     },
     preconditions: preconditionsOf(parts),
     warnings: [
+      ...(work.fenced ?? []).slice(0, mostToldNodes).flatMap(listFenceWarnings),
       ...parts.leftAlone.map((line) => `left alone: ${line}`),
       ...ours
         .filter(({ node: { statefulPods = 0, attachments = 0 } }) => statefulPods + attachments > 0)
@@ -59,13 +64,13 @@ export function draftOf(parts: DraftParts): PlanDraft {
   };
 }
 
-function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: number): string {
+function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: number): readonly string[] {
   const grown = groups.filter(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
   const growth = grown.map(({ name, desired, grownTo }) => `${name} from ${desired} to ${grownTo}`).join(', ');
   const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} living`] : [])].join(' and ');
   const replace = `Replace ${which} nodes in ${waves.length} ${waves.length === 1 ? 'wave' : 'waves'}`;
-  if (dead + drained === 0) return `Add nodes: ${growth}`;
-  return growth === '' ? replace : `${replace}, then add nodes: ${growth}`;
+  if (dead + drained === 0) return growth === '' ? [] : [`Add nodes: ${growth}`];
+  return [growth === '' ? replace : `${replace}, then add nodes: ${growth}`];
 }
 
 function preconditionsOf({ work, facts, judged, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {

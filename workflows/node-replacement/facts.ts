@@ -1,11 +1,13 @@
 import type { GroupsView } from '../../activities/autoscaling/contract.ts';
-import type { NodesView } from '../../activities/nodes/contract.ts';
+import type { NodesView, NodeWorkloads } from '../../activities/nodes/contract.ts';
 import type { VcpuQuota } from '../../activities/quotas/contract.ts';
 
 /** Everything that `decide` looks at. */
 export interface NodeFacts {
   readonly cluster: NodesView;
   readonly cloud: GroupsView;
+  /** Workloads on the dead nodes that are not replaced; absent when there is no such node. */
+  readonly workloads?: readonly NodeWorkloads[];
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }

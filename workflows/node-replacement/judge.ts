@@ -87,12 +87,11 @@ function isGone({ state }: Pick<Machine, 'state'>, rightPlace: boolean): boolean
   return state === 'stopped' || state === 'terminated' || (state === 'missing' && rightPlace);
 }
 
-/** Nodes of the named groups on which the two signals may agree within moments. One that has been so for long is not waited for. */
+/** Nodes on which the two signals may agree within moments. One that has been so for long is not waited for. */
 export function settlingNodes(judged: readonly JudgedNode[]): readonly JudgedNode[] {
   return judged.filter(
-    ({ state, group, machine, node }) =>
+    ({ state, machine, node }) =>
       state === 'settling' &&
-      group !== null &&
       machine?.checks !== 'initializing' &&
       (node.ready === 'True' || (node.sinceSeconds ?? 0) <= settlingSeconds),
   );

@@ -12,6 +12,8 @@ export const limits = {
   empty: 480,
   /** Longer than a usual image pull; after that the next wave does not wait. */
   started: 180,
+  /** Covers a 300 s toleration, a volume attach, an image pull and a database's crash recovery. */
+  rescheduled: 600,
 } as const;
 
 /** An activity gives up by itself and says why; the server's limit lies behind it. */
@@ -19,7 +21,7 @@ const margin = 30;
 /** Behind the longest limit that an input may name, and what comes on top of it. */
 const longest = 7_200 + limits.empty;
 
-export const { readNodes } = proxyActivities<NodeActivities>(reading);
+export const { readNodes, readNodeWorkloads } = proxyActivities<NodeActivities>(reading);
 export const { readGroups } = proxyActivities<AutoscalingActivities>(reading);
 export const { readVcpuQuota } = proxyActivities<QuotaActivities>(reading);
 export const { holdGroups, raiseCapacity } = proxyActivities<AutoscalingActivities>(changing);
@@ -29,5 +31,6 @@ export const { retireMachines } = proxyActivities<AutoscalingActivities>(waiting
 export const { clearNodes } = proxyActivities<NodeActivities>(waiting(longest + margin));
 export const { drainNodes } = proxyActivities<NodeActivities>(waiting(longest + margin));
 export const { waitPodsStarted } = proxyActivities<NodeActivities>(waiting(limits.started + margin));
+export const { waitPodsRescheduled } = proxyActivities<NodeActivities>(waiting(limits.rescheduled + margin));
 export const { releaseGroups } = proxyActivities<AutoscalingActivities>(undoing);
 export const { unfenceNodes, uncordonNodes } = proxyActivities<NodeActivities>(undoing);

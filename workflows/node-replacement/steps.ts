@@ -1,18 +1,25 @@
 import type { ScenarioContext, Step } from '../recovery/scenario.ts';
+import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
 import { identityOf, waitFor, waveSteps } from './wave-steps.ts';
-import { nodesOf, type ReplacementMemory, type ReplacementWork } from './work.ts';
+import { nodesOf, type ReplacementMemory, type ReplacementWork, type Wave } from './work.ts';
 
 /**
  * The steps in order: the groups held, then wave by wave capacity first, the proof and the taint for dead nodes or the drain for
  * living ones, and only then the end of the old instances. A wave begins only when the one before it is through, so new instances that
- * do not join stop it all.
+ * do not join stop it all. Nodes that are only fenced follow the dead waves, which provide capacity for their pods, and precede the
+ * drains, which a PodDisruptionBudget would block while those pods are down.
  */
 export function steps(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): readonly Step[] {
+  const listWaveSteps = (kind: Wave['kind']): readonly Step[] =>
+    work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, context) : []));
   return [
-    holdStep(work, memory, context),
-    ...work.waves.flatMap((_wave, index) => waveSteps(work, index, context)),
+    ...(work.groups.length === 0 ? [] : [holdStep(work, memory, context)]),
+    ...listWaveSteps('dead'),
+    ...createFenceSteps(work, context),
+    ...listWaveSteps('drained'),
     ...growStep(work, memory, context),
+    ...createRescheduleSteps(work),
   ];
 }
 

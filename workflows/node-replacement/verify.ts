@@ -1,5 +1,6 @@
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
 import type { Check } from '../recovery/scenario.ts';
+import { createRescheduleChecks } from './fence-steps.ts';
 import { readGroups, readNodes } from './proxies.ts';
 import { type GroupPlan, nodesOf, type ReplacementMemory, type ReplacementWork } from './work.ts';
 
@@ -15,7 +16,8 @@ export function checks(work: ReplacementWork, memory: ReplacementMemory): readon
   };
   return [
     ...work.groups.flatMap((group) => [capacity(memory, group, look), ...bystanders(work, group, look)]),
-    left(work, look),
+    ...(work.groups.length === 0 ? [] : [left(work, look)]),
+    ...createRescheduleChecks(work),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { PlannedNode } from '../../activities/autoscaling/contract.ts';
+import type { NodeRef, NodeWorkloads } from '../../activities/nodes/contract.ts';
 
 export type { PlannedNode } from '../../activities/autoscaling/contract.ts';
 
@@ -25,12 +26,22 @@ export interface Wave {
   readonly groups: readonly { readonly name: string; readonly desired: number; readonly ready: number }[];
 }
 
+/** A dead node that is fenced so that its pods can move. Its instance and its Node object are kept. */
+export interface FencedNode extends NodeRef, NodeWorkloads {
+  readonly instanceState: 'stopped' | 'terminated';
+  readonly controlPlane: boolean;
+  /** ISO 8601; null where Kubernetes does not report it. */
+  readonly notReadySince: string | null;
+}
+
 /** All that the steps need; JSON, and stable while the plan waits for its approval. */
 export interface ReplacementWork {
   readonly cluster: string;
   readonly region: string;
   readonly groups: readonly GroupPlan[];
   readonly waves: readonly Wave[];
+  /** Absent when there are none. */
+  readonly fenced?: readonly FencedNode[];
   readonly joinTimeoutSeconds: number;
   readonly launchPatienceSeconds: number;
   readonly drainTimeoutSeconds: number;
