@@ -15,6 +15,7 @@ export const commands = {
   schedules: 'what is started by itself: the schedules of the inventory in Temporal',
   runbook: 'write the runbook of a cluster: contacts, order, and each recovery step by step, also by hand',
   backups: 'what a cluster could be restored from, over all backup tools, and which claims have no usable copy',
+  'host-files': 'list and extract the certificates, keys and manifests saved from control-plane hosts',
   readiness: 'whether a cluster could be recovered now, with a score and what is missing',
   doctor: 'say what is missing and how to fix it',
   init: 'write a first inventory from the kubeconfig and the AWS account',

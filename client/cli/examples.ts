@@ -30,6 +30,11 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   schedules: ['rekindle schedules apply', 'rekindle schedules trigger etcd-backup/prod'],
   runbook: ['rekindle runbook -c prod --output runbooks', 'rekindle runbook -c prod --live --store'],
   backups: ['rekindle backups -c prod', 'rekindle backups -c prod --namespace shop --claim data-db-0 -o json'],
+  'host-files': [
+    'rekindle host-files list --bucket acme-rekindle -c prod --region eu-central-1',
+    'rekindle host-files show s3://acme-rekindle/hosts/prod/cp-1/RECOVERY_ID.json -o json',
+    'rekindle host-files extract s3://acme-rekindle/hosts/prod/cp-1/RECOVERY_ID.json --to cp-1',
+  ],
   readiness: ['rekindle readiness -c prod', 'rekindle readiness --page readiness.html'],
   init: [
     'rekindle init --context prod staging --bucket rekindle-artefacts',

@@ -7,6 +7,7 @@ import { configCommand } from './config.ts';
 import { doctorCommand } from './doctor.ts';
 import { evidenceCommand } from './evidence.ts';
 import { showCommand, watchCommand } from './follow-commands.ts';
+import { hostFilesCommand } from './host-files.ts';
 import { initCommand } from './init.ts';
 import { listCommand } from './list.ts';
 import { readinessCommand } from './readiness.ts';
@@ -36,6 +37,7 @@ export const every: Readonly<Record<CommandName, () => Command>> = {
   schedules: schedulesCommand,
   runbook: runbookCommand,
   backups: backupsCommand,
+  'host-files': hostFilesCommand,
   readiness: readinessCommand,
   doctor: doctorCommand,
   init: initCommand,

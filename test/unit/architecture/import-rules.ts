@@ -109,7 +109,8 @@ const workerCommand: Rule = (files) =>
     files,
     (path) => area(path) === 'client',
     (imported) =>
-      area(imported.target) === 'worker' && !/^worker\/(main|agent|doctor\/|embedded\/main)/.test(imported.target),
+      area(imported.target) === 'worker' &&
+      !/^worker\/(main|agent|doctor\/|host-files\/|embedded\/main)/.test(imported.target),
     'the command line starts programs of worker/ and uses nothing else of it',
   );
 
