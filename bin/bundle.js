@@ -40,6 +40,7 @@ export async function bundle(entryPoints, outdir, plugins = []) {
     plugins: [
       { name: 'own-address', setup: (build) => keepAddresses(build, outdir) },
       { name: 'unused-models', setup: dropUnusedModels },
+      { name: 'userland-punycode', setup: useUserlandPunycode },
       ...plugins,
     ],
   });
@@ -59,6 +60,13 @@ function dropUnusedModels(build) {
     resolveDir.includes(join('@kubernetes', 'client-node', 'dist'))
       ? { path: join(resolveDir, path), sideEffects: false }
       : undefined,
+  );
+}
+
+/** The Kubernetes client's node-fetch 2 requires the built-in `punycode`, which prints a deprecation warning from Node.js 21 on. */
+function useUserlandPunycode(build) {
+  build.onResolve({ filter: /^punycode$/ }, ({ kind }) =>
+    build.resolve('punycode/punycode.js', { kind, resolveDir: root }),
   );
 }
 

@@ -63,6 +63,15 @@ describe('what was built', () => {
     expect(builder.unchangedInputs(madeOf)).toBeNull();
   });
 
+  it('uses the punycode package instead of the deprecated built-in module', async () => {
+    await writeFile(join(repository, 'main.ts'), "export { toASCII } from 'tr46';\n");
+    await build();
+    const program = join(repository, 'out', 'main.js');
+    expect(await readFile(program, 'utf8')).not.toMatch(/require\("(node:)?punycode"\)/);
+    const { toASCII } = await import(pathToFileURL(program).href);
+    expect(toASCII('bücher.example')).toBe('xn--bcher-kva.example');
+  });
+
   it('has a module find its files from wherever it is installed', async () => {
     await writeFile(join(repository, 'main.ts'), "export { address } from './word.ts';\n");
     await build();
