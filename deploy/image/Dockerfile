@@ -22,8 +22,9 @@ RUN cp /source/package-lock.json . \
   && find node_modules/@temporalio/core-bridge/releases -mindepth 1 -maxdepth 1 ! -name "$(uname -m)-unknown-linux-gnu" -exec rm -r {} +
 
 FROM ${NODE}
-# Nothing is installed or built in a running container.
-RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /usr/local/bin/corepack /usr/local/bin/yarn* /opt/yarn*
+# Nothing is installed or built in a running container. /var/lib/dpkg/status stays for vulnerability scanners, and /bin/sh for the agent's DaemonSet.
+RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /usr/local/bin/corepack /usr/local/bin/yarn* /opt/yarn* \
+  /usr/bin/apt /usr/bin/apt-* /usr/lib/apt /usr/bin/dpkg /usr/bin/dpkg-* /usr/sbin/dpkg-* /usr/lib/dpkg /usr/libexec/dpkg
 # The slim image trusts nobody, and Temporal's library asks the system whom to trust.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=root:root /package /opt/rekindle
