@@ -15,6 +15,7 @@ import {
 } from '../etcd/refusals.ts';
 import { slowDisks } from '../etcd/slow-disks.ts';
 import type { EtcdRestoreInput } from './contract.ts';
+import { findEmptiedEtcd } from './emptied.ts';
 import type { RestoreFacts } from './facts.ts';
 import { merelySlow, whileQuorumHolds } from './replace-members/decide.ts';
 import { restoreAll } from './restore-all/decide.ts';
@@ -43,8 +44,10 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
   if (state.kind === 'two-clusters') {
     return refuse('etcd-two-clusters', `members follow leaders of two clusters: ${state.detail}`);
   }
-  if (!force && state.kind !== 'lost') return whileQuorumHolds(admitted, state, hosts, silent, facts);
-  if (!force && stillServes(facts)) {
+  const emptied = state.kind === 'lost' ? null : findEmptiedEtcd(facts);
+  if (!force && emptied === null && state.kind !== 'lost')
+    return whileQuorumHolds(admitted, state, hosts, silent, facts);
+  if (!force && emptied === null && stillServes(facts)) {
     return refuse(
       'host-not-ready',
       `etcd still serves, but too many members run on a data directory that was deleted or moved: ${hosts
@@ -67,7 +70,7 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
   }
   const oldTools = hosts.flatMap((host) => checkRestoreTool(host) ?? []);
   if (oldTools.length > 0) return refuseUnfit(oldTools);
-  return restoreAll(admitted, { state, hosts, silent, strangers }, facts, now);
+  return restoreAll(admitted, { state, hosts, silent, strangers, emptied }, facts, now);
 }
 
 /** Null when at least one host can be asked. */
@@ -82,7 +85,7 @@ export function needsSnapshot(input: EtcdRestoreInput, facts: RestoreFacts): boo
   const { kind } = state;
   if ('kind' in silentHosts(input, facts)) return false;
   if (kind === 'lost' && state.leaderless) return input.force === true;
-  return kind === 'lost' || (input.force === true && kind !== 'two-clusters');
+  return kind === 'lost' || ((input.force === true || findEmptiedEtcd(facts) !== null) && kind !== 'two-clusters');
 }
 
 function reachedHosts({ hosts }: RestoreFacts): readonly HostFacts[] {

@@ -30,7 +30,7 @@ export interface SnapshotWork extends CommonWork {
   readonly survivor: Survivor | null;
   /** Hosts that do not answer: proved stopped by EC2, and no members of the restored cluster. */
   readonly fenced: readonly FencedHost[];
-  /** Asked for whatever the state of etcd: then it is not looked at again before everything is stopped. */
+  /** Asked for whatever the state of etcd, or etcd serves without its data: then it is not looked at again before everything is stopped. */
   readonly forced: boolean;
   /** The fixed bump of runs that an earlier release began. Other runs use `RestoreMemory.revisions`. */
   readonly bumpRevision: number;

@@ -30,6 +30,8 @@ export interface Findings {
   readonly silent: SilentHosts;
   /** Members that are on no host, which the operator says are no more. */
   readonly strangers: readonly Stranger[];
+  /** Evidence that the members which answer started again without data; null otherwise. */
+  readonly emptied: string | null;
 }
 
 export function restoreAll(
@@ -49,7 +51,7 @@ export function restoreAll(
     hosts: hosts.map(hostOf),
     ...source,
     fenced: silent.fenced,
-    forced: force,
+    forced: force || findings.emptied !== null,
     bumpRevision,
   });
   const other = otherSnapshot(snapshot?.key ?? '', facts, cluster, hosts, force);
@@ -80,13 +82,14 @@ export function restoreAll(
   const source = { bucket, key, sha256, revision, serviceAccountKey, recordDigest: hashJson(record) };
   const work = workOf({ snapshot: source, survivor: null });
   const toAsk = reasonsToAsk(input, findings, record, facts);
-  return { kind: 'proceed', reason: reasonOf(state), work, draft: draftOf(work, record, findings, toAsk, facts, now) };
+  const reason = findings.emptied ?? reasonOf(state);
+  return { kind: 'proceed', reason, work, draft: draftOf(work, record, findings, toAsk, facts, now) };
 }
 
 /** What a person has to look at before anything is stopped, whatever the policy of approvals says. */
 function reasonsToAsk(
   { force }: EtcdRestoreInput,
-  { silent, strangers, hosts: reached }: Findings,
+  { silent, strangers, hosts: reached, emptied }: Findings,
   record: Parameters<typeof signsOfAnother>[0],
   { hosts, survivors, etcd }: RestoreFacts,
 ): readonly string[] {
@@ -107,7 +110,7 @@ function reasonsToAsk(
     ...(another.length > 0
       ? [`the snapshot seems to be of another cluster that had the name ${record.cluster}: ${another.join('; ')}`]
       : []),
-    ...(force !== true && whole.length >= quorumOf(hosts.length)
+    ...(force !== true && emptied === null && whole.length >= quorumOf(hosts.length)
       ? [
           `the data on ${whole.join(', ')} can be opened, and would be a quorum: find out first why etcd does not run with it ` +
             '(kubelet, manifest, flags, ports, space), for a snapshot is older',
