@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from '@temporalio/worker';
 import { createHostActivities } from '../activities/hosts/activities.ts';
+import { findMissingRestoreFlags } from '../activities/hosts/facts.ts';
 import { isHeld, maxHoldMs } from '../activities/hosts/restore-hold.ts';
 import { awsS3Regions } from '../activities/s3/client.ts';
 import { type AgentSettings, childEnvironment, loadAgentSettings, placesOf } from '../config/agent.ts';
@@ -9,6 +10,7 @@ import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { heartbeatIntervalMs } from '../contracts/heartbeat.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
+import { type EtcdutlState, formatAgentIdentity } from './agent-identity.ts';
 import { connect } from './connect.ts';
 import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
@@ -45,10 +47,14 @@ export async function runAgent(
   await temporal.close();
   const taskQueue = hostTaskQueue(agent.cluster, agent.host);
   const traces = await openTraces(settings.environment, 'rekindle-agent');
+  const etcdutl = await checkEtcdutl(agent);
+  if (etcdutl !== 'ok')
+    logger.warn({ etcdutl }, 'etcdutl on this host cannot restore a snapshot: install 3.5.10 or later');
   const worker = await Worker.create({
     connection: native,
     namespace: settings.inventory.temporal.namespace,
     taskQueue,
+    identity: formatAgentIdentity(etcdutl),
     dataConverter: createDataConverter(settings.codecKeyFile, 'agent'),
     activities: createHostActivities({
       settings: agent,
@@ -96,4 +102,11 @@ async function waitForRestore(agent: AgentSettings, logger: Logger): Promise<voi
   );
   const deadline = Date.now() + maxHoldMs;
   while (Date.now() < deadline && isHeld(agent, Date.now())) await sleep(500, undefined, { ref: false });
+}
+
+function checkEtcdutl(settings: AgentSettings): Promise<EtcdutlState> {
+  return findMissingRestoreFlags({ settings, environment: childEnvironment() }).then(
+    (missing) => (missing.length === 0 ? 'ok' : 'too-old'),
+    () => 'missing',
+  );
 }

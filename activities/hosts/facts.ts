@@ -85,7 +85,7 @@ async function etcdFacts(host: Host, places: MemberPlaces | null, signal?: Abort
 /** etcdutl 3.5.0 to 3.5.9 has neither. Its help is read instead of its version, because distributions backport flags. */
 const restoreFlags = ['--bump-revision', '--mark-compacted'];
 
-async function findMissingRestoreFlags(host: Host, signal?: AbortSignal): Promise<string[]> {
+export async function findMissingRestoreFlags(host: Host, signal?: AbortSignal): Promise<string[]> {
   const { stdout, stderr } = await etcdutl(host, ['snapshot', 'restore', '--help'], 10, signal);
   const words = new Set(`${stdout} ${stderr}`.split(/[\s=[]/));
   return restoreFlags.filter((flag) => !words.has(flag));

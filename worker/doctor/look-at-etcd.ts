@@ -3,6 +3,7 @@ import type { Cluster } from '../../config/schema.ts';
 import type { Settings } from '../../config/settings.ts';
 import type { Problem, RecoveryResult } from '../../contracts/recovery/result.ts';
 import { connectClient, type TemporalClient } from '../../temporal/client.ts';
+import { type AgentIdentity, checkEtcdutl } from './check-etcdutl.ts';
 import { type Finding, look, ok, warn } from './finding.ts';
 
 const { TaskQueueType } = proto.temporal.api.enums.v1;
@@ -34,7 +35,13 @@ export async function lookAtEtcds(settings: Settings): Promise<readonly Finding[
   if (connected === null) return [];
   try {
     const witness = etcdWitness(connected, temporal.namespace);
-    return (await Promise.all(own.map(([name, cluster]) => lookAtEtcd(name, cluster, witness, Date.now())))).flat();
+    const findings = own.flatMap(([name, cluster]) => [
+      lookAtEtcd(name, cluster, witness, Date.now()),
+      look(`cluster ${name}: etcdutl`, 'Check Temporal first: agents report through it.', async () =>
+        checkEtcdutl(name, await listAgents(connected, temporal.namespace, name, cluster)),
+      ),
+    ]);
+    return (await Promise.all(findings)).flat();
   } finally {
     await connected.close();
   }
@@ -99,16 +106,39 @@ function judgeBackup(name: string, last: LastBackup | null, now: number): Findin
   return ok(check, `of ${when}: tried by a restore, and the hosts are fit for one`);
 }
 
+async function listAgents(
+  connected: TemporalClient,
+  namespace: string,
+  name: string,
+  cluster: Cluster,
+): Promise<AgentIdentity[]> {
+  const hosts = cluster.kind === 'self-managed' ? cluster.controlPlane.hosts : [];
+  return Promise.all(
+    hosts.map(async ({ name: host }) => {
+      // Temporal lists a poller for some minutes after it has stopped.
+      const [newest] = (await listPollers(connected, namespace, name, host)).toSorted(
+        (left, right) => Number(right.lastAccessTime?.seconds ?? 0) - Number(left.lastAccessTime?.seconds ?? 0),
+      );
+      return { host, identity: newest?.identity ?? null };
+    }),
+  );
+}
+
+async function listPollers({ connection }: TemporalClient, namespace: string, cluster: string, host: string) {
+  const { pollers } = await connection.workflowService.describeTaskQueue({
+    namespace,
+    taskQueue: { name: `host/${cluster}/${host}` },
+    taskQueueType: TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY,
+  });
+  return pollers ?? [];
+}
+
 /** By the task queues of the agents, and the results of the runs. */
-function etcdWitness({ client, connection }: TemporalClient, namespace: string): EtcdWitness {
+function etcdWitness(connected: TemporalClient, namespace: string): EtcdWitness {
+  const { client } = connected;
   return {
     async hasAgent(cluster, host) {
-      const { pollers } = await connection.workflowService.describeTaskQueue({
-        namespace,
-        taskQueue: { name: `host/${cluster}/${host}` },
-        taskQueueType: TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY,
-      });
-      return (pollers?.length ?? 0) > 0;
+      return (await listPollers(connected, namespace, cluster, host)).length > 0;
     },
     async lastBackup(cluster) {
       const query = `RekindleScenario = 'etcd-backup' AND RekindleCluster = '${cluster}' AND ExecutionStatus = 'Completed'`;
