@@ -36,3 +36,9 @@ it('the unit leaves root without the capabilities that it does not need', () => 
   expect(valuesOf('CapabilityBoundingSet')).toEqual(['CAP_DAC_OVERRIDE', 'CAP_FOWNER']);
   expect(valuesOf('NoNewPrivileges')).toEqual(['true']);
 });
+
+it('the unit mounts neither the data directory nor the state directory, so both can be deleted or moved', () => {
+  expect(valuesOf('ReadWritePaths')).toEqual(['/etc/kubernetes', '/var/lib']);
+  expect(valuesOf('StateDirectory')).toEqual([]);
+  expect(valuesOf('InaccessiblePaths')).toContain('-/var/lib/kubelet');
+});

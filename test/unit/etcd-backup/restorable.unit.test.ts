@@ -25,6 +25,8 @@ describe('what a restore needs is looked at by each backup', () => {
     ['that of the API server is', hostOf('three', { kubernetesVersion: null }), /image of the API server is pinned/],
     ['etcdutl is missing', withEtcd({ toolVersion: '' }), /etcdutl is missing/],
     ['etcdutl is of another minor', withEtcd({ toolVersion: '3.5.9' }), /etcdutl is 3\.5\.9, the member runs 3\.6\.16/],
+    ['etcdutl is older than 3.5.10', withEtcd({ missingRestoreFlags: ['--bump-revision'] }), /lacks --bump-revision/],
+    ['the data directory is gone', withEtcd({ dataFound: false, dataDirectoryMissing: true }), /deleted or moved/],
     ['an encryption key is missing', hostOf('three', { encryptionKeys: [] }), /lacks the encryption key secretbox/],
     ['the service-account key is another one', hostOf('three', { serviceAccountKey: 'bb' }), /not that of host-two/],
     ['no service-account key can be read', hostOf('three', { serviceAccountKey: null }), /cannot be read/],

@@ -227,6 +227,13 @@ esac; done
     expect(here.read('restored-with').split('\n')).toHaveLength(3);
   });
 
+  it('is made again for another bump, so that all members start at one revision', async () => {
+    await prepareData(here.host, storeWith('0123456789abcdef'), input, pace());
+    here.write(`scratch/kept/${sha256}.db`, 'snapshot');
+    await prepareData(here.host, storeWith('0123456789abcdef'), { ...input, bumpRevision: 6 }, pace());
+    expect(here.read('restored-with')).toContain('--bump-revision=6');
+  });
+
   it.each([null, '', 'a b', '--data-dir=/etc/kubernetes', 'x'.repeat(200)])(
     'is not made with the token %j',
     async (token) => {

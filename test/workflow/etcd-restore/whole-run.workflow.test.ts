@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { Context } from '@temporalio/activity';
 import { expect, it } from 'vitest';
+import type { CheckApiInput } from '../../../activities/etcd/contract.ts';
 import type { HostActivities } from '../../../activities/hosts/contract.ts';
-import { approveUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
-import { etcdOf, names, record } from '../../unit/etcd/members-world.ts';
+import { approveUpdate, cancelUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
+import { etcdOf, hostOf, names, record } from '../../unit/etcd/members-world.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { onCluster } from './on-cluster.ts';
 
@@ -116,6 +118,82 @@ it('a snapshot is restored only with the record that was approved', async () => 
     input,
   );
   expect(end).toMatchObject({ status: 'recovered' });
+});
+
+it('data is prepared again when clients wrote past the target revision, and old watchers are tested from the highest one', async () => {
+  const cluster = `overtaken-${randomUUID()}`;
+  const highest = 2 ** 49;
+  const bumps: number[] = [];
+  let stopped = false;
+  let watchedFrom: number | null = null;
+  const checkClusterApi = ({ staleRevision }: CheckApiInput) => {
+    watchedFrom = staleRevision;
+    return worker.checkClusterApi();
+  };
+  const end = await onCluster(
+    cluster,
+    { ...worker, checkClusterApi },
+    async (handle, startAgent) => {
+      for (const name of names) {
+        const facts = hostOf(name);
+        await startAgent(name, {
+          ...rewinding(cluster, () => record),
+          readHostFacts: async () => ({
+            ...facts,
+            etcd: { ...facts.etcd, storedRevision: stopped && name === 'two' ? highest : null },
+          }),
+          prepareEtcdData: async ({ bumpRevision }) => ({
+            bytes: bumps.push(bumpRevision),
+            tokenDigest: 't',
+            seconds: 1,
+          }),
+          stopStaticPods: async () => {
+            stopped = true;
+            return [];
+          },
+        });
+      }
+      return handle.result();
+    },
+    { force: true, snapshot: `s3://etcd-bucket/etcd/${cluster}/snapshots/a.db` },
+  );
+  expect(end).toMatchObject({ status: 'recovered' });
+  const [byClock = 0] = bumps;
+  const beyond = highest + 1_000_000 - record.revision;
+  expect(byClock).toBeGreaterThan(10 ** 14);
+  expect(bumps).toEqual([byClock, byClock, byClock, beyond, beyond, beyond]);
+  expect(watchedFrom).toBe(highest);
+});
+
+it('a cancel during the kubelet check deletes the probe pods and releases agents that are pods', async () => {
+  const cluster = `probing-${randomUUID()}`;
+  const done: string[] = [];
+  const probeKubelets = async () => {
+    done.push('probing');
+    for (;;) {
+      Context.current().heartbeat();
+      await Context.current().sleep(100);
+    }
+  };
+  const end = await onCluster(
+    cluster,
+    { ...worker, probeKubelets, deleteKubeletProbes: async () => done.push('deleted') },
+    async (handle, startAgent) => {
+      for (const name of names) {
+        await startAgent(name, {
+          ...rewinding(cluster, () => record),
+          readHostFacts: async () => hostOf(name, { agentDaemonSet: 'ns/agent' }),
+          releaseAgent: async () => String(done.push('released')),
+        });
+      }
+      await expect.poll(() => done).toContain('probing');
+      await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'tester' }] });
+      return handle.result();
+    },
+    { force: true, snapshot: `s3://etcd-bucket/etcd/${cluster}/snapshots/a.db` },
+  );
+  expect(end).toMatchObject({ status: 'cancelled' });
+  expect(done).toEqual(['probing', 'deleted', 'released', 'released', 'released']);
 });
 
 it('a snapshot in a bucket that the inventory does not name is not even read', async () => {
