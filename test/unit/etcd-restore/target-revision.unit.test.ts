@@ -22,7 +22,7 @@ describe('the target revision', () => {
       readable: fc.boolean(),
     });
     // The second value is a cluster that the previous release restored twice.
-    const start = fc.constantFrom(943, 2_000_002_536);
+    const start = fc.constantFrom<number>(943, 2_000_002_536);
     fc.assert(
       fc.property(start, fc.array(restore, { maxLength: 20 }), (first, restores) => {
         let [revision, time] = [first, now];
