@@ -3,6 +3,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { repositoryRoot } from '../environment.ts';
+import { installEtcdutl } from '../hosts/etcdutl.ts';
 import type { HostDirectory } from '../hosts/host-directory.ts';
 import { launcher } from '../processes/launcher.ts';
 import { writeIfChanged } from '../write-if-changed.ts';
@@ -47,7 +48,7 @@ function writeAgentSettings(host: HostDirectory): void {
     tools: {
       crictl: join(bin, 'crictl'),
       etcdctl: join(programs, 'etcdctl'),
-      etcdutl: join(programs, 'etcdutl'),
+      etcdutl: join(bin, 'etcdutl'),
     },
   };
   writeIfChanged(join(dir, 'agent.yaml'), stringify(settings, { lineWidth: 0 }));
@@ -72,6 +73,7 @@ export async function writeControlPlaneFiles(
   writeIfChanged(join(host.pki, 'audit-policy.yaml'), auditPolicy());
   await writeKubeconfigs(plan, pki, host);
   writeCrictl(host);
+  installEtcdutl(host, 'current');
   writeAgentSettings(host);
   // What a fault or a recovery had parked is in its place again.
   for (const parked of ['parked-manifests', join('rekindle', 'parked')]) {

@@ -12,6 +12,8 @@ export const databaseAnnotation = 'sandbox.rekindle.io/database';
 export const startupSecondsAnnotation = 'sandbox.rekindle.io/startup-seconds';
 /** Its container is really run, as a process, by the sandbox's own kubelet. */
 export const processAnnotation = 'sandbox.rekindle.io/process';
+/** No kubelet acts on a pod with this annotation. The fault `kubelet-blind` sets it at admission. */
+export const unseenAnnotation = 'sandbox.rekindle.io/unseen-by-kubelet';
 
 interface MatchExpression {
   readonly key: string;
@@ -42,12 +44,15 @@ function stage(
 const readyStatus = '.status.conditions.[] | select( .type == "Ready" ) | .status';
 const deleted: MatchExpression = { key: '.metadata.deletionTimestamp', operator: 'Exists' };
 const alive: MatchExpression = { key: '.metadata.deletionTimestamp', operator: 'DoesNotExist' };
-const simple: MatchExpression[] = [databaseAnnotation, startupSecondsAnnotation, processAnnotation].map(
-  (annotation) => ({
-    key: `.metadata.annotations["${annotation}"]`,
-    operator: 'DoesNotExist',
-  }),
-);
+const simple: MatchExpression[] = [
+  databaseAnnotation,
+  startupSecondsAnnotation,
+  processAnnotation,
+  unseenAnnotation,
+].map((annotation) => ({
+  key: `.metadata.annotations["${annotation}"]`,
+  operator: 'DoesNotExist',
+}));
 
 const withoutClaim: MatchExpression = {
   key: '.spec.volumes.[] | .persistentVolumeClaim.claimName',
@@ -158,6 +163,15 @@ podIPs:
 {{ end }}
 `;
 
+/** A kubelet rejects a pod whose nodeSelector does not match its node. A stage cannot compare the two, so it knows one key that no node has. */
+const probeSelector = '.spec.nodeSelector["rekindle.io/kubelet-probe"]';
+
+const podRejected = `phase: Failed
+reason: NodeAffinity
+message: "Pod was rejected: Predicate NodeAffinity failed"
+startTime: {{ Now | Quote }}
+`;
+
 const podSucceeded = `{{ $now := Now }}
 phase: Succeeded
 containerStatuses:
@@ -191,10 +205,22 @@ export function kwokConfiguration(workDir: string): object[] {
         ...simple,
         withoutFiles,
         withoutClaim,
+        { key: probeSelector, operator: 'DoesNotExist' },
         { key: '.status.phase', operator: 'In', values: ['Pending'] },
         { key: readyStatus, operator: 'NotIn', values: ['True'] },
       ],
       { statusTemplate: podRunning },
+    ),
+    stage(
+      'pod-rejected',
+      'Pod',
+      [
+        alive,
+        ...simple,
+        { key: probeSelector, operator: 'Exists' },
+        { key: '.status.phase', operator: 'In', values: ['Pending'] },
+      ],
+      { statusTemplate: podRejected },
     ),
     stage(
       'job-pod-completes',

@@ -22,9 +22,11 @@ import { fault as http500 } from './databases/http-500.ts';
 import { fault as redisEmptyMaster } from './databases/redis-empty-master.ts';
 import { fault as disaster } from './disaster.ts';
 import { fault as badWrite } from './etcd/bad-write.ts';
+import { fault as crashBackOff } from './etcd/crash-back-off.ts';
 import { fault as etcdCertificatesExpired } from './etcd/etcd-certificates-expired.ts';
 import { fault as etcdCorruptAll } from './etcd/etcd-corrupt-all.ts';
 import { fault as etcdCorruptMember } from './etcd/etcd-corrupt-member.ts';
+import { fault as etcdDataDeleted } from './etcd/etcd-data-deleted.ts';
 import { fault as etcdDivergedMember } from './etcd/etcd-diverged-member.ts';
 import { fault as etcdNoSpace } from './etcd/etcd-no-space.ts';
 import { fault as etcdPeersCut } from './etcd/etcd-peers-cut.ts';
@@ -32,6 +34,7 @@ import { fault as etcdPeersRefused } from './etcd/etcd-peers-refused.ts';
 import { fault as etcdQuorumLost } from './etcd/etcd-quorum-lost.ts';
 import { fault as etcdSlowDisk } from './etcd/etcd-slow-disk.ts';
 import { fault as etcdSnapshotTampered } from './etcd/etcd-snapshot-tampered.ts';
+import { fault as etcdutlOld } from './etcd/etcdutl-old.ts';
 import { fault as hostUnreachable } from './etcd/host-unreachable.ts';
 import { fault as kubeletDown } from './etcd/kubelet-down.ts';
 import type { Fault, FaultParameters } from './fault.ts';
@@ -39,6 +42,7 @@ import { fault as namespaceDeleted } from './namespace-deleted.ts';
 import { fault as namespaceTerminating } from './namespace-terminating.ts';
 import { fault as networkPoliciesIgnored } from './network-policies-ignored.ts';
 import { fault as allNodesNotReady } from './nodes/all-nodes-not-ready.ts';
+import { fault as kubeletBlind } from './nodes/kubelet-blind.ts';
 import { fault as launchSuspended } from './nodes/launch-suspended.ts';
 import { fault as launchTemplateBroken } from './nodes/launch-template-broken.ts';
 import { fault as lifecycleHookStuck } from './nodes/lifecycle-hook-stuck.ts';
@@ -72,6 +76,7 @@ export const faults: readonly Fault[] = [
   etcdCertificatesExpired,
   etcdCorruptAll,
   etcdCorruptMember,
+  etcdDataDeleted,
   etcdDivergedMember,
   etcdNoSpace,
   etcdPeersCut,
@@ -79,8 +84,11 @@ export const faults: readonly Fault[] = [
   etcdQuorumLost,
   etcdSlowDisk,
   etcdSnapshotTampered,
+  etcdutlOld,
+  crashBackOff,
   hostUnreachable,
   kubeletDown,
+  kubeletBlind,
   badWrite,
   kastenDown,
   veleroDown,

@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isRunning } from '../processes/process-identity.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import type { HostDirectory } from './host-directory.ts';
@@ -25,10 +26,27 @@ export interface ContainerRecord {
 /** All containers of the host, newest attempt of each name; an empty list before the supervisor's first start. */
 export function readContainers(host: HostDirectory, file = host.containersFile): ContainerRecord[] {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as ContainerRecord[];
+    return (JSON.parse(readFileSync(file, 'utf8')) as ContainerRecord[]).filter((record) => !isRemoved(host, record));
   } catch {
     return [];
   }
+}
+
+export function isRemoved(host: HostDirectory, { id }: ContainerRecord): boolean {
+  return existsSync(join(host.removedContainers, id));
+}
+
+/** As `crictl rm`: false for a running container, which stays. */
+export function removeContainer(host: HostDirectory, record: ContainerRecord): boolean {
+  if (record.state === 'running' && isRunning(record)) return false;
+  mkdirSync(host.removedContainers, { recursive: true });
+  writeFileSync(join(host.removedContainers, record.id), '');
+  return true;
+}
+
+/** What an operator does after a repair, so that the kubelet does not wait out its crash back-off. */
+export function removeExitedContainers(host: HostDirectory): void {
+  for (const record of readContainers(host)) removeContainer(host, record);
 }
 
 /** The container of that name when its process runs, whatever the supervisor's file says. */

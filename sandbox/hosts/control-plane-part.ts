@@ -17,7 +17,7 @@ import { type ManagedPart, type PartHealth, PartState } from '../processes/manag
 import { clusterHosts } from '../topology.ts';
 import { startBalancer, stopBalancer, untilBalanced } from './balancer.ts';
 import { endContainer } from './container-process.ts';
-import { readContainers, runningContainer } from './containers.ts';
+import { readContainers, removeExitedContainers, runningContainer } from './containers.ts';
 import type { HostDirectory } from './host-directory.ts';
 import { setSlowDisk } from './slow-disk.ts';
 
@@ -48,6 +48,7 @@ export async function startSupervisor(context: SandboxContext, host: HostDirecto
 }
 
 async function startHost(context: SandboxContext, host: HostDirectory): Promise<void> {
+  removeExitedContainers(host);
   const name = await startSupervisor(context, host);
   const ports = context.state.read().ports;
   const answering = async (): Promise<boolean> =>
@@ -114,8 +115,9 @@ export function controlPlanePart(cluster: NamedCluster): ManagedPart {
     },
     async wipe(context) {
       for (const host of hostsOf(context, cluster)) {
-        for (const dir of [host.etcd, host.manifests, host.logs]) rmSync(dir, { recursive: true, force: true });
-        rmSync(host.containersFile, { force: true });
+        for (const dir of [host.etcd, host.manifests, host.logs, host.removedContainers])
+          rmSync(dir, { recursive: true, force: true });
+        for (const file of [host.containersFile, host.maxBackOffFile]) rmSync(file, { force: true });
         setSlowDisk(host, null);
       }
     },

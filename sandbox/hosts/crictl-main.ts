@@ -1,12 +1,12 @@
 /**
  * Answers `crictl ps` for a control-plane host, in the shape of the real tool's `-o json`: `crictl-main.ts <host directory> ps
  * [-a] [--name N] [--state running|exited] [-q] [-o json]`. A container whose process is gone is exited, whatever was recorded. And
- * `stop [--timeout SECONDS] ID...`: SIGTERM, then SIGKILL.
+ * `stop [--timeout SECONDS] ID...`: SIGTERM, then SIGKILL. `rm ID...` removes exited containers, and `inspect ID` prints the status of one.
  */
 import { parseArgs } from 'node:util';
 import { isRunning } from '../processes/process-identity.ts';
 import { endContainer } from './container-process.ts';
-import { type ContainerRecord, readContainers } from './containers.ts';
+import { type ContainerRecord, readContainers, removeContainer } from './containers.ts';
 import { hostDirectoryAt } from './host-directory.ts';
 
 function shape(host: string, record: ContainerRecord) {
@@ -51,8 +51,22 @@ if (command === 'stop') {
   for (const { id } of named) console.log(id);
   process.exit(named.length === ids.length ? 0 : 1);
 }
+if (command === 'rm') {
+  const removed = records.filter((record) => ids.includes(record.id) && removeContainer(host, record));
+  for (const { id } of removed) console.log(id);
+  process.exit(ids.length > 0 && removed.length === ids.length ? 0 : 1);
+}
+if (command === 'inspect') {
+  const record = records.find(({ id }) => id === ids[0]);
+  if (record === undefined) process.exit(1);
+  const { id, metadata, state, labels } = shape(host.name, record);
+  const { exitCode = 0 } = record;
+  const reason = state === 'CONTAINER_RUNNING' ? '' : exitCode === 0 ? 'Completed' : 'Error';
+  console.log(JSON.stringify({ status: { id, metadata, state, exitCode, reason, labels } }, null, 2));
+  process.exit(0);
+}
 if (command !== 'ps') {
-  console.error('crictl: this host only answers `crictl ps` and `crictl stop`');
+  console.error('crictl: this host only supports `ps`, `stop`, `rm` and `inspect`');
   process.exit(1);
 }
 const containers = records

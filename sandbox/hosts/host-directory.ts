@@ -20,6 +20,10 @@ export interface HostDirectory {
   readonly containersFile: string;
   /** Containers of other pods than the static ones, where a test has started any; `crictl` sees them too. */
   readonly tenantsFile: string;
+  /** One empty file per container that `crictl rm` removed, named by its ID. Only the supervisor writes `containersFile`. */
+  readonly removedContainers: string;
+  /** While this file exists, every static pod has the longest crash back-off. */
+  readonly maxBackOffFile: string;
 }
 
 export function hostDirectory(context: SandboxContext, cluster: string, index: number): HostDirectory {
@@ -38,5 +42,7 @@ export function hostDirectoryAt(dir: string, cluster: string, name: string): Hos
     bin: join(dir, 'bin'),
     containersFile: join(dir, 'containers.json'),
     tenantsFile: join(dir, 'tenant-containers.json'),
+    removedContainers: join(dir, 'removed-containers'),
+    maxBackOffFile: join(dir, 'max-back-off'),
   };
 }

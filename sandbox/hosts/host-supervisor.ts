@@ -7,28 +7,43 @@
  * 4. A manifest that cannot be read stops nothing that runs: half-written files are looked at again.
  * 5. Every file counts whose name does not begin with a dot, `etcd.yaml.bak` too. Of two that define one pod, the other waits until the
  *    one that runs is gone.
+ * 6. The crash back-off belongs to the pod's UID, so it survives when the same manifest leaves and returns. It delays a start only while
+ *    an exited container of that UID exists, and such a container outlives its manifest until garbage collection or `crictl rm`.
  */
-import { type FSWatcher, mkdirSync, readdirSync, readFileSync, renameSync, watch, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  type FSWatcher,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  watch,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { isRunning } from '../processes/process-identity.ts';
 import { endContainer, startContainer } from './container-process.ts';
-import { type ContainerRecord, readContainers } from './containers.ts';
+import { type ContainerRecord, isRemoved, readContainers } from './containers.ts';
 import type { HostDirectory } from './host-directory.ts';
 import { DiskBrake } from './slow-disk.ts';
-import { parseStaticPod, restartDelay, type StaticPod } from './static-pod.ts';
+import { maxRestartDelayMs, parseStaticPod, restartDelay, type StaticPod } from './static-pod.ts';
 
 interface Slot {
   pod: StaticPod;
   record: ContainerRecord | undefined;
   crashes: number;
-  /** Milliseconds since 1970; the next start is not before. */
+  /** Milliseconds since 1970; a start that failed without a container is not repeated before. */
   notBefore: number;
+  /** When the manifest was last seen, milliseconds since 1970. */
+  wantedAt?: number;
   busy: boolean;
 }
 
 const lookMs = 250;
 /** A process that lived this long was healthy: its next crash starts the back-off again. */
 const healthyMs = 20_000;
+/** The period of the kubelet's container garbage collection. */
+const garbageCollectionMs = 60_000;
 
 export class HostSupervisor {
   private readonly slots = new Map<string, Slot>();
@@ -120,12 +135,16 @@ export class HostSupervisor {
       if (slot.busy) continue;
       this.noticeCrash(slot);
       const pod = wanted.get(name);
-      if (!pod) this.act(slot, () => this.end(slot, true));
-      else if (slot.pod.hash === '') slot.pod = pod;
+      if (pod) slot.wantedAt = Date.now();
+      this.collectGarbage(slot);
+      if (!pod) {
+        if (slot.record?.state === 'running') this.act(slot, () => this.end(slot));
+      } else if (slot.pod.hash === '') slot.pod = pod;
       else if (slot.pod.hash !== pod.hash) {
         this.act(slot, async () => {
-          await this.end(slot, false);
+          await this.end(slot);
           slot.pod = pod;
+          slot.crashes = 0;
           slot.notBefore = 0;
         });
       }
@@ -133,12 +152,27 @@ export class HostSupervisor {
     for (const [name, pod] of wanted) {
       const slot = this.slots.get(name) ?? { pod, record: undefined, crashes: 0, notBefore: 0, busy: false };
       this.slots.set(name, slot);
-      if (!slot.busy && slot.record?.state !== 'running' && Date.now() >= slot.notBefore) {
+      if (!slot.busy && slot.record?.state !== 'running' && !this.isInBackOff(slot)) {
         this.act(slot, () => this.begin(slot));
       }
     }
     const etcd = this.slots.get('etcd')?.record;
     this.disk.look(etcd?.state === 'running' ? etcd.pid : undefined);
+  }
+
+  private isInBackOff({ pod, record, crashes, notBefore }: Slot): boolean {
+    if (Date.now() < notBefore) return true;
+    if (record?.finishedAt === undefined || !pod.hash.startsWith(record.uid)) return false;
+    const delay = existsSync(this.host.maxBackOffFile) ? maxRestartDelayMs : restartDelay(crashes);
+    return Date.now() < Date.parse(record.finishedAt) + delay;
+  }
+
+  private collectGarbage(slot: Slot): void {
+    if (slot.record?.state !== 'exited') return;
+    const isOrphan = Date.now() - (slot.wantedAt ?? 0) > garbageCollectionMs;
+    if (!isOrphan && !isRemoved(this.host, slot.record)) return;
+    slot.record = undefined;
+    this.save();
   }
 
   private act(slot: Slot, change: () => Promise<void>): void {
@@ -155,7 +189,7 @@ export class HostSupervisor {
 
   private async begin(slot: Slot): Promise<void> {
     const attempt = (slot.record?.attempt ?? -1) + 1;
-    slot.notBefore = Date.now() + restartDelay(slot.crashes + 1);
+    slot.notBefore = Date.now() + restartDelay(1);
     const { record, child } = await startContainer(this.host, slot.pod, attempt, this.binaries);
     slot.record = record;
     if (this.stopping) await endContainer(record, 5);
@@ -168,15 +202,14 @@ export class HostSupervisor {
     this.log(`started ${record.name}, pid ${record.pid}, attempt ${attempt}`);
   }
 
-  private async end(slot: Slot, forget: boolean): Promise<void> {
+  private async end(slot: Slot): Promise<void> {
     const { record } = slot;
     if (record?.state === 'running') {
       await endContainer(record, slot.pod.graceSeconds);
       this.markExited(slot, 0);
       this.log(`stopped ${record.name}, pid ${record.pid}`);
+      if (Date.now() - Date.parse(record.startedAt) >= healthyMs) slot.crashes = 0;
     }
-    slot.crashes = 0;
-    if (forget) this.slots.delete(slot.pod.name);
   }
 
   /** For adopted processes, whose exit raises no event. */
@@ -191,7 +224,6 @@ export class HostSupervisor {
     if (!slot.record || slot.busy || this.stopping) return;
     const lived = Date.now() - Date.parse(slot.record.startedAt);
     slot.crashes = lived >= healthyMs ? 1 : slot.crashes + 1;
-    slot.notBefore = Date.now() + restartDelay(slot.crashes);
     this.log(`${slot.pod.name} ${what} after ${lived} ms`);
   }
 

@@ -62,7 +62,10 @@ function onHost({ spec }: PodManifest, word: string): string {
   return `${flag}${folder}${path.slice(mount.mountPath.length)}`;
 }
 
-/** Milliseconds to wait before start number `attempt` (0 = first) of a pod that keeps crashing. */
+/** The kubelet's longest crash back-off. */
+export const maxRestartDelayMs = 300_000;
+
+/** Milliseconds to wait before start number `attempt` (0 = first) of a pod that keeps crashing. A kubelet begins at 10 s; tests cannot wait for that. */
 export function restartDelay(attempt: number): number {
-  return attempt === 0 ? 0 : Math.min(10_000, 250 * 2 ** (attempt - 1));
+  return attempt === 0 ? 0 : Math.min(maxRestartDelayMs, 250 * 2 ** (attempt - 1));
 }

@@ -6,7 +6,12 @@
  */
 import { existsSync } from 'node:fs';
 import type { V1Pod } from '@kubernetes/client-node';
-import { databaseAnnotation, processAnnotation, startupSecondsAnnotation } from '../../cluster/kwok-stages.ts';
+import {
+  databaseAnnotation,
+  processAnnotation,
+  startupSecondsAnnotation,
+  unseenAnnotation,
+} from '../../cluster/kwok-stages.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { VolumeSource } from '../csi/volume-source.ts';
 import { recordEvent } from '../kubernetes/events.ts';
@@ -40,7 +45,7 @@ interface PodMemory {
 
 function isManaged(pod: V1Pod): boolean {
   const annotations = pod.metadata?.annotations ?? {};
-  if (processAnnotation in annotations) return false;
+  if (processAnnotation in annotations || unseenAnnotation in annotations) return false;
   return databaseAnnotation in annotations || startupSecondsAnnotation in annotations || isStarting(pod);
 }
 

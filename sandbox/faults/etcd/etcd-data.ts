@@ -14,7 +14,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { waitUntilContainerIsGone } from '../../hosts/containers.ts';
+import { removeExitedContainers, waitUntilContainerIsGone } from '../../hosts/containers.ts';
 import type { HostDirectory } from '../../hosts/host-directory.ts';
 import type { Sandbox } from '../../sandbox.ts';
 
@@ -53,11 +53,17 @@ export function chosenHosts(sandbox: Sandbox, cluster: string, wanted: string): 
   return found;
 }
 
-async function whileStopped(hosts: readonly HostDirectory[], work: (host: HostDirectory) => void): Promise<void> {
+export async function whileStopped(
+  hosts: readonly HostDirectory[],
+  work: (host: HostDirectory) => void,
+): Promise<void> {
   const stopped = hosts.filter((host) => existsSync(pathsOf(host).manifest));
   for (const host of stopped) renameSync(pathsOf(host).manifest, pathsOf(host).parkedManifest);
   await Promise.all(hosts.map((host) => waitUntilContainerIsGone(host, 'etcd', 60_000)));
-  for (const host of hosts) work(host);
+  for (const host of hosts) {
+    work(host);
+    removeExitedContainers(host);
+  }
   for (const host of stopped) renameSync(pathsOf(host).parkedManifest, pathsOf(host).manifest);
 }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { WorkflowHandle } from '@temporalio/client';
 import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
+import { writePodSettings } from '../../worlds/etcd/host-agents.ts';
 import { type OwnNamespace, openNamespace } from '../temporal-namespace.ts';
 import { startWorkerProcess } from '../worker/worker-process.ts';
 import { type KeptRunning, keepRunning } from './kept-running.ts';
@@ -40,13 +41,14 @@ export async function openStormGround(
   const log = (name: string) => join(sandbox.dir, 'logs', `storm-${run}-${name}.log`);
   const order = (name: string): StormOrder => ({ workflowId, point, deaths, name });
   const agents = await Promise.all(
-    hosts.map(({ name, dir }) =>
+    hosts.map((host) =>
       keepRunning(() =>
         startWorkerProcess(
           temporal.env,
-          log(name),
-          struck === 'agents' ? order(name) : undefined,
-          join(dir, 'agent.yaml'),
+          log(host.name),
+          struck === 'agents' ? order(host.name) : undefined,
+          // As pods, because only those are released after a restore.
+          writePodSettings(host),
         ),
       ),
     ),

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { maxHoldMs } from '../../../activities/hosts/restore-hold.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
@@ -26,7 +27,7 @@ const most = {
   rbac: { features, veleroNamespace: namespace },
   worker: { clusters: ['prod', 'dr'], autoscaling: { enabled: true } },
   server: { enabled: true, tlsSecret: 'tls' },
-  agent: { enabled: true, cluster: 'prod' },
+  agent: { enabled: true, cluster: 'prod', env: { HTTPS_PROXY: 'http://proxy.example.com:3128' } },
   networkPolicy: { from: [{ namespaceSelector: { matchLabels: { team: 'platform' } } }] },
   monitoring: { podMonitor: true, rules: true, labels: { release: 'kube-prometheus-stack' } },
 };
@@ -59,6 +60,18 @@ afterAll(() => {
 describe('the chart', () => {
   it('gives workers their clusters', () => {
     expect(render(most).printed).toContain('args: [worker, "--clusters=prod,dr"]');
+  });
+
+  it('gives agents their environment, the parent of their directories, and time to finish a restore', () => {
+    const objects = parseAllDocuments(render(most).printed).map((one) => one.toJS());
+    const { spec } = objects.find((one) => one?.kind === 'DaemonSet').spec.template;
+    const [{ env, volumeMounts }] = spec.containers;
+    expect(env).toContainEqual({ name: 'HTTPS_PROXY', value: most.agent.env.HTTPS_PROXY });
+    expect(env).toContainEqual({ name: 'DAEMON_SET', value: `${namespace}/rekindle-agent` });
+    expect(
+      volumeMounts.filter(({ mountPath }: { mountPath: string }) => mountPath.startsWith('/var/lib')),
+    ).toMatchObject([{ mountPath: '/var/lib', mountPropagation: 'HostToContainer' }]);
+    expect(spec.terminationGracePeriodSeconds * 1000).toBeGreaterThan(maxHoldMs + 60_000);
   });
 
   it.each([

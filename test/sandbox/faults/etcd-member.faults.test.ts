@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { approveUpdate, progressQuery, reportQuery } from '../../../contracts/recovery/messages.ts';
-import { waitUntilContainerIsGone } from '../../../sandbox/hosts/containers.ts';
+import { runningContainer, waitUntilContainerIsGone } from '../../../sandbox/hosts/containers.ts';
 import { workflowId } from '../../../workflows/etcd-restore/contract.ts';
 import { apiOutages } from '../../worlds/api-outages.ts';
-import { raiseNamelessAlarm } from '../../worlds/etcd/control-plane.ts';
+import { dropOldData, raiseNamelessAlarm } from '../../worlds/etcd/control-plane.ts';
 import { alertAboutEtcd } from '../../worlds/etcd/etcd-alerts.ts';
 import { replaceMemberByHand } from '../../worlds/etcd/etcd-by-hand.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
@@ -104,9 +104,24 @@ describe('one member of three with damaged data, and nobody but a person with th
   it('rejoins by its commands alone, and etcd-restore finds nothing left to do', async () => {
     await etcd.note('before-the-runbook');
     await sandbox.break('etcd-corrupt-member', { host: 'prod-3' });
+    await sandbox.break('crash-back-off', { host: 'prod-3' });
     await replaceMemberByHand(sandbox, { broken: hostNamed('prod-3'), healthy: hostNamed('prod-1') });
+    await expect.poll(() => runningContainer(hostNamed('prod-3'), 'kube-apiserver')).toBeDefined();
+    await sandbox.heal('crash-back-off');
     expect(await etcd.restored()).toMatchObject({ status: 'nothing-to-do', reason: 'etcd-healthy' });
     expect(await etcd.notes()).toContain('before-the-runbook');
+  });
+});
+
+describe('one member of three whose data directory was moved away', () => {
+  it.each(['no', 'yes'])('rejoins unattended despite a 5 min crash back-off (etcd restarted: %s)', async (restart) => {
+    dropOldData([hostNamed('prod-2')]);
+    rmSync(`${hostNamed('prod-2').etcd}.old`, { recursive: true, force: true });
+    await sandbox.break('crash-back-off', { host: 'prod-2' });
+    await sandbox.break('etcd-data-deleted', { host: 'prod-2', restart });
+    expect(await etcd.restored()).toMatchObject({ status: 'recovered' });
+    await sandbox.heal('crash-back-off');
+    expect(existsSync(join(hostNamed('prod-2').etcd, 'member'))).toBe(true);
   });
 });
 

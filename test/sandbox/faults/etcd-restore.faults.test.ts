@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   AppsV1Api,
@@ -8,6 +8,8 @@ import {
   type V1ConfigMap,
 } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { deleteKubeletProbes, probeKubelets, probeLabel } from '../../../activities/etcd/kubelet-probes.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
 import {
   approveUpdate,
   cancelUpdate,
@@ -18,9 +20,16 @@ import {
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import { etcdctl } from '../../../sandbox/hosts/etcdctl.ts';
 import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
+import { binariesDirectory } from '../../../sandbox/parts/binaries-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
+import { clusterAddresses } from '../../../worker/cluster-addresses.ts';
+import * as backup from '../../../workflows/etcd-backup/contract.ts';
 import * as restore from '../../../workflows/etcd-restore/contract.ts';
+import { judgeKubelets } from '../../../workflows/etcd-restore/judge-restored.ts';
+import { realPace } from '../../adapters/test-pace.ts';
+import { dropOldData, etcdWrites } from '../../worlds/etcd/control-plane.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
+import { agentDaemonSet } from '../../worlds/etcd/host-agents.ts';
 import { recordedAs } from '../../worlds/etcd/snapshot-records.ts';
 import { lookInBucket, lookInHistories } from '../../worlds/leak-places.ts';
 import { LeakSearch } from '../../worlds/leak-search.ts';
@@ -67,6 +76,22 @@ async function proved(handle: StartedRecovery): Promise<void> {
   expect(evidence.length).toBeGreaterThan(7);
 }
 
+/** As a client sees it. */
+async function currentRevision(): Promise<number> {
+  const { metadata } = await etcd.core.createNamespacedConfigMap({
+    namespace: 'default',
+    body: { metadata: { generateName: 'revision-' } },
+  });
+  return Number(metadata?.resourceVersion);
+}
+
+async function listProbes(): Promise<unknown[]> {
+  return (await etcd.core.listNamespacedPod({ namespace: 'kube-system', labelSelector: probeLabel })).items;
+}
+
+/** The highest revision that a client saw before the data was damaged. */
+let seenRevision = 0;
+
 describe('a restore that must not be changes nothing', () => {
   const endsAs = async (reason: string, input: object = {}) => {
     const before = etcd.untouched();
@@ -79,6 +104,18 @@ describe('a restore that must not be changes nothing', () => {
   };
 
   it('while the members agree', () => endsAs('etcd-healthy'));
+
+  it('with an etcdutl that cannot bump the revision; a backup is still taken, and says so', async () => {
+    await sandbox.break('etcdutl-old', { host: 'prod-2' });
+    expect(await endsAs('host-not-ready', { force: true })).toMatch(/^prod-2: etcdutl \S+ lacks --bump-revision/);
+    const input = { cluster: etcdCluster, approval: 'automatic' };
+    const handle = await etcd.ground.start(backup.workflowType, backup.workflowId(input), input);
+    expect(await resultOf(handle, etcdPatienceMs)).toMatchObject({
+      status: 'partial',
+      problems: [{ message: expect.stringMatching(/prod-2: etcdutl \S+ lacks --bump-revision/) }],
+    });
+    await sandbox.heal('etcdutl-old');
+  });
 
   it('with a snapshot that was tampered with', async () => {
     await sandbox.break('etcd-snapshot-tampered');
@@ -165,6 +202,26 @@ describe('a restore that must not be changes nothing', () => {
   });
 });
 
+it('a Ready node whose kubelet ignores new pods fails the kubelet check by name', async () => {
+  const nodes = (await etcd.core.listNode()).items.map(({ metadata }) => metadata?.name ?? '');
+  const [node = ''] = nodes;
+  await sandbox.break('kubelet-blind', { node });
+  const port = connectKubernetes(clusterAddresses(etcd.ground.temporal.settings.inventory), 'test').cluster(
+    etcdCluster,
+  );
+  const input = { cluster: etcdCluster, recoveryId: 'blind', workflowId: 'blind', limitSeconds: 1 };
+  await expect
+    .poll(() => probeKubelets(port, input, realPace))
+    .toMatchObject({ responded: nodes.length - 1, silent: { names: [node] } });
+  expect(judgeKubelets(await probeKubelets(port, input, realPace))).toMatchObject({
+    outcome: 'disproved',
+    next: expect.stringContaining(`\`systemctl restart kubelet\` on ${node}`),
+  });
+  expect(await deleteKubeletProbes(port)).toBe(nodes.length);
+  expect(await listProbes()).toEqual([]);
+  await sandbox.heal('kubelet-blind');
+});
+
 describe('after a namespace was deleted', () => {
   it('the plan names what comes back and what goes, and nobody who watched before is left with stale objects', async () => {
     await etcd.note('made-later');
@@ -239,7 +296,9 @@ describe('after a namespace was deleted', () => {
 
 describe('with the data of every member damaged', () => {
   it('a restore that is cancelled before the API servers start puts the old data back', async () => {
+    seenRevision = await currentRevision();
     await sandbox.break('etcd-corrupt-all');
+    await sandbox.break('crash-back-off');
     const before = etcd.untouched();
     const handle = await etcd.startRestore();
     await progressUntil(handle, 'the swap of the data', begun('swap-data'), etcdPatienceMs);
@@ -248,7 +307,10 @@ describe('with the data of every member damaged', () => {
     expect(etcd.untouched()).toEqual(before);
   });
 
-  it('the cluster is restored on every host, also when worker and an agent are killed midway', async () => {
+  it('the cluster is restored on every host despite a 5 min crash back-off, also when worker and an agent are killed midway', async () => {
+    // Nothing on the hosts shows the revision of the first restore any more, and one host has no data directory at all.
+    dropOldData(sandbox.hosts(etcdCluster));
+    rmSync(hostDirectory(sandbox.context, etcdCluster, 3).etcd, { recursive: true });
     const handle = await etcd.startRestore();
     await progressUntil(handle, 'the stop of etcd', begun('stop-etcd'), etcdPatienceMs);
     await etcd.ground.worker().kill();
@@ -260,6 +322,32 @@ describe('with the data of every member damaged', () => {
     for (const host of sandbox.hosts(etcdCluster)) {
       expect(existsSync(join(host.etcd, `rekindle-${handle.firstExecutionRunId}`))).toBe(true);
     }
+    // The same snapshot for the second time.
+    expect(await currentRevision()).toBeGreaterThan(seenRevision);
+    expect(await listProbes()).toEqual([]);
+    await sandbox.heal('crash-back-off');
+  });
+
+  it('etcd that started again without its data is restored, by agents whose pods the restore deletes', async () => {
+    const before = await currentRevision();
+    await Promise.all(etcd.agents.map((_agent, index) => etcd.restartAgent(index, 'pod')));
+    dropOldData(sandbox.hosts(etcdCluster));
+    await sandbox.break('etcd-data-deleted', { host: 'all' });
+    await etcdWrites(sandbox.hosts(etcdCluster), join(binariesDirectory(sandbox.context), 'etcdctl'));
+    const handle = await etcd.startRestore();
+    await progressUntil(handle, 'the stop of etcd', begun('stop-etcd'), etcdPatienceMs);
+    const exited = Promise.all(etcd.agents.map((agent) => agent.terminate()));
+    expect(await resultOf(handle, etcdPatienceMs)).toMatchObject({
+      status: 'recovered',
+      summary: expect.stringContaining('this removes the Rekindle agents'),
+    });
+    await exited;
+    const { plan, timeline } = await handle.query(progressQuery);
+    expect(plan?.warnings.join()).toContain(`The snapshot does not contain DaemonSet ${agentDaemonSet}`);
+    expect(timeline.map(({ what }) => what).join()).toContain('etcd started again on an empty data directory');
+    expect(await etcd.notes()).toContain('before-backup');
+    expect(await currentRevision()).toBeGreaterThan(before);
+    await Promise.all(etcd.agents.map((_agent, index) => etcd.restartAgent(index)));
   });
 
   async function cancelIn(step: string): Promise<void> {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { runningContainer } from '../../../sandbox/hosts/containers.ts';
+import { readContainers, removeExitedContainers, runningContainer } from '../../../sandbox/hosts/containers.ts';
 import { type HostDirectory, hostDirectoryAt } from '../../../sandbox/hosts/host-directory.ts';
 import { HostSupervisor } from '../../../sandbox/hosts/host-supervisor.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
@@ -67,4 +67,19 @@ it('a copy of a manifest counts as one, waits while the other runs, and starts w
   await waitFor('the copy', runsOn('/srv/old'), limits);
   rmSync(join(host.manifests, 'etcd.yaml.bak'));
   await waitFor('the end', () => runningContainer(host, 'etcd') === undefined, limits);
+});
+
+it('the crash back-off outlasts a manifest that leaves and returns, and ends when the exited container is removed', async () => {
+  writeFileSync(host.maxBackOffFile, '');
+  place('etcd.yaml', '/srv/data');
+  await waitFor('the start', runsOn('/srv/data'), limits);
+  rmSync(join(host.manifests, 'etcd.yaml'));
+  await waitFor('the exit', () => readContainers(host)[0]?.state === 'exited', limits);
+  place('etcd.yaml', '/srv/data');
+  // Once this one runs, the manifest of etcd was read.
+  place('kube-scheduler', '/srv/any', 'kube-scheduler');
+  await waitFor('the other pod', () => runningContainer(host, 'kube-scheduler') !== undefined, limits);
+  expect(runningContainer(host, 'etcd')).toBeUndefined();
+  removeExitedContainers(host);
+  await waitFor('the restart', runsOn('/srv/data'), limits);
 });

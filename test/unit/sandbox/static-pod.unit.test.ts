@@ -38,6 +38,6 @@ describe('parseStaticPod', () => {
   });
 });
 
-test('restarts come at once first, then ever later, at most every ten seconds', () => {
-  expect([0, 1, 2, 3, 20].map(restartDelay)).toEqual([0, 250, 500, 1000, 10_000]);
+test('restarts come at once first, then ever later, at most every five minutes', () => {
+  expect([0, 1, 2, 3, 20].map(restartDelay)).toEqual([0, 250, 500, 1000, 300_000]);
 });

@@ -17,7 +17,7 @@ import {
   resultOf,
   type StartedRecovery,
 } from '../recovery-in-namespace.ts';
-import { type HostAgent, startHostAgent } from './host-agents.ts';
+import { type HostAgent, startHostAgent, writePodSettings } from './host-agents.ts';
 
 export const etcdCluster = 'prod';
 export const etcdPatienceMs = 400_000;
@@ -39,7 +39,7 @@ export interface EtcdGround {
   /** What a refusal must leave as it was: inodes of the data, and the manifests in place. */
   untouched(): unknown;
   /** Starts an agent in the place of the one of that host. */
-  restartAgent(index: number): Promise<void>;
+  restartAgent(index: number, as?: 'service' | 'pod'): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -99,11 +99,15 @@ export async function openEtcdGround(sandbox: Sandbox, namespace: string): Promi
       return items.map(({ metadata }) => metadata?.name ?? '');
     },
     untouched,
-    async restartAgent(index) {
+    async restartAgent(index, as = 'service') {
       const host = hosts[index];
       if (host === undefined) throw new Error(`no host ${index}`);
       await agents[index]?.kill();
-      agents[index] = await startHostAgent(host, ground.temporal.env);
+      agents[index] = await startHostAgent(
+        host,
+        ground.temporal.env,
+        as === 'pod' ? writePodSettings(host) : undefined,
+      );
     },
     async close() {
       await Promise.all(agents.map((agent) => agent.kill()));
