@@ -18,8 +18,10 @@ import {
   DescribeTagsCommand,
   DescribeVolumeStatusCommand,
   DescribeVolumesCommand,
+  DescribeVolumesModificationsCommand,
   DetachVolumeCommand,
   ModifySnapshotAttributeCommand,
+  ModifyVolumeCommand,
   paginateDescribeInstances,
   paginateDescribeSnapshots,
   paginateDescribeVolumes,
@@ -226,6 +228,23 @@ describe('CreateVolume', () => {
     const before = (await aws.ec2.send(new DescribeVolumesCommand({}))).Volumes?.length;
     expect(await failure(create({ DryRun: true }))).toBe('DryRunOperation');
     expect((await aws.ec2.send(new DescribeVolumesCommand({}))).Volumes?.length).toBe(before);
+  });
+});
+
+describe('ModifyVolume', () => {
+  it('grows a volume, reports the modification, and refuses to shrink it or to modify it twice at once', async () => {
+    const VolumeId = await available(await create({ Size: 2 }));
+    const modify = (Size: number) => aws.ec2.send(new ModifyVolumeCommand({ VolumeId, Size }));
+    const describeModifications = () =>
+      aws.ec2.send(new DescribeVolumesModificationsCommand({ VolumeIds: [VolumeId] }));
+    expect(await failure(describeModifications())).toBe('InvalidVolumeModification.NotFound');
+    expect(await failure(modify(1))).toBe('InvalidParameterValue');
+    await modify(5);
+    expect((await describeModifications()).VolumesModifications).toMatchObject([
+      { VolumeId, OriginalSize: 2, TargetSize: 5, ModificationState: 'optimizing' },
+    ]);
+    expect((await aws.ec2.send(new DescribeVolumesCommand({ VolumeIds: [VolumeId] }))).Volumes?.[0]?.Size).toBe(5);
+    expect(await failure(modify(6))).toBe('IncorrectModificationState');
   });
 });
 

@@ -7,11 +7,13 @@ import { snapshotTierActions } from './snapshot-tiers.ts';
 import { tagActions } from './tag-actions.ts';
 import { volumeActions } from './volume-actions.ts';
 import { volumeDescribes } from './volume-describes.ts';
+import { volumeModificationActions } from './volume-modifications.ts';
 
 /** The EC2 actions that the front answers itself. Every other action goes to the emulator. */
 export const ec2Actions: Actions = {
   ...volumeActions,
   ...volumeDescribes,
+  ...volumeModificationActions,
   ...attachmentActions,
   ...snapshotActions,
   ...snapshotTierActions,

@@ -39,6 +39,8 @@ export interface Volume {
   /** Of a failing volume: it is gone instead of in `error`. */
   readonly vanishing?: boolean;
   readonly attachments: readonly Attachment[];
+  /** The latest ModifyVolume. */
+  readonly modification?: { readonly originalSize: number; readonly startTime: number };
   readonly tags: Readonly<Record<string, string>>;
   /** A root volume belongs to moto's instance and has no directory. */
   readonly root?: boolean;
