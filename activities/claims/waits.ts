@@ -8,6 +8,7 @@ import type {
   VolumeAttachment,
   Workload,
 } from '../kubernetes/objects.ts';
+import { describePodState } from '../kubernetes/pod-state.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import type { Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
@@ -138,7 +139,7 @@ export async function readReadiness(
     return { missing: null, pods, detail, heldBy: [] };
   }
   const open = users.filter((pod) => !pods.includes(pod.metadata.name));
-  const states = open.map(({ metadata, status }) => `${metadata.name} ${status?.phase ?? 'Unknown'}`).join(', ');
+  const states = open.map((pod) => `${pod.metadata.name} ${describePodState(pod)}`).join(', ');
   const missing = `${ready.length} of ${wanted} pods ready; ${states || 'no pod yet'}`;
   return { missing, pods, detail: '', heldBy: [] };
 }

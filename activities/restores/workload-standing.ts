@@ -1,5 +1,6 @@
 import { type Kind, kinds } from '../kubernetes/kinds.ts';
 import type { Pod, Workload } from '../kubernetes/objects.ts';
+import { describePodState } from '../kubernetes/pod-state.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
 import { isObserved } from '../workloads/stop-observed.ts';
 
@@ -60,7 +61,7 @@ function job(found: KubernetesObject | undefined): Standing {
 /** A pod that is not there is a lost object, and was named as one; a controller may have made another in its place. */
 function pod(found: KubernetesObject | undefined): Standing {
   if (found === undefined) return idle('absent');
-  return isReady(found as Pod) ? ready : missing(`it is ${(found as Pod).status?.phase ?? 'new'} and not ready`);
+  return isReady(found as Pod) ? ready : missing(`it is ${describePodState(found as Pod)} and not ready`);
 }
 
 export function isReady({ status }: Pod): boolean {

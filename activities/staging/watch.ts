@@ -1,10 +1,12 @@
 /** `filled` needs both: the tool says that it has completed, and a pod has mounted the volume. */
+
 import { fieldsOf } from '../../contracts/plain-objects.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { actionState } from '../kasten/action-state.ts';
 import { kinds } from '../kubernetes/kinds.ts';
 import type { PersistentVolumeClaim, Pod } from '../kubernetes/objects.ts';
+import { describePodState } from '../kubernetes/pod-state.ts';
 import { poll } from '../polling.ts';
 import { importedName } from '../snapshots/names.ts';
 import type { VolumeSnapshot } from '../snapshots/objects.ts';
@@ -52,7 +54,11 @@ async function look(site: Site, input: StagingInput): Promise<StagingState> {
   }
   const unplaced = pod?.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   const state =
-    unplaced === undefined ? (pod?.status?.phase ?? 'not created') : vendorWords(unplaced.message ?? 'not scheduled');
+    unplaced === undefined
+      ? pod
+        ? describePodState(pod)
+        : 'not created'
+      : vendorWords(unplaced.message ?? 'not scheduled');
   return { outcome: 'running', detail: `${tool.detail}; pod ${namespace}/${ref.name}: ${state}`, volumeName };
 }
 
