@@ -32,7 +32,7 @@ rbac:
   veleroNamespace: velero
 
 worker:
-  replicas: 2
+  replicas: 2 # 0 for a release that only installs the agents
   # Only the task queues of these clusters (`temporal.ownQueues` of the inventory). Empty: all queues.
   clusters: []
   resources:
