@@ -1,5 +1,5 @@
 # Temporal with PostgreSQL, its UI, a worker and the HTTP API: for a trial beside a real cluster. Not for production: one node,
-# no TLS. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. A test validates this file; none runs it.
+# no TLS. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. `npm run test:real` starts it.
 # Log in once at http://127.0.0.1:8081 with the token in codec-token, and http://127.0.0.1:8080 shows recoveries decrypted.
 #
 #   export REKINDLE_HOME=/etc/rekindle      # holds rekindle.yaml, kubeconfig, codec-keys.json, codec-token and api-tokens.json (mode 0600)
@@ -38,6 +38,20 @@ x-temporal-database: &temporal-database
   DB_PORT: "5432"
   POSTGRES_SEEDS: postgresql
   POSTGRES_USER: temporal
+
+# Runs the job's command until it succeeds, for at most 60 attempts: a server can accept connections before it can serve them.
+x-job: &job
+  image: temporalio/admin-tools:1.31.0
+  entrypoint:
+    - /bin/sh
+    - -c
+    - |
+      for attempt in $$(seq 60); do
+        /bin/sh -ec "$$0" && exit 0
+        echo "Attempt $$attempt of 60 failed; retrying in 3 s."
+        sleep 3
+      done
+      exit 1
 
 secrets:
   database-password: { file: "${REKINDLE_HOME}/database-password" }
@@ -98,26 +112,26 @@ services:
     volumes:
       - temporal-data:/var/lib/postgresql/data
     healthcheck:
-      test: [CMD-SHELL, pg_isready -U temporal]
+      # Over TCP: during its first start the image runs a temporary server on the Unix socket only.
+      test: [CMD-SHELL, pg_isready -h 127.0.0.1 -U temporal]
       interval: 2s
       timeout: 5s
       retries: 30
 
   schema:
-    image: temporalio/admin-tools:1.31.0
+    <<: *job
     depends_on:
       postgresql: { condition: service_healthy }
     environment: *temporal-database
     user: ${REKINDLE_USER}
     secrets: [database-password]
-    entrypoint: [/bin/sh, -ec]
     command:
       - |
         export SQL_PASSWORD="$$(cat /run/secrets/database-password)"
         sql() { temporal-sql-tool --plugin postgres12 --ep postgresql -u temporal -p 5432 --db "$$@"; }
         for db in temporal temporal_visibility; do
-          sql $$db create || true
-          sql $$db setup-schema -v 0.0 || true
+          sql $$db create
+          sql $$db setup-schema -v 0.0
         done
         sql temporal update-schema -d /etc/temporal/schema/postgresql/v12/temporal/versioned
         sql temporal_visibility update-schema -d /etc/temporal/schema/postgresql/v12/visibility/versioned
@@ -147,12 +161,11 @@ services:
       retries: 60
 
   namespace:
-    image: temporalio/admin-tools:1.31.0
+    <<: *job
     depends_on:
       temporal: { condition: service_healthy }
     environment:
       TEMPORAL_ADDRESS: temporal:7233
-    entrypoint: [/bin/sh, -ec]
     command:
       - temporal operator namespace describe -n default || temporal operator namespace create -n default --retention 30d
 
