@@ -48,8 +48,8 @@ function apiTokens(): string {
   return `${JSON.stringify(Object.fromEntries(roles.map((role) => [role, randomBytes(32).toString('hex')])))}\n`;
 }
 
-export async function writeSandboxFiles(context: SandboxContext): Promise<void> {
-  await chooseStandardPorts(context);
+/** Creates the keys and tokens in `secrets/` that do not exist yet. */
+export function ensureSecrets(context: SandboxContext): void {
   mkdirSync(context.path('secrets'), { recursive: true, mode: 0o700 });
   const keys = context.path('secrets', 'codec-keys.json');
   if (!existsSync(keys)) writeIfChanged(keys, codecKeys());
@@ -62,6 +62,11 @@ export async function writeSandboxFiles(context: SandboxContext): Promise<void> 
   }
   const noticeKey = context.path('secrets', 'notices');
   if (!existsSync(noticeKey)) writeIfChanged(noticeKey, `whsec_${randomBytes(32).toString('base64')}\n`);
+}
+
+export async function writeSandboxFiles(context: SandboxContext): Promise<void> {
+  await chooseStandardPorts(context);
+  ensureSecrets(context);
   await ensureAgeIdentity(context);
   writeIfChanged(context.path('kubeconfig'), await userKubeconfig(context));
   writeIfChanged(context.path('rekindle.yaml'), await renderInventory(context), 0o644);

@@ -1,27 +1,34 @@
 /**
- * A TCP balancer before the API servers of a cluster, as a network load balancer with a readiness check: `balancer-main.ts PORT
- * CA-FILE BACKEND-PORT...`, all on 127.0.0.1. New connections go to the ready backends in turn; while none is ready they are refused.
+ * A TCP balancer before the API servers of a cluster, as a network load balancer with a readiness check: `balancer-main.ts [HOST:]PORT
+ * CA-FILE [BACKEND-HOST:]PORT...`, by default on 127.0.0.1. New connections go to the ready backends in turn; while none is ready they are refused.
  */
 import { readFileSync } from 'node:fs';
 import { Agent, get } from 'node:https';
 import { connect, createServer, type Socket } from 'node:net';
 
-const [listenPort = '', authorityFile = '', ...backendPorts] = process.argv.slice(2);
-const backends = backendPorts.map((port) => ({ port: Number(port), ready: false }));
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+function parseAddress(text: string): Address {
+  const [port, host = '127.0.0.1'] = text.split(':').reverse();
+  return { host, port: Number(port) };
+}
+
+const [listenAddress = '', authorityFile = '', ...backendAddresses] = process.argv.slice(2);
+const backends = backendAddresses.map((address) => ({ ...parseAddress(address), ready: false }));
 const authority = readFileSync(authorityFile);
 const checkMs = 500;
 /** A handshake for each look would cost both ends more than the look. */
 const agent = new Agent({ keepAlive: true });
 
-function check(port: number): Promise<boolean> {
+function check({ host, port }: Address): Promise<boolean> {
   return new Promise((resolve) => {
-    const request = get(
-      { host: '127.0.0.1', port, path: '/readyz', ca: authority, timeout: 3_000, agent },
-      (answer) => {
-        answer.resume();
-        resolve(answer.statusCode === 200);
-      },
-    );
+    const request = get({ host, port, path: '/readyz', ca: authority, timeout: 3_000, agent }, (answer) => {
+      answer.resume();
+      resolve(answer.statusCode === 200);
+    });
     request.on('timeout', () => request.destroy());
     request.on('error', () => resolve(false));
   });
@@ -29,9 +36,9 @@ function check(port: number): Promise<boolean> {
 
 async function watch(backend: (typeof backends)[number]): Promise<void> {
   for (;;) {
-    const ready = await check(backend.port);
+    const ready = await check(backend);
     if (ready !== backend.ready) {
-      console.log(`${new Date().toISOString()} ${backend.port} is ${ready ? 'ready' : 'not ready'}`);
+      console.log(`${new Date().toISOString()} ${backend.host}:${backend.port} is ${ready ? 'ready' : 'not ready'}`);
       backend.ready = ready;
     }
     await new Promise((resolve) => setTimeout(resolve, checkMs));
@@ -46,7 +53,7 @@ function forward(client: Socket): void {
     client.destroy();
     return;
   }
-  const server = connect(chosen.port, '127.0.0.1');
+  const server = connect(chosen.port, chosen.host);
   const end = (): void => {
     client.destroy();
     server.destroy();
@@ -60,4 +67,4 @@ function forward(client: Socket): void {
 }
 
 for (const backend of backends) void watch(backend);
-createServer(forward).listen(Number(listenPort), '127.0.0.1');
+createServer(forward).listen(parseAddress(listenAddress));

@@ -44,6 +44,18 @@ export const partVersions = {
   chromium: 'stable',
   /** CustomResourceDefinitions are YAML files in a directory; these are those of the CSI snapshot API. */
   'snapshot-crds': '8.4.0',
+  /** The rest is for `npm run test:real`. `kubeadm` includes the kubelet, kubectl and the control plane of its version. */
+  kubeadm: '1.34.3',
+  crictl: '1.34.0',
+  nodejs: '22',
+  /** With the sidecars that `modules/ebs-csi` pins. */
+  'ebs-csi-driver': '1.63.0',
+  /** The configuration template and the SQL schemas that Temporal's images hold. */
+  'temporal-server-files': '1.29.1',
+  'debian-base': 'bookworm',
+  'debian-host': 'bookworm',
+  'debian-tools': 'bookworm',
+  'debian-postgresql': 'bookworm',
 } as const;
 
 export type PartName = keyof typeof partVersions;

@@ -39,7 +39,7 @@ async function obtain(name: PartName, report: Report): Promise<LocatedPart> {
   if (!downloaded) {
     const why = recipe.release === undefined ? '' : ' (its official release cannot be reached)';
     report(`${label}: not on this machine, not in the cache; making it now${why}`);
-    await recipe.build(directory, report);
+    await recipe.build(directory, report, ensurePart);
   }
   if (!existsSync(path)) throw new Error(`${label} was made, but ${recipe.entry} is not there`);
   writeFileSync(completeMark(name), `${new Date().toISOString()}\n`);

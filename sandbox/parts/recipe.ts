@@ -1,4 +1,4 @@
-import type { PartName } from './catalogue.ts';
+import type { LocatedPart, PartName } from './catalogue.ts';
 
 export type Report = (line: string) => void;
 
@@ -19,6 +19,10 @@ export interface Recipe {
   /** The part on this machine, outside the cache, in a version that will do. */
   findInstalled(): Promise<string | undefined>;
   readonly release?: Release;
-  /** Makes the part in `directory`, its final place. Needs what `tool` names. */
-  build(directory: string, report: Report): Promise<void>;
+  /** Builds the part in `directory`, its final place. `ensurePart` provides other parts that it is built from. */
+  build(
+    directory: string,
+    report: Report,
+    ensurePart: (name: PartName, report: Report) => Promise<LocatedPart>,
+  ): Promise<void>;
 }

@@ -7,6 +7,7 @@ import { unpackDebianPackages } from './debian-packages.ts';
 import { buildCommand, buildFromModule, moduleDirectory } from './go-build.ts';
 import { findOnPath, findVersionOnPath, isExecutable } from './installed-program.ts';
 import { installInVenv, unpackWheel } from './python-install.ts';
+import { realHostRecipes } from './real-host-recipes.ts';
 import type { Recipe, Release } from './recipe.ts';
 import { runTool } from './run-tool.ts';
 
@@ -403,6 +404,7 @@ function definitions(
 }
 
 export const recipes: Readonly<Record<PartName, Recipe>> = {
+  ...realHostRecipes,
   temporal: temporal(),
   'temporal-server': temporalServer,
   etcd: etcdProgram('etcd', 'go.etcd.io/etcd/server/v3', ['--version']),
