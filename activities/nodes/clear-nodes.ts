@@ -14,6 +14,7 @@ import {
   type NodeContents,
   podsOf,
   podsTold,
+  staysIndefinitely,
   staysWithNode,
 } from './pods-of-nodes.ts';
 
@@ -42,7 +43,9 @@ export async function clearNodes(
   const look = async () => {
     const contents = forThis(await contentsOf(port, input.nodes, pace.signal()), input);
     const all = podsOf(contents);
-    const pods = all.filter((pod) => (input.which === 'fenced' ? !staysWithNode(pod) : !isOrphanOfNode(pod, contents)));
+    const pods = all.filter((pod) =>
+      input.which === 'all' ? !isOrphanOfNode(pod, contents) : !stays(pod, input.which),
+    );
     // A pod that stays with its node keeps its volumes there.
     const staying = all.filter((pod) => !pods.includes(pod) && pod.spec.volumes?.some(isClaimed));
     const kept = new Set(staying.map(({ spec }) => spec.nodeName));
@@ -57,6 +60,10 @@ export async function clearNodes(
     return { missing: `${pods.length} pods${told} and ${attachments.length} attachments are left on dead nodes` };
   };
   return poll(pace, input.limitSeconds, 'node-not-empty', look, began);
+}
+
+function stays(pod: Pod, which: ClearNodesInput['which']): boolean {
+  return which === 'unreplaced' ? staysIndefinitely(pod) : staysWithNode(pod);
 }
 
 /** Its node is gone and so is its purpose: Kubernetes collects it within a minute, and nothing waits for it. */
@@ -97,14 +104,14 @@ async function force(
   const due = podsOf(contents).filter(
     (pod) =>
       names.has(pod.spec.nodeName ?? '') &&
-      !(staysWithNode(pod) && nodes.has(pod.spec.nodeName ?? '')) &&
+      !(stays(pod, which) && nodes.has(pod.spec.nodeName ?? '')) &&
       pod.metadata.deletionGracePeriodSeconds !== 0,
   );
   await inChunks(due, width, async ({ metadata: { name, namespace, uid = '' } }) => {
     if (await port.remove(kinds.pod, { name, namespace }, { uid }, 0)) forced.pods += 1;
   });
   // A terminated instance never comes back: its node goes, as the cloud controller would have it go.
-  if (which === 'fenced') return;
+  if (which !== 'all') return;
   const terminated = proved.filter(({ instanceId, node }) => {
     const machine = machines.find((one) => one.instanceId === instanceId);
     return machine?.state === 'terminated' && nodes.get(node)?.metadata.deletionTimestamp === undefined;

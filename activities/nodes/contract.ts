@@ -72,8 +72,9 @@ export interface ClearNodesInput extends FenceInput {
   /**
    * `fenced`: only nodes that this recovery tainted, while their instances are still there; what goes with the node object alone (pods of
    * DaemonSets, pods that tolerate every taint) is not waited for. `all`: nothing may be left.
+   * `unreplaced`: like `fenced`, for a Node that is never deleted, so pods that tolerate the taint for a limited time must go too.
    */
-  readonly which: 'fenced' | 'all';
+  readonly which: 'fenced' | 'unreplaced' | 'all';
   /** How long Kubernetes is given to free the nodes by itself, seconds. */
   readonly patienceSeconds: number;
   readonly limitSeconds: number;

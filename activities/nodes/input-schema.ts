@@ -27,7 +27,7 @@ export const nodeInputs = inputsOf<NodeActivities>()({
   clearNodes: z.strictObject({
     ...marked,
     region,
-    which: z.enum(['fenced', 'all']),
+    which: z.enum(['fenced', 'unreplaced', 'all']),
     patienceSeconds: seconds,
     limitSeconds: seconds,
   }),

@@ -1,9 +1,9 @@
 import { grouped } from '../../contracts/grouped.ts';
 import { kinds } from '../kubernetes/kinds.ts';
-import type { PersistentVolumeClaim, Pod, Toleration, VolumeAttachment } from '../kubernetes/objects.ts';
+import type { PersistentVolumeClaim, Pod, VolumeAttachment } from '../kubernetes/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
 import type { ControllerRef, DisplacedWorkload, NodeWorkloads } from './contract.ts';
-import { controllerOf, isOfNode, isOver, staysWithNode } from './pods-of-nodes.ts';
+import { controllerOf, isOfNode, isOver, staysIndefinitely } from './pods-of-nodes.ts';
 
 /** Lists the workloads that each node blocks: those with a pod on it, and those with a pod that waits for a volume attached to it. */
 export async function readNodeWorkloads(
@@ -71,9 +71,7 @@ export function formatController({ kind, namespace, name }: ControllerRef): stri
 
 /** Whether the pod tolerates the out-of-service taint without a time limit, so that Kubernetes never evicts it. */
 export function isPinned(pod: Pod): boolean {
-  if (pod.metadata.deletionTimestamp !== undefined) return false;
-  const tolerations = (pod.spec.tolerations ?? []).filter((one: Toleration) => !('tolerationSeconds' in one));
-  return staysWithNode({ ...pod, spec: { ...pod.spec, tolerations } });
+  return pod.metadata.deletionTimestamp === undefined && staysIndefinitely(pod);
 }
 
 /** Sorted, because the result becomes part of the plan hash. */

@@ -29,6 +29,12 @@ export function staysWithNode(pod: Pod): boolean {
   return isOfNode(pod) || tolerates === true;
 }
 
+/** Like `staysWithNode`, except that a toleration with a time limit does not count. */
+export function staysIndefinitely(pod: Pod): boolean {
+  const tolerations = (pod.spec.tolerations ?? []).filter((one) => !('tolerationSeconds' in one));
+  return staysWithNode({ ...pod, spec: { ...pod.spec, tolerations } });
+}
+
 export function isOver({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }

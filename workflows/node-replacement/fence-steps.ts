@@ -29,10 +29,9 @@ export function createFenceSteps(work: ReplacementWork, context: ScenarioContext
       },
       run: async () => {
         const fenced = await fenceNodes(input);
-        // `fenced` never deletes the Node, unlike `all`.
         const cleared = await clearNodes({
           ...input,
-          which: 'fenced',
+          which: 'unreplaced',
           patienceSeconds: work.stuckPodSeconds,
           limitSeconds: work.stuckPodSeconds + limits.empty,
         });

@@ -7,7 +7,7 @@ import type { Pod, Toleration } from '../../../activities/kubernetes/objects.ts'
 import type { ObjectMeta } from '../../../activities/kubernetes/port.ts';
 import { translateStatus } from '../../../activities/kubernetes/translate.ts';
 import { clearNodes } from '../../../activities/nodes/clear-nodes.ts';
-import type { NodeRef } from '../../../activities/nodes/contract.ts';
+import type { ClearNodesInput, NodeRef } from '../../../activities/nodes/contract.ts';
 import { drainNodes, uncordonNodes } from '../../../activities/nodes/drain.ts';
 import { unfenceNodes } from '../../../activities/nodes/fencing.ts';
 import { cordonedByAnnotation, fencedByAnnotation, type Node } from '../../../activities/nodes/node-objects.ts';
@@ -52,7 +52,7 @@ beforeEach(() => {
 });
 
 describe('a dead node that Kubernetes does not free', () => {
-  const clear = (which: 'fenced' | 'all' = 'all') =>
+  const clear = (which: ClearNodesInput['which'] = 'all') =>
     clearNodes(api, region, { ...about, which, nodes: [ref], patienceSeconds: 30, limitSeconds: 60 }, pace);
 
   it('is left to Kubernetes for the patience', async () => {
@@ -97,6 +97,22 @@ describe('a dead node that Kubernetes does not free', () => {
     addPod('sticky-0', owned('StatefulSet'), [{ operator: 'Exists' }]);
     expect(await clear()).toContain('by force: 1 pods, 1 node objects');
     expect(api.effects).toEqual(['remove Node node-1', 'remove Pod apps/sticky-0']);
+  });
+
+  it('and that is not replaced loses a pod with a time-limited toleration, and keeps its Node', async () => {
+    const annotations = { [fencedByAnnotation]: about.recoveryId };
+    const node = api.add<Node>(kinds.node, { metadata: { name: 'node-2', annotations }, spec: {} });
+    ref = { node: 'node-2', nodeUid: node.metadata.uid ?? '', instanceId };
+    const add = (name: string, toleration: object) =>
+      api.add<Pod>(kinds.pod, {
+        metadata: { name, namespace: 'apps', ...owned('ReplicaSet') },
+        spec: { nodeName: 'node-2', tolerations: [toleration] },
+      });
+    // The stock toleration of the EBS CSI controller.
+    add('csi', { operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 });
+    add('sticky', { operator: 'Exists' });
+    expect(await clear('unreplaced')).toContain('by force: 1 pods, 0 node objects');
+    expect(api.effects).toEqual(['remove Pod apps/csi']);
   });
 
   it('names the finalizer that keeps a pod after its deletion by force', async () => {
