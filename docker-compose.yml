@@ -32,6 +32,11 @@ x-rekindle-environment: &rekindle-environment
   TEMPORAL_NAMESPACE: default
   REKINDLE_CONFIG: /etc/rekindle/rekindle.yaml
   REKINDLE_CODEC_KEYS: /etc/rekindle/codec-keys.json
+  # Without a value: taken from your shell if it is set there.
+  AWS_ENDPOINT_URL:
+  AWS_EC2_METADATA_DISABLED:
+  HTTPS_PROXY:
+  NO_PROXY:
 
 x-temporal-database: &temporal-database
   DB: postgres12
@@ -147,6 +152,8 @@ services:
       [/bin/sh, -ec, 'export POSTGRES_PWD="$$(cat /run/secrets/database-password)"; exec /etc/temporal/entrypoint.sh']
     environment:
       <<: *temporal-database
+      # The server exits if it cannot name its user, and REKINDLE_USER may not be in the image's /etc/passwd.
+      USER: temporal
       BIND_ON_IP: 0.0.0.0
       DYNAMIC_CONFIG_FILE_PATH: config/dynamicconfig/rekindle.yaml
     configs:
