@@ -19,7 +19,10 @@ const composeFile = readFileSync(join(repositoryRoot, 'docker-compose.yml'), 'ut
 
 /** As an EKS cluster: its etcd is out of reach, so the recovery below needs only the bucket and leaves the hosts alone. */
 const { clusters, ...settings } = describeInventory();
-const inventory = { ...settings, clusters: { [cluster]: { ...clusters[cluster], kind: 'eks', controlPlane: undefined } } };
+const inventory = {
+  ...settings,
+  clusters: { [cluster]: { ...clusters[cluster], kind: 'eks', controlPlane: undefined } },
+};
 
 const compose = (...args: string[]) =>
   host.exec(['docker-compose', '--file=/srv/docker-compose.yml', ...args], {

@@ -125,7 +125,9 @@ describe('with agents under the systemd unit', () => {
     await corrupt(second, third);
     const { result, evidence } = await recover('etcd-restore');
     // One member cannot tell whether the other two had committed further writes, so the list of lost objects may be incomplete.
-    expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toMatchObject([{ outcome: 'unknown', source: 'the old data' }]);
+    expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toMatchObject([
+      { outcome: 'unknown', source: 'the old data' },
+    ]);
     expect(result.status).toBe('partial');
     await expectData('older');
   });

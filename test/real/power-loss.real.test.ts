@@ -25,7 +25,8 @@ test('when a host loses power, its database pod runs on another host with every 
   await frontAdmin(lab).endInstance(lab.state.fact(hostInstanceFact(node)) ?? '', 'stopped');
   try {
     await expect.poll(getReady).toBe('Unknown');
-    expectRecovered(await recover('node-replacement'));
+    // A CSI controller on the node tolerates the taint for 300 s, and is force-deleted after `stuckPodSeconds`.
+    expectRecovered(await recover('node-replacement', { stuckPodSeconds: 10 }));
 
     expect(await getNode()).not.toBe(node);
     expect(await database.getContents()).toBe(contents);

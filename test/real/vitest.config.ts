@@ -1,20 +1,21 @@
-import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { defineConfig, type TestProjectConfiguration } from 'vitest/config';
 
-/** The files share one cluster, and run in the order of their names. */
-class ByName extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return files.toSorted((a, b) => a.moduleId.localeCompare(b.moduleId));
-  }
+/** The files of one round run side by side, and the rounds one after another. */
+function round(groupOrder: number, files: readonly string[]): TestProjectConfiguration {
+  return {
+    test: {
+      name: `round ${groupOrder}`,
+      include: files.map((file) => `test/real/${file}.real.test.ts`),
+      sequence: { groupOrder },
+      maxWorkers: 2,
+      testTimeout: 15 * 60_000,
+      hookTimeout: 10 * 60_000,
+      expect: { poll: { timeout: 180_000, interval: 1_000 } },
+    },
+  };
 }
 
+/** All share one cluster, except the Compose test, which has a host of its own. */
 export default defineConfig({
-  test: {
-    include: ['test/real/*.real.test.ts'],
-    fileParallelism: false,
-    sequence: { sequencer: ByName },
-    testTimeout: 15 * 60_000,
-    hookTimeout: 10 * 60_000,
-    expect: { poll: { timeout: 180_000, interval: 1_000 } },
-  },
+  test: { projects: [round(1, ['volume-rebind']), round(2, ['power-loss']), round(3, ['etcd-restore', 'compose'])] },
 });

@@ -102,7 +102,12 @@ async function deleteVolume(database: Database, VolumeId: string) {
   await until('the detach', async () => (await describeVolume(VolumeId))?.State === 'available');
   await ec2.send(new DeleteVolumeCommand({ VolumeId }));
   const write = () => database.sql('update orders set note = note where id = 1');
-  await until('a failed write', () => write().then(() => false, () => true));
+  await until('a failed write', () =>
+    write().then(
+      () => false,
+      () => true,
+    ),
+  );
 }
 
 async function loseAndRecover(database: Database, afterSnapshot = async () => {}) {
@@ -133,7 +138,9 @@ test.concurrent(`a PVC that was resized after its snapshot comes back with the n
   await loseAndRecover(resized, async () => {
     const patch = { spec: { resources: { requests: { storage: '3Gi' } } } };
     await resized.kubectl('patch', 'pvc', resized.pvc, '--patch', JSON.stringify(patch));
-    await until('the larger EBS volume', async () => (await getPvc('.status.conditions[*].type')).includes('FileSystemResizePending'));
+    await until('the larger EBS volume', async () =>
+      (await getPvc('.status.conditions[*].type')).includes('FileSystemResizePending'),
+    );
     // The kubelet expands at its next sync of the pod, which any change of the pod brings forward.
     await resized.kubectl('annotate', 'pod', resized.pod, 'resized=true');
     await until('the larger file system', async () => (await getPvc('.status.capacity.storage')) === '3Gi');

@@ -58,6 +58,7 @@ export async function listComposeImages(composeFile: string): Promise<Image[]> {
       '/usr/local/bin/temporal': await partPath('temporal'),
       '/usr/local/bin/temporal-server': join(built, 'server'),
       '/usr/local/bin/temporal-sql-tool': join(built, 'sql'),
+      '/etc/passwd': labSource('temporal-passwd'),
       '/etc/temporal': await partPath('temporal-server-files'),
       '/etc/temporal/entrypoint.sh': labSource('temporal-entrypoint.sh'),
     },
