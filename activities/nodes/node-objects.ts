@@ -1,5 +1,5 @@
 import { type Kind, kinds } from '../kubernetes/kinds.ts';
-import type { Condition, Pod, Taint } from '../kubernetes/objects.ts';
+import type { Condition, Taint } from '../kubernetes/objects.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
 
 export interface Node extends KubernetesObject {
@@ -16,13 +16,6 @@ export interface Node extends KubernetesObject {
 
 export interface Lease extends KubernetesObject {
   readonly spec?: { readonly renewTime?: string };
-}
-
-/** A pod with what says why it does not run. */
-export interface WaitingPod extends Pod {
-  readonly status?: Pod['status'] & {
-    readonly containerStatuses?: readonly { readonly state?: { readonly waiting?: { readonly reason?: string } } }[];
-  };
 }
 
 const clusterKind = (apiVersion: string, kind: string, plural: string): Kind => ({

@@ -1,6 +1,6 @@
 import { grouped } from '../../contracts/grouped.ts';
+import type { Pod } from '../kubernetes/objects.ts';
 import type { PendingCause, PendingPods } from './contract.ts';
-import type { WaitingPod } from './node-objects.ts';
 
 /** Phrases of the scheduler, most specific first: a message names a reason for every node. */
 const phrases: readonly (readonly [RegExp, PendingCause])[] = [
@@ -14,7 +14,7 @@ const phrases: readonly (readonly [RegExp, PendingCause])[] = [
 export const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName']);
 
 /** Pods that wait, by cause; the most frequent cause first. Pure. */
-export function sortPending(pods: readonly WaitingPod[]): readonly PendingPods[] {
+export function sortPending(pods: readonly Pod[]): readonly PendingPods[] {
   const pending = pods.filter(
     ({ status, metadata }) => status?.phase === 'Pending' && metadata.deletionTimestamp === undefined,
   );
@@ -30,7 +30,7 @@ export function sortPending(pods: readonly WaitingPod[]): readonly PendingPods[]
 }
 
 /** Null for a pod that is merely starting. */
-function causeOf({ status }: WaitingPod): PendingCause | null {
+function causeOf({ status }: Pod): PendingCause | null {
   const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status === 'False') {
     const message = scheduled.message ?? '';

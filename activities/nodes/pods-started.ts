@@ -1,10 +1,11 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/kinds.ts';
+import type { Pod } from '../kubernetes/objects.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import type { Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
 import type { WaitPodsStartedInput } from './contract.ts';
-import { isReady, type Node, type WaitingPod } from './node-objects.ts';
+import { isReady, type Node } from './node-objects.ts';
 import { imageReasons } from './pending-pods.ts';
 
 /**
@@ -16,7 +17,7 @@ export async function waitPodsStarted(port: KubernetesPort, input: WaitPodsStart
   const look = async () => {
     const [nodes, pods] = await Promise.all([
       port.list<Node>(kinds.node, {}, pace.signal()),
-      port.list<WaitingPod>(kinds.pod, {}, pace.signal()),
+      port.list<Pod>(kinds.pod, {}, pace.signal()),
     ]);
     const living = new Set(nodes.filter(isReady).map(({ metadata }) => metadata.name));
     const starting = pods.filter((pod) => living.has(pod.spec.nodeName ?? '') && isStarting(pod)).length;
@@ -31,7 +32,7 @@ export async function waitPodsStarted(port: KubernetesPort, input: WaitPodsStart
   }
 }
 
-function isStarting({ status, metadata }: WaitingPod): boolean {
+function isStarting({ status, metadata }: Pod): boolean {
   if (status?.phase !== 'Pending' || metadata.deletionTimestamp !== undefined) return false;
   return !status.containerStatuses?.some(({ state }) => imageReasons.has(state?.waiting?.reason ?? ''));
 }

@@ -1,7 +1,7 @@
 import { grouped } from '../../contracts/grouped.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { kinds } from '../kubernetes/kinds.ts';
-import type { VolumeAttachment } from '../kubernetes/objects.ts';
+import type { Pod, VolumeAttachment } from '../kubernetes/objects.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import type { NodesView, NodeView } from './contract.ts';
 import {
@@ -13,7 +13,6 @@ import {
   nodeKinds,
   readyCondition,
   troublesOf,
-  type WaitingPod,
 } from './node-objects.ts';
 import { sortPending } from './pending-pods.ts';
 import { controllerOf } from './pods-of-nodes.ts';
@@ -38,7 +37,7 @@ export async function readNodes(
   const [nodes, leases, pods, attachments, others] = await Promise.all([
     port.list<Node>(nodeKinds.node, {}, signal),
     port.list<Lease>(nodeKinds.lease, { namespace: leaseNamespace }, signal),
-    port.list<WaitingPod>(kinds.pod, {}, signal),
+    port.list<Pod>(kinds.pod, {}, signal),
     port.list<VolumeAttachment>(kinds.attachment, {}, signal),
     findRepairers(port, signal),
   ]);

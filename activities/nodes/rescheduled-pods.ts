@@ -2,12 +2,13 @@ import { grouped } from '../../contracts/grouped.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/kinds.ts';
-import type { Workload } from '../kubernetes/objects.ts';
+import type { Pod, Workload } from '../kubernetes/objects.ts';
+import { describePodState } from '../kubernetes/pod-state.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import type { Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
 import type { DisplacedWorkload, RescheduledNode, WaitPodsRescheduledInput, WorkloadStatus } from './contract.ts';
-import { isReady, type Node, type WaitingPod } from './node-objects.ts';
+import { isReady, type Node } from './node-objects.ts';
 import { createControllerFinder, formatController, isPinned } from './node-workloads.ts';
 import { controllerOf } from './pods-of-nodes.ts';
 
@@ -17,7 +18,7 @@ const maxMessageLength = 200;
 interface ClusterState {
   readonly readyNodes: ReadonlySet<string>;
   /** Both maps are keyed by `formatController`. */
-  readonly pods: ReadonlyMap<string, readonly WaitingPod[]>;
+  readonly pods: ReadonlyMap<string, readonly Pod[]>;
   readonly controllers: ReadonlyMap<string, Workload>;
 }
 
@@ -66,7 +67,7 @@ export async function waitPodsRescheduled(
 async function readClusterState(port: KubernetesPort, signal: AbortSignal): Promise<ClusterState> {
   const [nodes, pods, replicaSets, deployments, statefulSets] = await Promise.all([
     port.list<Node>(kinds.node, {}, signal),
-    port.list<WaitingPod>(kinds.pod, {}, signal),
+    port.list<Pod>(kinds.pod, {}, signal),
     port.list<Workload>(kinds.replicaSet, {}, signal),
     port.list<Workload>(kinds.deployment, {}, signal),
     port.list<Workload>(kinds.statefulSet, {}, signal),
@@ -93,7 +94,7 @@ function checkWorkload(workload: DisplacedWorkload, since: number, state: Cluste
   const title = formatController(workload);
   const { wanted, pods } = findReplacements(workload, since, state);
   if (wanted === 0) return { state: 'available', detail: `${title}: deleted or scaled down, no replacement is needed` };
-  const isOnReadyNode = ({ spec }: WaitingPod): boolean => state.readyNodes.has(spec.nodeName ?? '');
+  const isOnReadyNode = ({ spec }: Pod): boolean => state.readyNodes.has(spec.nodeName ?? '');
   // A pod on a dead node can keep a stale Ready condition, so the node must be Ready too.
   const ready = pods.filter((pod) => hasSucceeded(pod) || (isPodReady(pod) && isOnReadyNode(pod)));
   if (ready.length >= wanted) {
@@ -117,7 +118,7 @@ function findReplacements(
   workload: DisplacedWorkload,
   since: number,
   state: ClusterState,
-): { readonly wanted: number; readonly pods: readonly WaitingPod[] } {
+): { readonly wanted: number; readonly pods: readonly Pod[] } {
   const key = formatController(workload);
   const pods = state.pods.get(key) ?? [];
   const controller = state.controllers.get(key);
@@ -133,29 +134,29 @@ function findReplacements(
       return { wanted: replicas, pods: pods.filter((pod) => !hasSucceeded(pod)) };
     default: {
       // Jobs and operators have no common replica count: expect one new pod for each displaced pod.
-      const isReplacement = ({ metadata }: WaitingPod): boolean =>
+      const isReplacement = ({ metadata }: Pod): boolean =>
         workload.pods.includes(metadata.name) || Date.parse(metadata.creationTimestamp ?? '') >= since;
       return { wanted: workload.pods.length, pods: pods.filter(isReplacement) };
     }
   }
 }
 
-function isPodReady({ metadata, status }: WaitingPod): boolean {
+function isPodReady({ metadata, status }: Pod): boolean {
   const ready = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True');
   return ready === true && metadata.deletionTimestamp === undefined;
 }
 
 /** Only a Job's pod is done when it exits; any other controller must run a new one. */
-function hasSucceeded(pod: WaitingPod): boolean {
+function hasSucceeded(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' && controllerOf(pod)?.kind === 'Job';
 }
 
-function describeUnreadyPod({ metadata, spec, status }: WaitingPod): string {
+function describeUnreadyPod(pod: Pod): string {
+  const { metadata, spec, status } = pod;
   if (metadata.deletionTimestamp !== undefined) return `${metadata.name} is Terminating on ${spec.nodeName}`;
   if (spec.nodeName === undefined) {
     const message = status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
     return `${metadata.name} is not scheduled${message ? `: ${vendorWords(message, maxMessageLength)}` : ''}`;
   }
-  const reason = status?.containerStatuses?.find(({ state }) => state?.waiting?.reason)?.state?.waiting?.reason;
-  return `${metadata.name} is not Ready on ${spec.nodeName}${reason ? `: ${vendorWords(reason, maxMessageLength)}` : ''}`;
+  return `${metadata.name} is not Ready on ${spec.nodeName}: ${vendorWords(describePodState(pod), maxMessageLength)}`;
 }

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { Workload } from '../../../activities/kubernetes/objects.ts';
-import { type Lease, type Node, nodeKinds, type WaitingPod } from '../../../activities/nodes/node-objects.ts';
+import type { Pod, Workload } from '../../../activities/kubernetes/objects.ts';
+import { type Lease, type Node, nodeKinds } from '../../../activities/nodes/node-objects.ts';
 import { waitPodsStarted } from '../../../activities/nodes/pods-started.ts';
 import { readNodes } from '../../../activities/nodes/read-nodes.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
@@ -19,7 +19,7 @@ function addNode(name: string, ready: 'True' | 'Unknown', labels: Readonly<Recor
 }
 
 function addPod(name: string, nodeName: string, phase: string, reason?: string): void {
-  api.add<WaitingPod>(kinds.pod, {
+  api.add<Pod>(kinds.pod, {
     metadata: { name, namespace: 'apps' },
     spec: { nodeName },
     status: { phase, ...(reason && { containerStatuses: [{ state: { waiting: { reason } } }] }) },
