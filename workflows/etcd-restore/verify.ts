@@ -6,9 +6,9 @@ import { reading } from '../recovery/retries.ts';
 import type { Check, ScenarioContext } from '../recovery/scenario.ts';
 import { apiChecks } from './api-checks.ts';
 import { judgeAgreement, judgeApiServers, judgeOldData, judgeSigningKey } from './judge-restored.ts';
+import { kubeletChecks } from './kubelets.ts';
 import { releasingAgents } from './release-agents.ts';
 import { replacedHealthy } from './replace-members/steps.ts';
-import { kubeletChecks } from './restore-all/kubelets.ts';
 import { rewound } from './restore-all/rewound.ts';
 import { restoredHealthy } from './restore-all/steps.ts';
 import { veleroChecks } from './velero/steps.ts';
@@ -32,7 +32,7 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
     ...(work.remedy === 'restore-all' ? [tokens(work, key), ...rewound(work, context)] : []),
     ...apiChecks(work, memory, context, key),
     ...namedData(work, context),
-    ...(work.remedy === 'restore-all' ? kubeletChecks(work, context) : []),
+    ...kubeletChecks(work, context),
   ]);
 }
 

@@ -1,17 +1,17 @@
 import { CancellationScope, isCancellation, patched } from '@temporalio/workflow';
-import type { Judgement } from '../../../contracts/recovery/evidence.ts';
-import { orNull } from '../../etcd/on-host.ts';
-import { deleteKubeletProbes, limits, probeKubelets } from '../../etcd/proxies.ts';
-import { failureFacts } from '../../recovery/failure.ts';
-import type { Check, ScenarioContext } from '../../recovery/scenario.ts';
-import { judgeKubelets, judgeProbeFailure } from '../judge-restored.ts';
-import type { SnapshotWork } from '../work.ts';
+import type { Judgement } from '../../contracts/recovery/evidence.ts';
+import { orNull } from '../etcd/on-host.ts';
+import { deleteKubeletProbes, limits, probeKubelets } from '../etcd/proxies.ts';
+import { failureFacts } from '../recovery/failure.ts';
+import type { Check, ScenarioContext } from '../recovery/scenario.ts';
+import { judgeKubelets, judgeProbeFailure } from './judge-restored.ts';
+import type { HostsWork } from './work.ts';
 
-/** The kubelet of every Ready node acts on a pod that was created after the restore. The probe pods are deleted however the check ends. */
-export function kubeletChecks(
-  { cluster }: SnapshotWork,
-  { recoveryId, workflowId }: ScenarioContext,
-): readonly Check[] {
+/**
+ * The kubelet of every Ready node acts on a pod that was created after the recovery. After a member replacement too: the kubelet of that
+ * host lost its API server, and can take over a minute to reconnect. The probe pods are deleted however the check ends.
+ */
+export function kubeletChecks({ cluster }: HostsWork, { recoveryId, workflowId }: ScenarioContext): readonly Check[] {
   if (!patched('etcd-restore-kubelet-probes')) return [];
   const about = { claim: 'ready', target: `the kubelets of ${cluster}`, source: 'POST, LIST pods' } as const;
   const probe = async (): Promise<Judgement> => {
