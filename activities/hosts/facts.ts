@@ -33,16 +33,12 @@ export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<H
     ...doubts.map((name) => doubtAbout(host, name)),
   ].filter((problem) => problem !== null);
   const apiServer = findManifest(host, 'kube-apiserver')?.pod;
-  const fileOf = (flag: string): string | undefined => {
-    const named = apiServer?.flags[flag];
-    return named && (onHost(apiServer?.mounts ?? [], named) ?? named);
-  };
   return {
     host: host.settings.host,
     pods,
     etcd,
     kubernetesVersion: apiServer === undefined ? null : versionOfImage(apiServer.image),
-    encryptionKeys: encryptionKeys(fileOf('encryption-provider-config'), problems),
+    encryptionKeys: encryptionKeys(findEncryptionConfiguration(host), problems),
     serviceAccountKey: digestOf(join(host.settings.pki, 'sa.pub')),
     certificates: readCertificates(host, Date.now()),
     ...(host.settings.daemonSet !== undefined && { agentDaemonSet: host.settings.daemonSet }),
@@ -114,6 +110,13 @@ export async function strangeData(
   if (owner === null) return `etcd answers, and its log in ${folder} cannot be read`;
   if (owner.memberId === status.memberId && owner.clusterId === status.clusterId) return null;
   return `etcd answers as member ${status.memberId}, and the log in ${folder} is of member ${owner.memberId}: it runs on other data`;
+}
+
+/** The path on the host of the file that the API server's manifest names. */
+export function findEncryptionConfiguration(host: Host): string | undefined {
+  const apiServer = findManifest(host, 'kube-apiserver')?.pod;
+  const named = apiServer?.flags['encryption-provider-config'];
+  return named && (onHost(apiServer?.mounts ?? [], named) ?? named);
 }
 
 function encryptionKeys(file: string | undefined, problems: string[]): string[] {

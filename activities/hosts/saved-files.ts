@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, normalize } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { KeyRing } from '../../config/keys/key-ring.ts';
 import { seal, unsealed } from '../../config/keys/sealed-document.ts';
@@ -9,6 +9,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { S3Region } from '../s3/port.ts';
 import { longestUnpacked, unpack } from '../unpack.ts';
 import type { SavedHostFiles } from './contract.ts';
+import { findEncryptionConfiguration } from './facts.ts';
 import type { Host } from './host.ts';
 
 interface SavedFile {
@@ -19,7 +20,7 @@ interface SavedFile {
 }
 
 /**
- * Certificates, keys and manifests of the host, sealed with the codec key (AES-256-GCM), in the bucket of the artefacts. Without
+ * Certificates, keys, manifests and the EncryptionConfiguration of the host, sealed with the codec key (AES-256-GCM), in the bucket of the artefacts. Without
  * such a key private keys and the EncryptionConfiguration stay on the host, and the answer says so.
  */
 export async function saveHostFiles(
@@ -29,11 +30,17 @@ export async function saveHostFiles(
   input: RecoveryIdentity & { readonly region: string; readonly bucket: string },
 ): Promise<SavedHostFiles> {
   const { cluster, host: name, manifests, parked, pki } = host.settings;
-  const files = [
+  const encryption = sealing === null ? undefined : findEncryptionConfiguration(host);
+  const paths = new Set([
     ...filesBelow(manifests),
     ...filesBelow(parked),
     ...filesBelow(pki).filter((path) => sealing !== null || isPublic(path)),
-  ].map((path): SavedFile => ({ path, mode: 0o600, content: readFileSync(path).toString('base64') }));
+    // The plan reports a file that is named and missing.
+    ...(encryption && existsSync(encryption) ? [normalize(encryption)] : []),
+  ]);
+  const files = [...paths].map(
+    (path): SavedFile => ({ path, mode: 0o600, content: readFileSync(path).toString('base64') }),
+  );
   const packed = gzipSync(JSON.stringify({ version: 1, host: name, files }));
   const key = `hosts/${cluster}/${name}/${input.recoveryId}.json`;
   const document = sealing === null ? { version: 1, packed: packed.toString('base64') } : seal(sealing, key, packed);

@@ -170,6 +170,16 @@ describe('the files of a host are saved', () => {
     expect(files[here.at('parked/old.yaml')]?.toString()).toBe('manifest');
   });
 
+  it('with the EncryptionConfiguration wherever it is, but only encrypted', async () => {
+    here.write('manifests/api.yaml', apiServer(['--encryption-provider-config=/conf/keys.yaml']));
+    here.write('conf/keys.yaml', 'encryption keys');
+    const store = new FakeS3Region();
+    await save(store, ring);
+    const files = unseal(ring, key, JSON.parse(store.objects.get(`artefacts/${key}`)?.body ?? ''));
+    expect(files[here.at('conf/keys.yaml')]?.toString()).toBe('encryption keys');
+    expect(await save(new FakeS3Region(), null)).toMatchObject({ files: 4, withPrivateKeys: false });
+  });
+
   it('without a private key where nothing can seal it', async () => {
     expect(await save(new FakeS3Region(), null)).toMatchObject({ files: 3, withPrivateKeys: false });
   });
