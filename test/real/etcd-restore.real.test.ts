@@ -128,7 +128,7 @@ describe('with agents under the systemd unit', () => {
     expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toMatchObject([
       { outcome: 'unknown', source: 'the old data' },
     ]);
-    expect(result.status).toBe('partial');
+    expect(result?.status).toBe('partial');
     await expectData('older');
   });
 
