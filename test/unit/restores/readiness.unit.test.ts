@@ -63,7 +63,7 @@ describe('how a workload is', () => {
       { spec: {}, status: { phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'True' }] } },
       'missing: it is Pending and not ready',
     ],
-    ['pods', { spec: {} }, 'missing: it is new and not ready'],
+    ['pods', { spec: {} }, 'missing: it is Unknown and not ready'],
     ['pods', null, 'idle: absent'],
   ])('%s %j is %s', (resource, object, expected) => {
     const found =
