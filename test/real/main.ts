@@ -6,7 +6,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { linkSync, mkdirSync, rmSync } from 'node:fs';
+import { linkSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot, silenceSdkNotice } from '../../sandbox/environment.ts';
 import type { PartName } from '../../sandbox/parts/catalogue.ts';
@@ -17,6 +17,7 @@ import { processTree, signal } from '../../sandbox/processes/process-tree.ts';
 import { createLabCgroups, removeCgroups } from './lab/cgroups.ts';
 import { lab, labCache, labSource, partPath, report } from './lab/layout.ts';
 import { buildProduct, productDirectory } from './lab/product.ts';
+import { run } from './lab/run.ts';
 
 /** The lab has no network, so all are fetched first. The lists are worked through side by side. */
 const parts: readonly (readonly PartName[])[] = [
@@ -38,7 +39,8 @@ function findUnmetRequirement(): string | undefined {
 async function cleanUp(): Promise<void> {
   for (const row of processTree(listProcesses(), process.pid)) if (row.pid !== process.pid) signal(row, 'SIGKILL');
   await removeCgroups();
-  rmSync(lab.dir, { recursive: true, force: true, maxRetries: 10 });
+  // Several times faster than Node's rmSync. In its own session, so that a second Ctrl-C does not reach it.
+  await run(['setsid', '--wait', 'rm', '-rf', '--one-file-system', lab.dir]);
 }
 
 async function runInLab(command: readonly string[]): Promise<number> {
@@ -92,6 +94,7 @@ const exitCode = await withLock(join(labCache, 'lock'), onWait, async () => {
   const interrupted = new Promise<number>((resolve) => {
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => resolve(130));
   });
+  void interrupted.then(() => report('interrupted; cleaning up'));
   await cleanUp();
   try {
     return await Promise.race([runTests(process.argv.slice(2)), interrupted]);
