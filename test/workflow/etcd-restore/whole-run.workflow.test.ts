@@ -8,6 +8,12 @@ import { etcdOf, hostOf, names, record } from '../../unit/etcd/members-world.ts'
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { onCluster } from './on-cluster.ts';
 
+const noNodes = { count: 0, names: [] };
+const kubelets = {
+  probeKubelets: async () => ({ responded: 3, silent: noNodes, notReady: noNodes }),
+  deleteKubeletProbes: async () => 3,
+};
+
 it('members join one after another, and clients of etcd start on their hosts when no broken one is left', async () => {
   const done: string[] = [];
   const note = (what: string) => {
@@ -21,7 +27,12 @@ it('members join one after another, and clients of etcd start on their hosts whe
   const targets = ['a canary', 'every kind', 'the Secrets of every namespace'];
   const checkClusterApi = async () =>
     targets.map((target) => ({ target, outcome: 'proved' as const, detail: 'seen', source: 'GET' }));
-  const end = await onCluster(`joining-${randomUUID()}`, { checkClusterApi }, async (handle, startAgent) => {
+  const probeKubelets = async () => {
+    note('probe the kubelets');
+    return kubelets.probeKubelets();
+  };
+  const ofWorker = { ...kubelets, probeKubelets, checkClusterApi };
+  const end = await onCluster(`joining-${randomUUID()}`, ofWorker, async (handle, startAgent) => {
     for (const name of names) {
       await startAgent(name, {
         readEtcdCluster: async () => seen(),
@@ -47,6 +58,7 @@ it('members join one after another, and clients of etcd start on their hosts whe
     'promote three',
     'start two',
     'start three',
+    'probe the kubelets',
   ]);
 });
 
@@ -74,12 +86,10 @@ function rewinding(cluster: string, found: () => typeof record): Partial<HostAct
   };
 }
 
-const noNodes = { count: 0, names: [] };
 const worker = {
   makeRestoreToken: async () => ({ tokenKey: 't', tokenDigest: 't' }),
   readCloudRewind: async () => [],
-  probeKubelets: async () => ({ responded: 3, silent: noNodes, notReady: noNodes }),
-  deleteKubeletProbes: async () => 3,
+  ...kubelets,
   checkClusterApi: async () =>
     ['a canary', 'every kind', 'the Secrets of every namespace', 'tokens from before', 'watchers from before'].map(
       (target) => ({ target, outcome: 'proved' as const, detail: 'seen', source: 'GET' }),
