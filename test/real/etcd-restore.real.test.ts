@@ -115,7 +115,17 @@ describe('with agents under the systemd unit', () => {
     await expectRestored(await recover('etcd-restore'), 'live');
   });
 
-  test('a member whose data directory was deleted is replaced, and its agent can restart', async () => {
+  test('an agent starts while the data directory is missing', async () => {
+    await third.sh('mv /var/lib/etcd /var/lib/etcd.aside; systemctl restart rekindle-agent');
+    try {
+      const invocation = await third.sh('systemctl show --property=InvocationID --value rekindle-agent');
+      await expect.poll(() => third.sh(`journalctl _SYSTEMD_INVOCATION_ID=${invocation}`)).toContain('agent ready');
+    } finally {
+      await third.sh('mv -T /var/lib/etcd.aside /var/lib/etcd');
+    }
+  });
+
+  test('a member whose data directory was deleted is replaced', async () => {
     await second.sh('rm -rf /var/lib/etcd');
     await stopEtcd(second);
     await expectRestored(await recover('etcd-restore'), 'live');
