@@ -161,6 +161,8 @@ describe('with agents under the systemd unit', () => {
       third.sh('systemctl kill --signal=CONT rekindle-agent'),
     );
     expect((await restore).result).toMatchObject({ status: 'cancelled', left: [] });
+    // The rollback restores the manifests and does not wait for the API servers.
+    await expect.poll(getMarker).toBe('live');
     await expectData('live');
   });
 
