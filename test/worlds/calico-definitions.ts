@@ -1,7 +1,7 @@
 /** Calico's policies as its own manifests define them (`crd.projectcalico.org/v1`), with a specification of any shape. */
 import type { Kind } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { defineKinds, removeKinds } from './restores/defined-kinds.ts';
+import { defineKinds } from './restores/defined-kinds.ts';
 
 const apiVersion = 'crd.projectcalico.org/v1';
 
@@ -12,6 +12,3 @@ export const calicoKinds = {
 
 /** Returns once both kinds are served. */
 export const defineCalico = (port: KubernetesPort) => defineKinds(port, calicoKinds);
-
-/** Their objects go with them. */
-export const removeCalico = (port: KubernetesPort) => removeKinds(port, calicoKinds);

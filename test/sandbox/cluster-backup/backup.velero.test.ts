@@ -12,7 +12,7 @@ import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import type { ClusterBackups } from '../../../workflows/backups/contract.ts';
 import { workflowId, workflowType } from '../../../workflows/cluster-backup/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { defineKinds, removeKinds } from '../../worlds/restores/defined-kinds.ts';
+import { defineKinds, removeKindsAndRestartVelero } from '../../worlds/restores/defined-kinds.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { backupsOf, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
@@ -172,6 +172,6 @@ it('restore points of Kasten K10 are listed beside the others, as its API shows 
       }),
     );
   } finally {
-    await removeKinds(port, kastenKinds);
+    await removeKindsAndRestartVelero(sandbox, port, kastenKinds);
   }
 });

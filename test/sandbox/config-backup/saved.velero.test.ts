@@ -12,8 +12,9 @@ import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { ageIdentityPath } from '../../../sandbox/age-identity.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { type ConfigBackupInput, workflowId, workflowType } from '../../../workflows/config-backup/contract.ts';
-import { defineCalico, removeCalico } from '../../worlds/calico-definitions.ts';
+import { calicoKinds, defineCalico } from '../../worlds/calico-definitions.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { removeKindsAndRestartVelero } from '../../worlds/restores/defined-kinds.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { sandboxS3 } from '../../worlds/sandbox-s3.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -61,7 +62,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await ground?.close();
   await uproot(port, everyKindName);
-  await removeCalico(port);
+  await removeKindsAndRestartVelero(sandbox, port, calicoKinds);
   await port.remove(roleKind, role);
   await port.remove(bindingKind, role);
   await port.remove(secretKind, secret);
