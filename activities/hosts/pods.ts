@@ -18,6 +18,8 @@ import { findUnwritable } from './writable.ts';
 
 /** A member that is ready answers within milliseconds; one that is not keeps the question until it is. */
 const answerMs = 5_000;
+/** The kubelet rereads its manifests at least every 20 s. */
+const lateRestartMs = 25_000;
 
 /** The addresses of a pod whose manifest is parked, all closed at this moment; else what speaks against it. */
 async function closedPorts({ settings }: Host, name: StaticPodName, manifest: FoundManifest | null) {
@@ -53,11 +55,20 @@ async function proofsOf(host: Host, names: readonly StaticPodName[], pace: Pace)
   return proofs;
 }
 
-/** Throws `not-proved-stopped` unless each pod is proved stopped at this very moment. */
+/**
+ * Throws `not-proved-stopped` unless each pod is proved stopped when it returns. A kubelet that has not yet noticed the parked manifest
+ * can restart a crash-looping container once more, and then stops it; that is waited for.
+ */
 export async function proveStopped(host: Host, names: readonly StaticPodName[], pace: Pace): Promise<StopProof[]> {
-  const proofs = await proofsOf(host, names, pace);
-  if (typeof proofs === 'string') throw new RekindleError('not-proved-stopped', proofs);
-  return proofs;
+  const isParked = names.every((name) => findManifest(host, name)?.place === 'parked');
+  const deadline = pace.now() + (isParked ? lateRestartMs : 0);
+  // Not `pollHost`: a runtime that does not answer must fail as `unavailable`, which is retried.
+  for (;;) {
+    const proofs = await proofsOf(host, names, pace);
+    if (typeof proofs !== 'string') return proofs;
+    if (pace.now() >= deadline) throw new RekindleError('not-proved-stopped', proofs);
+    await pace.sleep(1_000);
+  }
 }
 
 /**

@@ -37,6 +37,14 @@ describe('the proof that etcd does not run', () => {
     await expect(proof()).rejects.toMatchObject({ code: 'not-proved-stopped' });
   });
 
+  it('waits for a container that the kubelet restarted just after the manifest was parked', async () => {
+    parked();
+    setRuntime(here, [containerOf('etcd', 'RUNNING')]);
+    const pace = new TestPace();
+    pace.onSleep = () => setRuntime(here, [containerOf('etcd', 'EXITED')]);
+    expect(await proveStopped(here.host, ['etcd'], pace)).toMatchObject([{ pod: 'etcd' }]);
+  });
+
   it('is not given by a manifest that is in place, names no port, or is not there', async () => {
     await expect(proof()).rejects.toThrow('the manifest of etcd is in place');
     parked(etcdManifest(here, { flags: { 'listen-client-urls': '' } }));
