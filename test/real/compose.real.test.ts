@@ -8,11 +8,13 @@ import { repositoryRoot } from '../../sandbox/environment.ts';
 import { dockerUnits, Host } from './lab/host.ts';
 import { writeImageArchive } from './lab/image-archive.ts';
 import { listComposeImages } from './lab/images.ts';
-import { awsEnvironment, cluster, gateway, lab } from './lab/layout.ts';
+import { awsEnvironment, gateway, lab } from './lab/layout.ts';
 import { productImage } from './lab/product.ts';
 import { apiTokensFile, describeInventory, workerKubeconfig } from './lab/rekindle.ts';
 
 const host = new Host('docker', 4);
+/** Not the lab's cluster: the worker would take over that cluster's restores from their checkpoints in the bucket. */
+const cluster = 'dr';
 const home = '/etc/rekindle';
 const user = '1000:1000';
 const composeFile = readFileSync(join(repositoryRoot, 'docker-compose.yml'), 'utf8');
@@ -21,7 +23,7 @@ const composeFile = readFileSync(join(repositoryRoot, 'docker-compose.yml'), 'ut
 const { clusters, ...settings } = describeInventory();
 const inventory = {
   ...settings,
-  clusters: { [cluster]: { ...clusters[cluster], kind: 'eks', controlPlane: undefined } },
+  clusters: { [cluster]: { ...clusters.prod, kind: 'eks', controlPlane: undefined } },
 };
 
 const compose = (...args: string[]) =>

@@ -82,7 +82,7 @@ export async function recover(scenario: string, input: object = {}): Promise<Rep
   const start = ['start', scenario, '--cluster', cluster, '--input', JSON.stringify(input)];
   const output = await rekindle([...start, '--wait', '--timeout=8m', '-o', 'json'], { exitCodes: [0, 2, 3, 4, 5, 6] });
   const { workflowId, report } = JSON.parse(output) as { workflowId: string; report?: Report | null };
-  if (report) return report;
+  if (report?.result) return report;
   const state = await rekindle(['show', workflowId]);
   await rekindle(['cancel', workflowId]);
   await rekindle(['watch', workflowId, '--timeout=3m'], { exitCodes: [3, 4, 6] });
