@@ -4,7 +4,7 @@
  * Everything runs in one set of new network, mount and PID namespaces. When their first process exits or is killed, the kernel
  * removes every process, mount, network link and loop device of the run; this program then removes the cgroups and the files.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { linkSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,6 @@ import { processTree, signal } from '../../sandbox/processes/process-tree.ts';
 import { createLabCgroups, removeCgroups } from './lab/cgroups.ts';
 import { lab, labCache, labSource, partPath, report } from './lab/layout.ts';
 import { buildProduct, productDirectory } from './lab/product.ts';
-import { run } from './lab/run.ts';
 
 /** The lab has no network, so all are fetched first. The lists are worked through side by side. */
 const parts: readonly (readonly PartName[])[] = [
@@ -36,11 +35,17 @@ function findUnmetRequirement(): string | undefined {
   return undefined;
 }
 
-async function cleanUp(): Promise<void> {
+function killChildren(): void {
   for (const row of processTree(listProcesses(), process.pid)) if (row.pid !== process.pid) signal(row, 'SIGKILL');
+}
+
+async function cleanUp(): Promise<void> {
+  killChildren();
   await removeCgroups();
+  // An interrupted build may have started further commands. From here on nothing is awaited, so it cannot write again.
+  killChildren();
   // Several times faster than Node's rmSync. In its own session, so that a second Ctrl-C does not reach it.
-  await run(['setsid', '--wait', 'rm', '-rf', '--one-file-system', lab.dir]);
+  execFileSync('setsid', ['--wait', 'rm', '-rf', '--one-file-system', lab.dir]);
 }
 
 async function runInLab(command: readonly string[]): Promise<number> {
