@@ -13,8 +13,11 @@ import { expectRecovered } from './lab/reports.ts';
 
 const [first, second, third] = hosts;
 
+/** By signal, in the host's PID namespace: `crictl stop` gives up after 2 s, which a busy runtime can exceed. */
 async function stopEtcd(host: Host) {
-  await host.sh('crictl ps --quiet --name "^etcd$" | xargs --no-run-if-empty crictl stop --timeout 0');
+  await host.sh(
+    'for pid in $(pgrep --exact etcd); do kill -KILL $pid; while [ -d /proc/$pid ]; do sleep 0.1; done; done',
+  );
 }
 
 /** The kubelet is stopped meanwhile, or it could restart etcd on half-overwritten data. */
@@ -23,8 +26,12 @@ async function corrupt(...targets: Host[]) {
   await Promise.all(
     targets.map(async (host) => {
       await host.sh('systemctl kill --signal=STOP kubelet');
-      await stopEtcd(host);
-      await host.sh(`${overwrite}; systemctl kill --signal=CONT kubelet`);
+      try {
+        await stopEtcd(host);
+        await host.sh(overwrite);
+      } finally {
+        await host.sh('systemctl kill --signal=CONT kubelet');
+      }
     }),
   );
 }
