@@ -100,6 +100,25 @@ export const accountId = rule(
   /^\d{12}$/,
 );
 
+export const eksClusterName = rule(
+  {
+    expected: 'the name of an EKS cluster: letters, digits, dashes and underscores, at most 100 characters',
+    example: 'Shop_Prod',
+    longest: 100,
+  },
+  /^[0-9A-Za-z][-_0-9A-Za-z]*$/,
+);
+
+export const roleArn = rule(
+  { expected: 'the ARN of an IAM role', example: 'arn:aws:iam::123456789012:role/rekindle-prod', longest: 2_048 },
+  /^arn:aws[-a-z]*:iam::\d{12}:role\/[\w+=,.@/-]+$/,
+);
+
+export const externalId = rule(
+  { expected: '2 to 1224 letters, digits and the characters _+=,.@:/-', example: 'rekindle-7f3a', longest: 1_224 },
+  /^[\w+=,.@:/-]{2,}$/,
+);
+
 const regionPattern = '[a-z]{2,4}(?:-[a-z]{2,12}){1,3}-\\d{1,2}';
 
 /** Also those of other partitions: `us-gov-west-1`, `cn-north-1`, `us-isob-east-1`, `eusc-de-east-1`. */

@@ -1,10 +1,14 @@
 import { Agent, type AgentOptions } from 'node:https';
+import { AssumeRoleCommand, STSClient, type STSClientConfig } from '@aws-sdk/client-sts';
+import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { loadConfig, NODE_REGION_CONFIG_FILE_OPTIONS } from '@smithy/core/config';
 import { AdaptiveRetryStrategy, DefaultRateLimiter } from '@smithy/core/retry';
 import { HttpsProxyAgent } from 'hpagent';
 import type { OutgoingProxy } from '../../config/proxy.ts';
 import { fenced } from '../attempt-fence.ts';
 import { inSpan } from '../spans.ts';
+import type { AwsCredentials, AwsRole } from './port.ts';
+import { translateAwsError } from './translate.ts';
 
 /**
  * What the SDK itself repeats. `what-failed` for calls whose repeat is harmless: reads, absolute values, client tokens. `throttled-only`
@@ -71,7 +75,7 @@ const asSpan: Middleware =
   };
 
 /** Any other command counts as a change. An attempt can abort only an upload that it started itself. */
-const unfencedCommands = /^(Describe|Get|Head|List|AbortMultipartUpload)/;
+const unfencedCommands = /^(Describe|Get|Head|List|AbortMultipartUpload|AssumeRole)/;
 
 const fenceChanges: Middleware =
   (next, { commandName = '' }) =>
@@ -104,4 +108,38 @@ export function findConfiguredRegion(): Promise<string | null> {
     },
     NODE_REGION_CONFIG_FILE_OPTIONS,
   )();
+}
+
+/** The SDK's default credential chain: environment, profile, web identity, container and instance role. */
+export function defaultCredentials(): () => Promise<AwsCredentials> {
+  return defaultProvider();
+}
+
+/** Starts a one-hour session of the role, which is the maximum when the caller is a role itself. */
+export async function assumeRole(
+  connection: STSClientConfig & { readonly region: string },
+  { roleArn, externalId }: AwsRole,
+): Promise<AwsCredentials> {
+  const sts = withMiddleware(new STSClient(connection));
+  try {
+    const command = new AssumeRoleCommand({ RoleArn: roleArn, RoleSessionName: 'rekindle', ExternalId: externalId });
+    const { AccessKeyId, SecretAccessKey, SessionToken, Expiration } = (await sts.send(command)).Credentials ?? {};
+    if (!AccessKeyId || !SecretAccessKey || !SessionToken || !Expiration)
+      throw new Error('no credentials in the reply');
+    return {
+      accessKeyId: AccessKeyId,
+      secretAccessKey: SecretAccessKey,
+      sessionToken: SessionToken,
+      expiration: Expiration,
+    };
+  } catch (error) {
+    throw translateAwsError(error, {
+      operation: 'STS AssumeRole',
+      target: roleArn,
+      region: connection.region,
+      effect: false,
+    });
+  } finally {
+    sts.destroy();
+  }
 }

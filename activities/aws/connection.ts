@@ -2,7 +2,8 @@ import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { readProxy } from '../../config/proxy.ts';
 import { fenceAgent } from '../attempt-fence.ts';
-import { proxiedAgent, type Repeats, sharedRetryStrategy } from './client.ts';
+import { assumeRole, defaultCredentials, proxiedAgent, type Repeats, sharedRetryStrategy } from './client.ts';
+import type { AwsAccess, AwsCredentials } from './port.ts';
 
 /**
  * Options of every AWS client. Addresses and credentials come by the SDK's own chain (environment, profile, web identity,
@@ -24,4 +25,22 @@ export function awsConnection(service: string, region: string, repeats: Repeats 
       httpsAgent: fenceAgent(proxy === null ? new HttpsAgent(sockets) : proxiedAgent(proxy, sockets)),
     },
   } as const;
+}
+
+/** The SDK asks for new credentials when fewer than five minutes remain. */
+const renewBeforeMs = 5 * 60_000;
+
+/** Credentials for one cluster: a session of its role, or the default chain. Concurrent callers share one AssumeRole call. */
+export function credentialsFor({ region, role }: AwsAccess): () => Promise<AwsCredentials> {
+  if (role === null) return defaultCredentials();
+  let session: AwsCredentials | null = null;
+  let pending: Promise<AwsCredentials> | null = null;
+  return async () => {
+    if (session?.expiration !== undefined && session.expiration.getTime() - Date.now() > renewBeforeMs) return session;
+    pending ??= assumeRole(awsConnection('sts', region), role).finally(() => {
+      pending = null;
+    });
+    session = await pending;
+    return session;
+  };
 }

@@ -3,12 +3,15 @@ import {
   accountId,
   autoScalingGroup,
   bucketName,
+  eksClusterName,
+  externalId,
   hostName,
   instanceId,
   label,
   line,
   objectKey,
   region,
+  roleArn,
   subdomain,
 } from '../../contracts/name-schemas.ts';
 import { ageRecipient } from './age-recipient.ts';
@@ -29,7 +32,9 @@ const hostSchema = z.strictObject({
 
 const bucketsSchema = z.strictObject({
   artefacts: bucketName.describe('Saved definitions and reports.'),
+  artefactsRegion: region.optional().describe('Region of that bucket. Default: the region of the cluster.'),
   etcd: bucketName.optional().describe('etcd snapshots.'),
+  etcdRegion: region.optional().describe('Region of that bucket. Default: the region of the cluster.'),
   etcdEncryption: z
     .enum(['kms', 'store'])
     .default('kms')
@@ -37,6 +42,7 @@ const bucketsSchema = z.strictObject({
       'Snapshots of etcd hold every Secret. `kms`: they are stored only where the bucket encrypts them with a KMS key. `store`: as the store does by itself, for those without KMS.',
     ),
   velero: bucketName.optional().describe('Velero’s backup storage location.'),
+  veleroRegion: region.optional().describe('Region of that bucket. Default: the region of the cluster.'),
   veleroPrefix: objectKey
     .optional()
     .describe('Folder of that bucket, where the storage location names one (`objectStorage.prefix`).'),
@@ -59,6 +65,10 @@ const every = {
   context: text.describe('Context of the kubeconfig.'),
   kubeconfig: path.optional().describe('Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.'),
   region: region.describe('AWS region of the cluster.'),
+  roleArn: roleArn
+    .optional()
+    .describe('IAM role that Rekindle assumes for this cluster. Default: its own credentials.'),
+  externalId: externalId.optional().describe('External ID that the trust policy of `roleArn` requires.'),
   autoScalingGroups: z
     .array(autoScalingGroup)
     .max(1_000, 'at most 1000 groups')
@@ -187,6 +197,7 @@ export const clusterSchema = z.discriminatedUnion('kind', [
   }),
   z.strictObject({
     kind: z.literal('eks'),
+    eks: z.strictObject({ name: eksClusterName.describe('Name of the cluster in EKS.') }).optional(),
     ...every,
     schedules: every.schedules.superRefine((schedules, context) => {
       if (schedules['etcd-backup'] === undefined) return;

@@ -42,8 +42,9 @@ export function identityOf(caller: Caller): Identity | undefined {
 /** One policy for each cluster, as somebody has it whose worker serves several; and that of chaos drills, where they may happen. */
 function policiesOf(role: Role): readonly (readonly Statement[])[] {
   const own = allClusters.map((cluster) => filledIn(role, cluster));
+  const ofBuckets = allClusters.map((cluster) => filledIn('orchestrator-buckets', cluster));
   const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
-  return role === 'orchestrator' ? [...own, ...fetching, filledIn('chaos-drills', drCluster)] : own;
+  return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, filledIn('chaos-drills', drCluster)] : own;
 }
 
 function filledIn(file: string, { name, veleroBucket }: ClusterTopology): readonly Statement[] {
@@ -51,6 +52,7 @@ function filledIn(file: string, { name, veleroBucket }: ClusterTopology): readon
     .replaceAll('VELERO_BUCKET', veleroBucket)
     .replaceAll('ARTEFACT_BUCKET', buckets.artefacts.name)
     .replaceAll('ETCD_BUCKET', buckets.etcd.name)
+    .replaceAll('EKS_NAME', name)
     .replaceAll('CLUSTER', name)
     .replaceAll('REGION', homeRegion)
     .replace(/\bACCOUNT\b/g, accountId);

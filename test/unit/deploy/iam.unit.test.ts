@@ -13,7 +13,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** The two workers, and the systems whose calls each of them makes. */
 const systemsOf = {
-  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3'],
+  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'aws'],
   'host-agent': ['s3'],
 } as const;
 type Role = keyof typeof systemsOf;
@@ -25,7 +25,8 @@ const chaos = 'chaos-drills';
 const fetching = 'snapshot-fetch';
 
 function statementsOf(role: Role | typeof chaos | typeof fetching): readonly Statement[] {
-  return JSON.parse(readFileSync(new URL(`deploy/iam/${role}.json`, root), 'utf8')).Statement;
+  const files = role === 'orchestrator' ? [role, 'orchestrator-buckets'] : [role];
+  return files.flatMap((file) => JSON.parse(readFileSync(new URL(`deploy/iam/${file}.json`, root), 'utf8')).Statement);
 }
 
 /** Actions of IAM that go by another name than the call, and calls that need none. */
@@ -34,6 +35,7 @@ const actionsOfCall: Readonly<Record<string, readonly string[]>> = {
   's3:GetBucketEncryption': ['s3:GetEncryptionConfiguration'],
   's3:ListObjectsV2': ['s3:ListBucket'],
   'sts:GetCallerIdentity': [],
+  'sts:AssumeRole': [],
 };
 /** Permissions that AWS checks behind a call of ours. */
 const behindTheCall: readonly string[] = [
@@ -49,6 +51,7 @@ const behindTheCall: readonly string[] = [
 ];
 const services: Readonly<Record<string, string>> = {
   ec2: 'ec2',
+  eks: 'eks',
   s3: 's3',
   sts: 'sts',
   'auto-scaling': 'autoscaling',
@@ -107,7 +110,7 @@ describe.each(roles)('the IAM policy of the %s', (role) => {
     '%s changes only what it names or what a condition marks out, and asks about everything only what knows no narrower scope',
     (_sid, { Action, Resource, Condition }) => {
       const everything = list(Resource).filter((arn) => /(^|:)\*$/.test(arn));
-      const ofOneKind = list(Resource).filter((arn) => arn.endsWith('/*') && !/CLUSTER|_BUCKET/.test(arn));
+      const ofOneKind = list(Resource).filter((arn) => arn.endsWith('/*') && !/CLUSTER|EKS_NAME|_BUCKET/.test(arn));
       const changing = list(Action).filter((action) => !action.includes(':Describe'));
       expect(everything.length > 0 ? changing : []).toEqual([]);
       expect(Condition === undefined ? ofOneKind : []).toEqual([]);
@@ -163,6 +166,6 @@ it('lets a drill break nothing but what carries the name of the drill cluster', 
   expect([...allowedTo(chaos)].filter((action) => !called.has(action))).toEqual([]);
   const bounds = statementsOf(chaos).map(({ Condition }) => Condition);
   expect(bounds.length).toBeGreaterThan(1);
-  const ofCluster = { StringEquals: { 'aws:ResourceTag/kubernetes.io/cluster/CLUSTER': 'owned' } };
+  const ofCluster = { StringEquals: { 'aws:ResourceTag/kubernetes.io/cluster/EKS_NAME': 'owned' } };
   expect(bounds).toEqual(bounds.map(() => ofCluster));
 });

@@ -1,0 +1,16 @@
+import type { Cluster } from './schema/cluster.ts';
+
+interface ClusterAccess {
+  readonly region: string;
+  readonly role: { readonly roleArn: string; readonly externalId?: string } | null;
+}
+
+/** The region and role of a cluster's AWS calls. */
+export function getAwsAccess({ region, roleArn, externalId }: Cluster): ClusterAccess {
+  return { region, role: roleArn === undefined ? null : { roleArn, ...(externalId !== undefined && { externalId }) } };
+}
+
+/** The name that AWS knows the cluster by, as in the tag `kubernetes.io/cluster/<name>`. */
+export function getAwsClusterName(inventoryName: string, cluster: Cluster): string {
+  return (cluster.kind === 'eks' ? cluster.eks?.name : undefined) ?? inventoryName;
+}
