@@ -1,5 +1,6 @@
-/** The account that every caller acts for. */
+/** The account of every cluster, unless `dr` was moved to the second one. */
 export const accountId = '123456789012';
+export const secondAccountId = '210987654321';
 /** The account that foreign snapshots are seeded for. */
 export const otherAccountId = '999988887777';
 /** The region whose calls get AWS's semantics; calls for another region go to moto as they are, except DescribeSnapshots. */

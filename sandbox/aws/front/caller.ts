@@ -1,11 +1,12 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** Who calls, and which service of which region, as the signature says. The signature itself is not checked. */
+/** Who calls, and which service of which region, as the signature says. Only STS checks a signature, that of a presigned URL. */
 export interface Caller {
   /** `ec2`, `autoscaling`, `s3`, `sts`, ...; empty when the request is not signed. */
   readonly service: string;
   readonly region: string;
   readonly accessKeyId: string;
+  readonly sessionToken?: string;
   readonly userAgent: string;
 }
 
@@ -15,5 +16,6 @@ export function readCaller(headers: IncomingHttpHeaders, query: URLSearchParams)
     headers.authorization?.match(/Credential=([^,\s]+)/)?.[1] ?? query.get('X-Amz-Credential') ?? undefined;
   const [accessKeyId = '', , region = '', service = ''] = (credential ?? '').split('/');
   const userAgent = [headers['user-agent'], headers['x-amz-user-agent']].flat().filter(Boolean).join(' ');
-  return { service, region, accessKeyId, userAgent };
+  const sessionToken = headers['x-amz-security-token']?.toString() ?? query.get('X-Amz-Security-Token');
+  return { service, region, accessKeyId, userAgent, ...(sessionToken !== null && { sessionToken }) };
 }

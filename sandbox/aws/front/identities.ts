@@ -5,11 +5,15 @@ import { repositoryRoot } from '../../environment.ts';
 import { sandboxCredentials } from '../../environment-file.ts';
 import { allClusters, type ClusterTopology, drCluster } from '../../topology.ts';
 import { accountId, buckets, homeRegion } from '../account.ts';
+import { findSession, type Session } from '../sts/roles.ts';
 import type { Caller } from './caller.ts';
-import type { Statement } from './policy.ts';
+import { isAllowed, type Statement } from './policy.ts';
 
 /** The key by which the Velero of one cluster reads the bucket of another. */
 export const readerKeyId = 'sandbox-reader';
+
+/** The key of a worker that may only assume the roles of the clusters. */
+export const assumeOnlyKeyId = 'sandbox-worker';
 
 export interface Identity {
   /** As AWS names it in a refusal. */
@@ -18,20 +22,27 @@ export interface Identity {
   readonly policies: readonly (readonly Statement[])[];
 }
 
-type Role = 'orchestrator' | 'host-agent' | 'velero-reader';
+type Role = 'orchestrator' | 'host-agent' | 'velero-reader' | 'assume-cluster-roles';
 
 /** Worker and agent share the key of the sandbox and name themselves; whoever else has a key is an administrator. */
 function roleOf({ accessKeyId, userAgent }: Caller): Role | undefined {
   if (accessKeyId === readerKeyId) return 'velero-reader';
+  if (accessKeyId === assumeOnlyKeyId) return 'assume-cluster-roles';
   if (accessKeyId !== sandboxCredentials.accessKeyId) return undefined;
   if (/(^|\s)rekindle-agent(\s|$)/.test(userAgent)) return 'host-agent';
   return /(^|\s)rekindle(\s|$)/.test(userAgent) ? 'orchestrator' : undefined;
 }
 
-const known = new Map<Role, Identity>();
+const assumeClusterRoles: readonly Statement[] = [
+  { Sid: 'AssumeClusterRoles', Effect: 'Allow', Action: 'sts:AssumeRole', Resource: 'arn:aws:iam::*:role/rekindle-*' },
+];
+
+const known = new Map<string, Identity>();
 
 /** undefined for whoever may do everything. */
 export function identityOf(caller: Caller): Identity | undefined {
+  const session = findSession(caller.accessKeyId);
+  if (session !== undefined) return identityOfSession(session);
   const role = roleOf(caller);
   if (role === undefined) return undefined;
   const identity = known.get(role) ?? { name: `rekindle/${role}`, policies: policiesOf(role) };
@@ -39,15 +50,38 @@ export function identityOf(caller: Caller): Identity | undefined {
   return identity;
 }
 
+export function getCallerAccount({ accessKeyId }: Caller): string {
+  return findSession(accessKeyId)?.role.accountId ?? accountId;
+}
+
+export function mayAssume(caller: Caller, roleArn: string): boolean {
+  const request = { action: 'sts:AssumeRole', resource: roleArn, context: {} };
+  return identityOf(caller)?.policies.some((policy) => isAllowed(policy, request)) ?? true;
+}
+
+/** The policies of one cluster, in the account of the role. */
+function identityOfSession({ role }: Session): Identity {
+  const files = ['orchestrator', 'orchestrator-buckets', 'snapshot-fetch'];
+  if (role.cluster.name === drCluster.name) files.push('chaos-drills');
+  const identity = known.get(role.arn) ?? {
+    name: role.arn,
+    policies: files.map((file) => filledIn(file, role.cluster, role.accountId)),
+  };
+  known.set(role.arn, identity);
+  return identity;
+}
+
 /** One policy for each cluster, as somebody has it whose worker serves several; and that of chaos drills, where they may happen. */
 function policiesOf(role: Role): readonly (readonly Statement[])[] {
+  if (role === 'assume-cluster-roles') return [assumeClusterRoles];
   const own = allClusters.map((cluster) => filledIn(role, cluster));
   const ofBuckets = allClusters.map((cluster) => filledIn('orchestrator-buckets', cluster));
   const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
-  return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, filledIn('chaos-drills', drCluster)] : own;
+  const rest = [filledIn('chaos-drills', drCluster), assumeClusterRoles];
+  return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest] : own;
 }
 
-function filledIn(file: string, { name, veleroBucket }: ClusterTopology): readonly Statement[] {
+function filledIn(file: string, { name, veleroBucket }: ClusterTopology, account = accountId): readonly Statement[] {
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
     .replaceAll('VELERO_BUCKET', veleroBucket)
     .replaceAll('ARTEFACT_BUCKET', buckets.artefacts.name)
@@ -55,6 +89,6 @@ function filledIn(file: string, { name, veleroBucket }: ClusterTopology): readon
     .replaceAll('EKS_NAME', name)
     .replaceAll('CLUSTER', name)
     .replaceAll('REGION', homeRegion)
-    .replace(/\bACCOUNT\b/g, accountId);
+    .replace(/\bACCOUNT\b/g, account);
   return (JSON.parse(filled) as { Statement: readonly Statement[] }).Statement;
 }

@@ -26,7 +26,7 @@ export interface JudgedCall {
 /** The refusal as AWS words it; undefined for what the caller may do. */
 export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined {
   const identity = identityOf(call.caller);
-  // Whoever is known may ask who they are.
+  // STS decides by itself: GetCallerIdentity needs no permission, and AssumeRole also depends on the trust policy.
   if (identity === undefined || call.caller.service === 'sts') return undefined;
   const denied = requestsOf(known, call).find((request) => !isAllowedTo(identity, request));
   if (denied === undefined) return undefined;

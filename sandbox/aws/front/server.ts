@@ -3,7 +3,7 @@
  * 1. who calls what is read from the signature and the body;
  * 2. the faults that strike it are chosen; latency is waited for, a failure is answered, a lost request is cut;
  * 3. what the caller has no right to is refused;
- * 4. EC2 and Auto Scaling actions that the front knows are carried out here; everything else is streamed to the emulator;
+ * 4. STS, EC2 and Auto Scaling actions that the front knows are carried out here; everything else is streamed to the emulator;
  * 5. the answer is sent, or the connection cut when the answer is to be lost;
  * 6. the call is written into the journal.
  */
@@ -15,6 +15,8 @@ import { ec2Actions } from '../ec2/actions.ts';
 import { settle } from '../ec2/lifetime.ts';
 import { describeSnapshotsIn } from '../ec2/snapshot-actions.ts';
 import { getServiceQuota } from '../quotas/vcpu-quota.ts';
+import { acceptsJson, answerSts, stsNamespace } from '../sts/actions.ts';
+import { checkSession } from '../sts/roles.ts';
 import { AwsFailure, ec2FailureXml, queryFailureXml, s3FailureXml } from '../wire/failure.ts';
 import { QueryParameters } from '../wire/query.ts';
 import { autoScalingNamespace, autoScalingReplyXml, ec2ReplyXml } from '../wire/reply.ts';
@@ -107,7 +109,8 @@ async function answer(
 function judged(world: World, call: Call): AwsFailure | undefined {
   const { body, ...rest } = call;
   try {
-    return deniedTo(world, { ...rest, ...(body !== undefined && { body: body.toString('utf8') }) });
+    const invalid = checkSession(call.caller, world.now());
+    return invalid ?? deniedTo(world, { ...rest, ...(body !== undefined && { body: body.toString('utf8') }) });
   } catch (error) {
     return asFailure(error, call.caller.service);
   }
@@ -204,6 +207,10 @@ async function carryOut(
   const loseReply = fatal?.kind === FaultKind.replyLost;
   const own = ownAction(call);
   outcome.carriedOut = true;
+  if (service === 'sts') {
+    if (loseReply) return cut(request, outcome);
+    return sendStsReply(world, call, response, outcome);
+  }
   if (service === 'servicequotas') {
     if (loseReply) return cut(request, outcome);
     return answerQuota(world, call, response, outcome);
@@ -234,6 +241,16 @@ async function runOwn(world: World, call: Call, action: Action): Promise<string>
   settle(world);
   const content = await action(world, call.parameters);
   return (call.caller.service === 'ec2' ? ec2ReplyXml : autoScalingReplyXml)(call.action, call.requestId, content);
+}
+
+function sendStsReply(world: World, call: Call, response: ServerResponse, outcome: Outcome): void {
+  try {
+    const content = answerSts(world, call, response.req);
+    outcome.status = 200;
+    send(response, 200, content, call.requestId, acceptsJson(response.req) ? 'application/json' : undefined);
+  } catch (error) {
+    sendFailure(response, call, asFailure(error, 'sts'), outcome);
+  }
 }
 
 function answerQuota(world: World, call: Call, response: ServerResponse, outcome: Outcome): void {
@@ -307,12 +324,17 @@ function sendFailure(response: ServerResponse, call: Call, failure: AwsFailure, 
     send(response, failure.status, json, call.requestId, jsonType);
     return;
   }
+  if (service === 'sts' && acceptsJson(response.req)) {
+    const json = { Error: { Code: failure.code, Message: failure.message, Type: 'Sender' }, RequestId: call.requestId };
+    send(response, failure.status, JSON.stringify(json), call.requestId, 'application/json');
+    return;
+  }
   const xml =
     service === 'ec2'
       ? ec2FailureXml(failure, call.requestId)
       : service === 's3' || service === ''
         ? s3FailureXml(failure, call.requestId)
-        : queryFailureXml(failure, call.requestId, service === 'autoscaling' ? autoScalingNamespace : '');
+        : queryFailureXml(failure, call.requestId, service === 'autoscaling' ? autoScalingNamespace : stsNamespace);
   send(response, failure.status, xml, call.requestId);
 }
 

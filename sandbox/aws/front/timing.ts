@@ -15,6 +15,8 @@ export interface Timing {
   readonly impairedBeforeUnhealthy: number;
   /** How long a group waits before it tries again to launch what could not be launched. */
   readonly launchRetry: number;
+  /** The longest life of a session from AssumeRole. */
+  readonly roleSession: number;
 }
 
 /** Short enough for a test, long enough that a caller who does not wait is caught. */
@@ -30,4 +32,5 @@ export const defaultTiming: Timing = {
   healthCheck: 3_000,
   impairedBeforeUnhealthy: 120_000,
   launchRetry: 5_000,
+  roleSession: 3_600_000,
 };

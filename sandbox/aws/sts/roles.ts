@@ -1,0 +1,82 @@
+/** The IAM roles of the sandbox and their sessions. A session is not stored: its access key names its role and its expiry. */
+import { createHmac } from 'node:crypto';
+import { sandboxCredentials } from '../../environment-file.ts';
+import { allClusters, type ClusterTopology, drCluster } from '../../topology.ts';
+import { accountId, secondAccountId } from '../account.ts';
+import type { Caller } from '../front/caller.ts';
+import { AwsFailure } from '../wire/failure.ts';
+
+/** The role of one cluster. It trusts the first account. */
+export interface ClusterRole {
+  readonly arn: string;
+  readonly name: string;
+  readonly accountId: string;
+  readonly cluster: ClusterTopology;
+  /** Required by the trust policy. */
+  readonly externalId?: string;
+}
+
+export interface Session {
+  readonly role: ClusterRole;
+  /** Milliseconds since 1970, in whole seconds. */
+  readonly expiresAt: number;
+}
+
+export function clusterRole(cluster: ClusterTopology, account: string = accountId): ClusterRole {
+  const name = `rekindle-${cluster.name}`;
+  return {
+    arn: `arn:aws:iam::${account}:role/${name}`,
+    name,
+    accountId: account,
+    cluster,
+    ...(account !== accountId && { externalId: 'sandbox-external-id' }),
+  };
+}
+
+export function listRoles(): readonly ClusterRole[] {
+  return [...allClusters.map((cluster) => clusterRole(cluster)), clusterRole(drCluster, secondAccountId)];
+}
+
+/** `ASIA<account><expiry in seconds><CLUSTER>` */
+export function sessionKeyId({ role, expiresAt }: Session): string {
+  return `ASIA${role.accountId}${expiresAt / 1000}${role.cluster.name.toUpperCase()}`;
+}
+
+/** Undefined for a long-term key. */
+export function findSession(accessKeyId: string): Session | undefined {
+  const [, account, expiry, cluster] = /^ASIA(\d{12})(\d{10})(.+)$/.exec(accessKeyId) ?? [];
+  const role = listRoles().find((one) => one.accountId === account && one.cluster.name.toUpperCase() === cluster);
+  return role && { role, expiresAt: Number(expiry) * 1000 };
+}
+
+function sign(text: string): string {
+  return createHmac('sha256', sandboxCredentials.secretAccessKey).update(text).digest('hex');
+}
+
+/** All long-term keys have the same secret. */
+export function getSecretKey(accessKeyId: string): string {
+  return findSession(accessKeyId) === undefined ? sandboxCredentials.secretAccessKey : sign(accessKeyId).slice(0, 40);
+}
+
+export function sessionToken(accessKeyId: string, sessionName: string): string {
+  return `${sessionName}/${sign(`${accessKeyId}/${sessionName}`)}`;
+}
+
+export function getSessionName({ sessionToken: token = '' }: Caller): string {
+  return token.split('/')[0] ?? '';
+}
+
+/** The error for a session that has expired or comes without its token. EC2 and S3 have their own codes. */
+export function checkSession(caller: Caller, now: number): AwsFailure | undefined {
+  const session = findSession(caller.accessKeyId);
+  if (session === undefined) return undefined;
+  const { service } = caller;
+  if (caller.sessionToken !== sessionToken(caller.accessKeyId, getSessionName(caller))) {
+    const code = service === 'ec2' ? 'AuthFailure' : service === 's3' ? 'InvalidToken' : 'InvalidClientTokenId';
+    return new AwsFailure(code, 'The security token included in the request is invalid.', 403);
+  }
+  if (session.expiresAt > now) return undefined;
+  return service === 'ec2'
+    ? new AwsFailure('RequestExpired', 'Request has expired.')
+    : new AwsFailure('ExpiredToken', 'The security token included in the request is expired', 403);
+}
