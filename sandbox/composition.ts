@@ -1,4 +1,5 @@
 /** The parts of the sandbox. Their order comes from `dependsOn`; what does not depend on each other starts side by side. */
+import { eksPart } from './aws/eks/eks-part.ts';
 import { awsFrontPart, awsSeedPart, motoPart } from './aws/parts.ts';
 import { kwokPart } from './cluster/kwok-part.ts';
 import { workerRightsPart } from './cluster/worker-rights.ts';
@@ -12,7 +13,7 @@ import { seedPart } from './seed/seed-part.ts';
 import { serversPart } from './seed/servers-part.ts';
 import { temporalPart } from './temporal/temporal-part.ts';
 import { temporalUiPart } from './temporal/ui-part.ts';
-import { type ClusterTopology, clustersOf, drCluster } from './topology.ts';
+import { type ClusterTopology, clustersOf, drCluster, isEks } from './topology.ts';
 import { veleroPart } from './velero/velero-part.ts';
 
 const awsSeed = awsSeedPart(clustersOf);
@@ -30,6 +31,7 @@ function clusterParts({ name, workloads }: ClusterTopology): readonly ManagedPar
   return [
     controlPlanePart({ name }),
     workerRightsPart(name),
+    eksPart(name),
     kwokPart(name),
     controllersPart(name),
     { ...seed, dependsOn: [...seed.dependsOn, awsSeed.name] },
@@ -39,6 +41,7 @@ function clusterParts({ name, workloads }: ClusterTopology): readonly ManagedPar
 /** What not every use needs, by the word of `up --with`, and what it brings with it: a second cluster is there to be restored into. */
 const extras: Readonly<Record<string, readonly string[]>> = {
   velero: ['velero'],
+  eks: ['eks'],
   kasten: ['kasten'],
   databases: ['databases'],
   ledger: ['ledger'],
@@ -67,6 +70,9 @@ export function chooseExtras(context: SandboxContext, names: readonly string[]):
     if (!extraNames.includes(name)) throw new Error(`no extra ${name}; there is: ${extraNames.join(', ')}`);
   }
   const wanted = names.flatMap((name) => extras[name] ?? []);
+  if (wanted.includes('eks') && !isEks(context) && context.state.fact('aws-seed.prod') !== undefined) {
+    throw new Error('--with eks changes the AWS tags of the clusters, so it needs a new REKINDLE_SANDBOX_DIR');
+  }
   context.state.update((state) => {
     state.extras = [...new Set([...(state.extras ?? []), ...wanted])];
   });

@@ -6,6 +6,8 @@ import { type HostDirectory, hostDirectory } from './hosts/host-directory.ts';
 export interface ClusterTopology {
   /** The kubeconfig context, and the name in the inventory. */
   readonly name: string;
+  /** Its name in EKS and in AWS tags after `up --with eks`. It is not a valid inventory name, so code that confuses the two fails. */
+  readonly eksName: string;
   /** Bucket of its Velero: two servers that write into one would each expire the other's backups. */
   readonly veleroBucket: string;
   /** Instances in each of its three Auto Scaling groups. */
@@ -16,6 +18,7 @@ export interface ClusterTopology {
 
 const prod: ClusterTopology = {
   name: 'prod',
+  eksName: 'Shop_Prod',
   veleroBucket: 'rekindle-velero',
   instancesPerGroup: 2,
   workloads: true,
@@ -24,6 +27,7 @@ const prod: ClusterTopology = {
 /** The cluster that is there when `prod` is lost. Small: it has one control-plane host whatever `prod` has. */
 export const drCluster: ClusterTopology = {
   name: 'dr',
+  eksName: 'Shop_DR',
   veleroBucket: 'rekindle-velero-dr',
   instancesPerGroup: 1,
   workloads: false,
@@ -42,6 +46,21 @@ export function findCluster(context: SandboxContext, name: string): ClusterTopol
   const found = clusters.find((cluster) => cluster.name === name);
   if (!found) throw new Error(`no cluster ${name} in the sandbox; there is: ${clusters.map((c) => c.name).join(', ')}`);
   return found;
+}
+
+/** Whether `up --with eks` has made the clusters EKS-shaped. */
+export function isEks(context: SandboxContext): boolean {
+  return context.state.read().extras?.includes('eks') ?? false;
+}
+
+/** The cluster's name in the EKS API and in AWS tags. */
+export function awsClusterName(context: SandboxContext, cluster: string): string {
+  return isEks(context) ? findCluster(context, cluster).eksName : cluster;
+}
+
+/** Names of the managed node groups by Auto Scaling group. The group of the third zone stays self-managed. */
+export function managedNodeGroups(context: SandboxContext, cluster: string): Readonly<Record<string, string>> {
+  return isEks(context) ? { [`${cluster}-workers-a`]: 'workers-a', [`${cluster}-workers-b`]: 'workers-b' } : {};
 }
 
 /** Control-plane hosts of a cluster, named `<cluster>-1`, `<cluster>-2`, ... One unless `up --hosts` asked for more. */

@@ -1,6 +1,7 @@
 /** The front's admin port, typed. Every method throws when the front does not answer or refuses. */
 
 import type { StatusCheck } from './ec2/instance.ts';
+import type { EksCluster, EksClusterSettings, NodeGroupSettings } from './eks/cluster.ts';
 import type { ForeignSnapshot, GenerationStatus, ReceivedNotice, ServiceMarks } from './front/admin.ts';
 import { FaultKind, type FaultRule, type StandingFaults } from './front/faults.ts';
 import type { JournalEntry, JournalQuery } from './front/journal.ts';
@@ -126,6 +127,21 @@ export class FrontAdmin {
   /** The instance ends by itself, as when its host fails. `stopping`: it hangs there. */
   endInstance(instanceId: string, state: 'stopping' | 'stopped' | 'terminated'): Promise<void> {
     return this.call('POST', `/instances/${instanceId}/end`, { state });
+  }
+
+  /** Changes the EKS cluster of that name, or creates it. */
+  setEksCluster(name: string, settings: Partial<EksClusterSettings>): Promise<EksCluster> {
+    return this.call('PUT', `/eks-clusters/${name}`, settings);
+  }
+
+  /** Changes or creates a managed node group, and gives its Auto Scaling groups EKS's tags. Null deletes it and the tags. */
+  setEksNodeGroup(cluster: string, name: string, settings: Partial<NodeGroupSettings> | null): Promise<void> {
+    return this.call('PUT', `/eks-clusters/${cluster}/node-groups`, { name, settings });
+  }
+
+  /** Null deletes the access entry. The API server still accepts a token for 10 s after its last review. */
+  setEksAccessEntry(cluster: string, principalArn: string, kubernetesGroups: readonly string[] | null): Promise<void> {
+    return this.call('PUT', `/eks-clusters/${cluster}/access-entries`, { principalArn, kubernetesGroups });
   }
 
   journal(query: JournalQuery = {}): Promise<JournalEntry[]> {

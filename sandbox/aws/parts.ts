@@ -13,7 +13,13 @@ import {
 } from '../processes/detached-process.ts';
 import { listens } from '../processes/listens.ts';
 import { type ManagedPart, type PartHealth, PartState } from '../processes/managed-part.ts';
-import { type ClusterTopology, clusterHosts, hostInstanceFact } from '../topology.ts';
+import {
+  awsClusterName,
+  type ClusterTopology,
+  clusterHosts,
+  hostInstanceFact,
+  managedNodeGroups,
+} from '../topology.ts';
 import { FrontAdmin } from './admin-client.ts';
 
 const mend = 'npm run sandbox -- up';
@@ -131,6 +137,8 @@ export function awsSeedPart(clustersOf: (context: SandboxContext) => readonly Se
           endpoint: `http://127.0.0.1:${context.state.knownPort('aws-front')}`,
           credentials: sandboxCredentials,
           cluster: name,
+          awsName: awsClusterName(context, name),
+          managedNodeGroups: managedNodeGroups(context, name),
           addressBlock: index,
           instancesPerGroup,
           veleroBucket,

@@ -29,12 +29,17 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import { buckets, homeRegion } from './account.ts';
+import { nodeGroupTags } from './eks/cluster.ts';
 
 export interface AwsSeed {
   /** The front, `http://127.0.0.1:<port>`. */
   readonly endpoint: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
   readonly cluster: string;
+  /** The cluster's name in the tags of its groups and instances. Default: `cluster`. */
+  readonly awsName?: string;
+  /** Names of EKS managed node groups by Auto Scaling group. */
+  readonly managedNodeGroups?: Readonly<Record<string, string>>;
   /** Two clusters must not share it: `10.<block>.0.0/16`. */
   readonly addressBlock: number;
   /** Instances in each of the three groups. */
@@ -218,6 +223,8 @@ async function ensureGroups(
   for (const letter of letters) {
     const name = groupName(seed.cluster, letter);
     if (known.has(name)) continue;
+    const { awsName = seed.cluster, managedNodeGroups: { [name]: nodeGroup } = {} } = seed;
+    const eksTags = nodeGroup === undefined ? [] : nodeGroupTags(awsName, nodeGroup);
     await autoScaling.send(
       new CreateAutoScalingGroupCommand({
         AutoScalingGroupName: name,
@@ -227,7 +234,8 @@ async function ensureGroups(
         LaunchTemplate: { LaunchTemplateName: launchTemplateName(seed.cluster), Version: '$Latest' },
         VPCZoneIdentifier: subnets[homeRegion + letter] ?? '',
         Tags: [
-          { Key: `kubernetes.io/cluster/${seed.cluster}`, Value: 'owned', PropagateAtLaunch: true },
+          { Key: `kubernetes.io/cluster/${awsName}`, Value: 'owned', PropagateAtLaunch: true },
+          ...eksTags.map(({ key, value }) => ({ Key: key, Value: value, PropagateAtLaunch: true })),
           { Key: 'k8s.io/cluster-autoscaler/enabled', Value: 'true', PropagateAtLaunch: false },
         ],
       }),

@@ -1,4 +1,4 @@
-/** Two small files that kube-apiserver reads beside its flags. */
+/** Small files that kube-apiserver reads beside its flags. */
 import { stringify } from 'yaml';
 
 /** Nobody is anonymous, but for the probes that say whether the server lives and is ready. */
@@ -7,6 +7,18 @@ export function authenticationConfiguration(): string {
     apiVersion: 'apiserver.config.k8s.io/v1',
     kind: 'AuthenticationConfiguration',
     anonymous: { enabled: true, conditions: [{ path: '/livez' }, { path: '/readyz' }] },
+  });
+}
+
+/** Bearer tokens that the API server does not know are reviewed at this URL, as on EKS. */
+export function tokenWebhookKubeconfig(url: string): string {
+  return stringify({
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'webhook',
+    clusters: [{ name: 'authenticator', cluster: { server: url } }],
+    users: [{ name: 'kube-apiserver', user: {} }],
+    contexts: [{ name: 'webhook', context: { cluster: 'authenticator', user: 'kube-apiserver' } }],
   });
 }
 

@@ -7,7 +7,7 @@ import { installEtcdutl } from '../hosts/etcdutl.ts';
 import type { HostDirectory } from '../hosts/host-directory.ts';
 import { launcher } from '../processes/launcher.ts';
 import { writeIfChanged } from '../write-if-changed.ts';
-import { auditPolicy, authenticationConfiguration } from './api-server-configuration.ts';
+import { auditPolicy, authenticationConfiguration, tokenWebhookKubeconfig } from './api-server-configuration.ts';
 import type { ControlPlanePlan } from './control-plane-plan.ts';
 import { renderKubeconfig } from './kubeconfig.ts';
 import { type ClusterPki, ensureHostPki } from './pki.ts';
@@ -70,6 +70,7 @@ export async function writeControlPlaneFiles(
   }
   await ensureHostPki(pki, host);
   writeIfChanged(join(host.pki, 'authentication-config.yaml'), authenticationConfiguration());
+  writeIfChanged(join(host.pki, 'token-webhook.conf'), tokenWebhookKubeconfig(plan.tokenWebhookUrl(host)));
   writeIfChanged(join(host.pki, 'audit-policy.yaml'), auditPolicy());
   await writeKubeconfigs(plan, pki, host);
   writeCrictl(host);

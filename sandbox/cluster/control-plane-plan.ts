@@ -3,6 +3,7 @@ import type { SandboxContext } from '../context.ts';
 import { etcdFsyncs } from '../environment.ts';
 import type { HostDirectory } from '../hosts/host-directory.ts';
 import { partVersions } from '../parts/catalogue.ts';
+import { awsClusterName } from '../topology.ts';
 import { apiServerPortName } from './api-server-health.ts';
 
 export interface HostPorts {
@@ -28,6 +29,7 @@ export interface ControlPlanePlan {
   of(host: HostDirectory): HostAddresses;
   /** The etcd members that a host's API server talks to: its own, as kubeadm's stacked hosts do. */
   etcdServersFor(host: HostDirectory): string;
+  tokenWebhookUrl(host: HostDirectory): string;
 }
 
 async function addressesOf(context: SandboxContext, host: HostDirectory): Promise<HostAddresses> {
@@ -58,6 +60,7 @@ export async function planControlPlane(
     if (!addresses) throw new Error(`${host.name} is not a host of this plan`);
     return addresses;
   };
+  const frontAdmin = `http://127.0.0.1:${await context.state.port('aws-front-admin')}`;
   return {
     etcdVersion: partVersions.etcd,
     kubernetesVersion: partVersions['kube-apiserver'],
@@ -65,5 +68,6 @@ export async function planControlPlane(
     initialCluster: hosts.map((host) => `${host.name}=${of(host).endpoints.etcdPeer}`).join(','),
     of,
     etcdServersFor: (host) => of(host).endpoints.etcdClient,
+    tokenWebhookUrl: ({ cluster }) => `${frontAdmin}/eks-clusters/${awsClusterName(context, cluster)}/token-reviews`,
   };
 }

@@ -6,6 +6,7 @@ import { egressFolder } from '../network/pod-egress.ts';
 import { runPodNetwork } from '../network/pod-network.ts';
 import { ownerVariable } from '../processes/detached-process.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { awsClusterName } from '../topology.ts';
 import { Cloud } from './cloud.ts';
 import { createView, runView, viewIsReady } from './cluster-view.ts';
 import { createAttacher } from './csi/attacher.ts';
@@ -47,17 +48,18 @@ export async function runControllers(
   const { report } = context;
   const api = KubernetesApi.open(options.kubeconfig, cluster, userAgent);
   const cloud = new Cloud({ endpoint: options.endpoint, region: options.region, credentials: sandboxCredentials });
+  const awsName = awsClusterName(context, cluster);
   const roots = volumeRoots(context);
   const view = createView({
     cluster,
     api,
     report,
     drivers: [
-      createEbsDriver({ cloud, cluster, directoryOf: (volumeId) => join(roots.ebs, volumeId) }),
+      createEbsDriver({ cloud, cluster: awsName, directoryOf: (volumeId) => join(roots.ebs, volumeId) }),
       createRbdDriver(roots.ceph),
     ],
   });
-  const nodes = new NodeController({ view, cloud, partitionedFile: partitionedFile(context.dir, cluster) });
+  const nodes = new NodeController({ view, cloud, awsName, partitionedFile: partitionedFile(context.dir, cluster) });
   const databases = new DatabaseContainer({
     api,
     cluster,

@@ -5,10 +5,13 @@ import type { SandboxContext } from '../context.ts';
 import { Cloud } from '../controllers/cloud.ts';
 import { KubernetesApi } from '../controllers/kubernetes/kubernetes-api.ts';
 import { sandboxCredentials } from '../environment-file.ts';
+import { awsClusterName } from '../topology.ts';
 
 export interface ClusterAccess {
   readonly context: SandboxContext;
   readonly cluster: string;
+  /** The cluster's name in the EKS API and in AWS tags. */
+  readonly awsName: string;
   readonly api: KubernetesApi;
   readonly cloud: Cloud;
   readonly front: FrontAdmin;
@@ -20,6 +23,7 @@ export async function openCluster(context: SandboxContext, cluster = 'prod'): Pr
   return {
     context,
     cluster,
+    awsName: awsClusterName(context, cluster),
     api: KubernetesApi.open(context.path('kubeconfig'), cluster, 'sandbox-seed'),
     cloud: new Cloud({
       endpoint: `http://127.0.0.1:${state.knownPort('aws-front')}`,

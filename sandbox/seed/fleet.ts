@@ -66,7 +66,7 @@ export async function makeFleet(
           DesiredCapacity: count,
           LaunchTemplate: { LaunchTemplateName: launchTemplateName(cluster), Version: '$Latest' },
           VPCZoneIdentifier: seeded.AutoScalingGroups?.[0]?.VPCZoneIdentifier ?? '',
-          Tags: [{ Key: `kubernetes.io/cluster/${cluster}`, Value: 'owned', PropagateAtLaunch: true }],
+          Tags: [{ Key: `kubernetes.io/cluster/${access.awsName}`, Value: 'owned', PropagateAtLaunch: true }],
         }),
       );
       await client.send(new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: ['ReplaceUnhealthy'] }));

@@ -103,7 +103,7 @@ export async function deployInTreeDatabase(
   access: ClusterAccess,
   options: Pick<WorkloadOptions, 'namespace' | 'rows' | 'size'> & { readonly zone?: string },
 ): Promise<Workload> {
-  const { api, cloud, cluster } = access;
+  const { api, cloud, awsName } = access;
   const { namespace, rows = 100, size = '1Gi', zone = 'us-east-1a' } = options;
   const spec: DatabaseSpec = { namespace, name, storageClass: '', size };
   const made = await cloud.createVolume({
@@ -113,7 +113,7 @@ export async function deployInTreeDatabase(
     TagSpecifications: [
       {
         ResourceType: 'volume',
-        Tags: tagList({ KubernetesCluster: cluster, [`kubernetes.io/cluster/${cluster}`]: 'owned', Name: namespace }),
+        Tags: tagList({ KubernetesCluster: awsName, [`kubernetes.io/cluster/${awsName}`]: 'owned', Name: namespace }),
       },
     ],
   });
@@ -192,13 +192,13 @@ export async function saveClaim(
 
 /** An EC2 snapshot tagged as the CSI snapshotter tags it, without objects in Kubernetes. */
 export async function snapshotVolume(
-  { cloud, cluster }: ClusterAccess,
+  { cloud, awsName }: ClusterAccess,
   namespace: string,
   claimName: string,
   volumeId: string,
 ): Promise<string> {
   const taken = await cloud.createSnapshot(volumeId, 'Created by AWS EBS CSI driver', {
-    ...snapshotTags(cluster, `snapshot-${namespace}-${claimName}`),
+    ...snapshotTags(awsName, `snapshot-${namespace}-${claimName}`),
     'kubernetes.io/created-for/pvc/namespace': namespace,
     'kubernetes.io/created-for/pvc/name': claimName,
   });

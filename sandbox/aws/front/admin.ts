@@ -7,6 +7,15 @@ import { tellMoto } from '../ec2/instance-actions.ts';
 import { beginTermination } from '../ec2/lifetime.ts';
 import type { Snapshot } from '../ec2/snapshot.ts';
 import { removeVolume } from '../ec2/volume-actions.ts';
+import { reviewToken, type TokenReview } from '../eks/authenticator.ts';
+import {
+  type AccessEntryChange,
+  type EksClusterSettings,
+  type NodeGroupChange,
+  putAccessEntry,
+  putCluster,
+  putNodeGroup,
+} from '../eks/cluster.ts';
 import { entriesAt, textAt } from '../wire/xml.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
 import type { Journal, JournalQuery } from './journal.ts';
@@ -95,6 +104,13 @@ const routes: Readonly<Record<string, Route>> = {
   'POST /foreign-snapshots': ({ world, body }) => seedForeignSnapshot(world, body as ForeignSnapshot),
   'PUT /instances/:id/checks': ({ world, id, body }) => setChecks(world, id, body as Partial<Instance['checks']>),
   'POST /instances/:id/end': ({ world, id, body }) => endInstance(world, id, (body as { state: string }).state),
+  'PUT /eks-clusters/:id': ({ world, id, body }) => putCluster(world, id, body as Partial<EksClusterSettings>),
+  'PUT /eks-clusters/:id/node-groups': ({ world, id, body }) =>
+    putNodeGroup(world, required(id, world.eksClusters.get(id)), body as NodeGroupChange),
+  'PUT /eks-clusters/:id/access-entries': ({ world, id, body }) =>
+    putAccessEntry(world, required(id, world.eksClusters.get(id)), body as AccessEntryChange),
+  'POST /eks-clusters/:id/token-reviews': ({ world, id, body }) =>
+    reviewToken(required(id, world.eksClusters.get(id)), body as TokenReview, world.now()),
   'POST /notices': ({ world, body }) => takeNotice(world, body as ReceivedNotice),
   'GET /notices': ({ world }) => [...world.notices.values()],
   'GET /journal': ({ journal, query }) => journal.find(readJournalQuery(query)),

@@ -81,14 +81,20 @@ function policiesOf(role: Role): readonly (readonly Statement[])[] {
   return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest] : own;
 }
 
-function filledIn(file: string, { name, veleroBucket }: ClusterTopology, account = accountId): readonly Statement[] {
+/** Covers both names that the cluster may have in AWS: with and without `up --with eks`. */
+function filledIn(
+  file: string,
+  { name, eksName, veleroBucket }: ClusterTopology,
+  account = accountId,
+): readonly Statement[] {
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
     .replaceAll('VELERO_BUCKET', veleroBucket)
     .replaceAll('ARTEFACT_BUCKET', buckets.artefacts.name)
     .replaceAll('ETCD_BUCKET', buckets.etcd.name)
-    .replaceAll('EKS_NAME', name)
     .replaceAll('CLUSTER', name)
     .replaceAll('REGION', homeRegion)
     .replace(/\bACCOUNT\b/g, account);
-  return (JSON.parse(filled) as { Statement: readonly Statement[] }).Statement;
+  return [name, eksName].flatMap(
+    (awsName) => (JSON.parse(filled.replaceAll('EKS_NAME', awsName)) as { Statement: readonly Statement[] }).Statement,
+  );
 }

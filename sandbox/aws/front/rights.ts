@@ -3,6 +3,7 @@
  */
 import { accountId, homeRegion } from '../account.ts';
 import { requestedTags } from '../ec2/request.ts';
+import { type EksCall, getEksResource } from '../eks/api.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import type { Caller } from './caller.ts';
@@ -21,6 +22,7 @@ export interface JudgedCall {
   /** Of a call to Service Quotas, as sent. */
   readonly body?: string;
   readonly s3?: S3Call;
+  readonly eks?: EksCall;
 }
 
 /** The refusal as AWS words it; undefined for what the caller may do. */
@@ -31,6 +33,7 @@ export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined
   const denied = requestsOf(known, call).find((request) => !isAllowedTo(identity, request));
   if (denied === undefined) return undefined;
   const message = `User: ${identity.name} is not authorized to perform: ${denied.action} on resource: ${denied.resource}`;
+  if (call.eks !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
 }
 
@@ -44,7 +47,7 @@ function isAllowedTo({ policies }: Identity, request: PolicyRequest): boolean {
   return policies.some((policy) => isAllowed(policy, request));
 }
 
-function requestsOf(known: Known, { caller, action, parameters, body, s3 }: JudgedCall): readonly PolicyRequest[] {
+function requestsOf(known: Known, { caller, action, parameters, body, s3, eks }: JudgedCall): readonly PolicyRequest[] {
   const { service, region } = caller;
   if (s3 !== undefined) return s3Requests(s3);
   const requests =
@@ -52,7 +55,7 @@ function requestsOf(known: Known, { caller, action, parameters, body, s3 }: Judg
       ? ofGroups(known, action, parameters)
       : service === 'ec2'
         ? ofEc2(known, action, parameters)
-        : [{ action: `${service}:${action}`, resource: quotaOf(body), context: {} }];
+        : [{ action: `${service}:${action}`, resource: eks ? getEksResource(eks) : quotaOf(body), context: {} }];
   return requests.map((request) => ({ ...request, context: { ...request.context, 'aws:RequestedRegion': region } }));
 }
 

@@ -14,6 +14,7 @@ import { autoScalingActions } from '../autoscaling/actions.ts';
 import { ec2Actions } from '../ec2/actions.ts';
 import { settle } from '../ec2/lifetime.ts';
 import { describeSnapshotsIn } from '../ec2/snapshot-actions.ts';
+import { answerEks, type EksCall, readEksCall } from '../eks/api.ts';
 import { getServiceQuota } from '../quotas/vcpu-quota.ts';
 import { acceptsJson, answerSts, stsNamespace } from '../sts/actions.ts';
 import { checkSession } from '../sts/roles.ts';
@@ -47,6 +48,7 @@ interface Call {
   readonly shown: Readonly<Record<string, string>>;
   readonly requestId: string;
   readonly s3?: S3Call;
+  readonly eks?: EksCall;
 }
 
 interface Outcome {
@@ -145,6 +147,10 @@ async function readCall(request: IncomingMessage): Promise<Call> {
   }
   const shown = { path: decodeURI(url.pathname) };
   const rest = { caller, parameters: new QueryParameters([]), body: undefined, shown, requestId };
+  if (caller.service === 'eks') {
+    const eks = readEksCall(request.method ?? '', url, caller);
+    return { ...rest, action: eks.action, eks };
+  }
   if (caller.service !== 's3' && caller.service !== '')
     return { ...rest, action: url.searchParams.get('Action') ?? request.method ?? '' };
   const asked = { path: url.pathname, query: url.searchParams, headers: request.headers };
@@ -211,9 +217,9 @@ async function carryOut(
     if (loseReply) return cut(request, outcome);
     return sendStsReply(world, call, response, outcome);
   }
-  if (service === 'servicequotas') {
+  if (service === 'servicequotas' || service === 'eks') {
     if (loseReply) return cut(request, outcome);
-    return answerQuota(world, call, response, outcome);
+    return answerJson(world, call, response, outcome);
   }
   if (!own) return passOn(world, call, request, response, outcome, loseReply);
   try {
@@ -253,9 +259,11 @@ function sendStsReply(world: World, call: Call, response: ServerResponse, outcom
   }
 }
 
-function answerQuota(world: World, call: Call, response: ServerResponse, outcome: Outcome): void {
+function answerJson(world: World, call: Call, response: ServerResponse, outcome: Outcome): void {
   try {
-    const content = JSON.stringify(getServiceQuota(world, call.action, call.body?.toString('utf8') ?? ''));
+    const content = JSON.stringify(
+      call.eks ? answerEks(world, call.eks) : getServiceQuota(world, call.action, call.body?.toString('utf8') ?? ''),
+    );
     outcome.status = 200;
     send(response, 200, content, call.requestId, jsonType);
   } catch (error) {
@@ -319,7 +327,7 @@ function sendFailure(response: ServerResponse, call: Call, failure: AwsFailure, 
   outcome.status = failure.status;
   outcome.error = failure.code;
   const { service } = call.caller;
-  if (service === 'servicequotas') {
+  if (service === 'servicequotas' || service === 'eks') {
     const json = JSON.stringify({ __type: failure.code, message: failure.message });
     send(response, failure.status, json, call.requestId, jsonType);
     return;

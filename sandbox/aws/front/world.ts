@@ -5,6 +5,7 @@ import { GroupTable } from '../autoscaling/group-table.ts';
 import type { Instance } from '../ec2/instance.ts';
 import type { Snapshot } from '../ec2/snapshot.ts';
 import type { Volume } from '../ec2/volume.ts';
+import type { EksCluster } from '../eks/cluster.ts';
 import type { VolumeDirectories } from '../volumes.ts';
 import type { ReceivedNotice } from './admin.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
@@ -27,6 +28,7 @@ export class World {
   readonly groups: GroupTable;
   readonly activities: Table<ScalingActivity>;
   readonly hooks: Table<LifecycleHook>;
+  readonly eksClusters: Table<EksCluster>;
   /** By `<action>/<token>`. */
   readonly tokens: Table<TokenUse>;
   readonly faultRules: Table<FaultRule>;
@@ -42,6 +44,7 @@ export class World {
     this.groups = new GroupTable(store);
     this.activities = store.table('activities');
     this.hooks = store.table('hooks');
+    this.eksClusters = store.table('eksClusters');
     this.tokens = store.table('tokens');
     this.faultRules = store.table('faultRules');
     this.notices = store.table('notices');
@@ -102,6 +105,7 @@ export class World {
     for (const table of [this.volumes, this.snapshots, this.instances, this.groups, this.activities, this.hooks]) {
       table.clear();
     }
+    this.eksClusters.clear();
     this.tokens.clear();
     this.faultRules.clear();
     this.notices.clear();

@@ -19,6 +19,8 @@ export type Machine = 'runs' | 'cut-off' | 'dead' | 'unknown';
 export interface NodeControllerOptions {
   readonly view: ClusterView;
   readonly cloud: Cloud;
+  /** The cluster's name in the tags of its instances. */
+  readonly awsName: string;
   readonly partitionedFile: string;
 }
 
@@ -60,8 +62,8 @@ export class NodeController {
   }
 
   async #round(): Promise<void> {
-    const { view, cloud, partitionedFile } = this.#options;
-    const instances = new Map((await cloud.instances(view.cluster)).map((instance) => [instance.id, instance]));
+    const { view, cloud, awsName, partitionedFile } = this.#options;
+    const instances = new Map((await cloud.instances(awsName)).map((instance) => [instance.id, instance]));
     const partitioned = readPartitioned(partitionedFile);
     this.#instances = instances;
     this.#partitioned = partitioned;

@@ -16,6 +16,7 @@ export function registrationOf(tags: ReadonlyMap<string, string>): Registration 
   const taints: V1Taint[] = [];
   for (const [tag, told] of tags) {
     if (tag.startsWith(labelPrefix)) labels[tag.slice(labelPrefix.length)] = told;
+    if (tag === 'eks:nodegroup-name') labels['eks.amazonaws.com/nodegroup'] = told;
     if (!tag.startsWith(taintPrefix)) continue;
     const [value = '', effect = 'NoSchedule'] = told.split(':');
     taints.push({ key: tag.slice(taintPrefix.length), value, effect });

@@ -13,7 +13,7 @@ export const selectionParameters: readonly FaultParameter[] = [
 /** Running instances of the cluster in the order of their ids. Throws when there are fewer than asked for. */
 export async function chosenInstances(access: ClusterAccess, parameters: FaultParameters): Promise<Instance[]> {
   const { count = '1', zone = '', group = '' } = parameters;
-  const running = (await access.cloud.instances(access.cluster))
+  const running = (await access.cloud.instances(access.awsName))
     .filter((instance) => instance.state === 'running' && !instance.impaired)
     .filter((instance) => zone === '' || instance.zone === zone)
     .filter((instance) => group === '' || instance.autoScalingGroup === group)

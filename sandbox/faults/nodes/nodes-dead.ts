@@ -3,8 +3,8 @@ import type { Fault } from '../fault.ts';
 import { chosenInstances, listed, selectionParameters } from './chosen-instances.ts';
 
 /** Starts what is stopped and clears failed status checks. Terminated instances do not come back. */
-export async function reviveInstances({ cloud, cluster, front }: ClusterAccess): Promise<string> {
-  const instances = await cloud.instances(cluster);
+export async function reviveInstances({ cloud, awsName, front }: ClusterAccess): Promise<string> {
+  const instances = await cloud.instances(awsName);
   const impaired = instances.filter((instance) => instance.impaired);
   for (const { id } of impaired) await front.setStatusChecks(id, { system: 'ok', instance: 'ok' });
   const stopped = instances.filter((instance) => instance.state === 'stopped');

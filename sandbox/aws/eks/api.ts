@@ -1,0 +1,139 @@
+/** The read calls of the EKS API, with the paths, shapes and errors of AWS's model. */
+import { partVersions } from '../../parts/catalogue.ts';
+import { homeRegion } from '../account.ts';
+import type { Caller } from '../front/caller.ts';
+import { getCallerAccount } from '../front/identities.ts';
+import type { World } from '../front/world.ts';
+import { AwsFailure } from '../wire/failure.ts';
+import { page } from '../wire/pages.ts';
+import type { EksCluster } from './cluster.ts';
+
+export interface EksCall {
+  readonly action: string;
+  readonly region: string;
+  readonly accountId: string;
+  readonly cluster: string;
+  /** Name of the node group, or ARN of the access entry's principal. */
+  readonly item: string;
+  readonly query: URLSearchParams;
+}
+
+const actions: Readonly<Record<string, string>> = {
+  'GET /clusters/*': 'DescribeCluster',
+  'GET /clusters/*/node-groups': 'ListNodegroups',
+  'GET /clusters/*/node-groups/*': 'DescribeNodegroup',
+  'GET /clusters/*/access-entries': 'ListAccessEntries',
+  'GET /clusters/*/access-entries/*': 'DescribeAccessEntry',
+};
+
+const version = partVersions['kube-apiserver'].split('.').slice(0, 2).join('.');
+
+export function readEksCall(method: string, url: URL, caller: Caller): EksCall {
+  const segments = url.pathname.split('/').slice(1);
+  const route = `${method} /${segments.map((segment, index) => (index % 2 === 0 ? segment : '*')).join('/')}`;
+  const [, cluster = '', , item = ''] = segments.map(decodeURIComponent);
+  return {
+    action: actions[route] ?? route,
+    region: caller.region,
+    accountId: getCallerAccount(caller),
+    cluster,
+    item,
+    query: url.searchParams,
+  };
+}
+
+/** The ARN that IAM authorizes the call on. */
+export function getEksResource({ action, region, accountId, cluster, item }: EksCall, id = '*'): string {
+  const prefix = `arn:aws:eks:${region}:${accountId}`;
+  if (action === 'DescribeNodegroup') return `${prefix}:nodegroup/${cluster}/${item}/${id}`;
+  if (action !== 'DescribeAccessEntry') return `${prefix}:cluster/${cluster}`;
+  const [, account, type, name] = /^arn:[^:]*:[^:]*::(\d+):([^/]+)\/(?:.*\/)?(.+)$/.exec(item) ?? [];
+  return `${prefix}:access-entry/${cluster}/${type}/${account}/${name}/${id}`;
+}
+
+/** The body of the reply. Throws AwsFailure. */
+export function answerEks(world: World, call: EksCall): object {
+  if (!Object.values(actions).includes(call.action)) {
+    throw new AwsFailure('UnknownOperationException', `The sandbox does not implement ${call.action} of EKS.`, 404);
+  }
+  const cluster = call.region === homeRegion ? world.eksClusters.get(call.cluster) : undefined;
+  if (cluster?.accountId !== call.accountId) throw notFound(`No cluster found for name: ${call.cluster}.`);
+  if (call.action === 'DescribeCluster') return { cluster: describeCluster(cluster, call) };
+  if (call.action === 'DescribeNodegroup') return { nodegroup: describeNodeGroup(world, cluster, call) };
+  if (call.action === 'ListNodegroups') {
+    const { entries, nextToken } = getPage(cluster.nodeGroups, ({ name }) => name, call);
+    return { nodegroups: entries, nextToken };
+  }
+  if (cluster.authenticationMode === 'CONFIG_MAP') {
+    throw new AwsFailure(
+      'InvalidRequestException',
+      "The cluster's authentication mode must be set to one of [API, API_AND_CONFIG_MAP] to perform this operation.",
+    );
+  }
+  if (call.action === 'DescribeAccessEntry') return { accessEntry: describeAccessEntry(cluster, call) };
+  const { entries, nextToken } = getPage(cluster.accessEntries, ({ principalArn }) => principalArn, call);
+  return { accessEntries: entries, nextToken };
+}
+
+function notFound(message: string): AwsFailure {
+  return new AwsFailure('ResourceNotFoundException', message, 404);
+}
+
+function getPage<Item>(items: readonly Item[], nameOf: (item: Item) => string, { query }: EksCall) {
+  const maxResults = Number(query.get('maxResults') ?? 100);
+  if (!Number.isInteger(maxResults) || maxResults < 1 || maxResults > 100) {
+    throw new AwsFailure('InvalidParameterException', 'maxResults must be between 1 and 100.');
+  }
+  const nextToken = query.get('nextToken') ?? undefined;
+  const request = { maxResults, nextToken, invalidTokenCode: 'InvalidParameterException' };
+  return page(items.map(nameOf), (key) => ({ order: 0, key }), request);
+}
+
+function describeCluster(cluster: EksCluster, call: EksCall): object {
+  const hasControlPlane = cluster.status !== 'CREATING' && cluster.status !== 'PENDING';
+  return {
+    name: cluster.name,
+    arn: getEksResource(call),
+    createdAt: cluster.createdAt / 1000,
+    version,
+    status: cluster.status,
+    ...(hasControlPlane && { endpoint: cluster.endpoint }),
+    certificateAuthority: hasControlPlane ? { data: Buffer.from(cluster.certificateAuthority).toString('base64') } : {},
+    accessConfig: { authenticationMode: cluster.authenticationMode },
+    zonalShiftConfig: { enabled: cluster.zonalShift },
+    computeConfig: { enabled: cluster.autoMode },
+    health: { issues: cluster.healthIssues },
+    tags: {},
+  };
+}
+
+function describeNodeGroup(world: World, cluster: EksCluster, call: EksCall): object {
+  const nodeGroup = cluster.nodeGroups.find(({ name }) => name === call.item);
+  if (nodeGroup === undefined) throw notFound(`No node group found for name: ${call.item}.`);
+  const group = world.groups.get(nodeGroup.autoScalingGroups[0] ?? '');
+  return {
+    nodegroupName: nodeGroup.name,
+    nodegroupArn: getEksResource(call, cluster.id),
+    clusterName: cluster.name,
+    version,
+    status: nodeGroup.status,
+    capacityType: 'ON_DEMAND',
+    ...(group && {
+      scalingConfig: { minSize: group.minSize, maxSize: group.maxSize, desiredSize: group.desired },
+      subnets: group.subnets.map(({ id }) => id),
+    }),
+    resources: { autoScalingGroups: nodeGroup.autoScalingGroups.map((name) => ({ name })) },
+    health: { issues: [] },
+    tags: {},
+  };
+}
+
+function describeAccessEntry(cluster: EksCluster, call: EksCall): object {
+  const entry = cluster.accessEntries.find(({ principalArn }) => principalArn === call.item);
+  if (entry === undefined) {
+    throw notFound(
+      'The specified principalArn could not be found. You can view your available access entries with list-access-entries.',
+    );
+  }
+  return { ...entry, clusterName: cluster.name, accessEntryArn: getEksResource(call, cluster.id), type: 'STANDARD' };
+}

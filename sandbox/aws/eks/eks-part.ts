@@ -1,0 +1,61 @@
+/** Registers a cluster with the front's EKS API. */
+import { clusterServer } from '../../cluster/cluster-directory.ts';
+import { ensureClusterPki } from '../../cluster/pki.ts';
+import { rightsGroups } from '../../cluster/worker-rights.ts';
+import type { SandboxContext } from '../../context.ts';
+import { sandboxCredentials } from '../../environment-file.ts';
+import { type ManagedPart, PartState } from '../../processes/managed-part.ts';
+import { awsClusterName, managedNodeGroups } from '../../topology.ts';
+import { accountId } from '../account.ts';
+import { frontAdmin } from '../parts.ts';
+import { listRoles } from '../sts/roles.ts';
+
+/** The IAM principal of the key in the sandbox's `env`. */
+export const sandboxPrincipal = `arn:aws:iam::${accountId}:user/${sandboxCredentials.accessKeyId}`;
+
+function frontUrl({ state }: SandboxContext): string {
+  return `http://127.0.0.1:${state.knownPort('aws-front')}`;
+}
+
+/** The key of the sandbox and the cluster's roles get access entries with the groups that `deploy/rbac` binds. */
+export function eksPart(cluster: string): ManagedPart {
+  const name = `${cluster}-eks`;
+  const wanted = (context: SandboxContext) =>
+    [
+      context.state.fact(`aws-seed.${cluster}`),
+      clusterServer(context, cluster),
+      frontUrl(context),
+      ...rightsGroups(),
+    ].join();
+  return {
+    name,
+    dependsOn: ['aws-seed'],
+
+    async start(context) {
+      if (context.state.fact(name) === wanted(context)) return;
+      const admin = frontAdmin(context);
+      const eksName = awsClusterName(context, cluster);
+      await admin.setEksCluster(eksName, {
+        endpoint: clusterServer(context, cluster),
+        certificateAuthority: (await ensureClusterPki(context, cluster)).ca.certificate,
+        stsEndpoint: frontUrl(context),
+      });
+      for (const [group, nodeGroup] of Object.entries(managedNodeGroups(context, cluster))) {
+        await admin.setEksNodeGroup(eksName, nodeGroup, { autoScalingGroups: [group] });
+      }
+      const roles = listRoles().filter((role) => role.cluster.name === cluster);
+      for (const principal of [sandboxPrincipal, ...roles.map(({ arn }) => arn)]) {
+        await admin.setEksAccessEntry(eksName, principal, rightsGroups());
+      }
+      context.state.setFact(name, wanted(context));
+    },
+
+    async health(context) {
+      const registered = context.state.fact(name);
+      if (registered !== undefined && registered === wanted(context)) return { state: PartState.running };
+      return { state: PartState.stopped, detail: 'not registered', mend: 'npm run sandbox -- up' };
+    },
+
+    async stop() {},
+  };
+}
