@@ -3,9 +3,9 @@ import { Worker } from '@temporalio/worker';
 import { createHostActivities } from '../activities/hosts/activities.ts';
 import { findMissingRestoreFlags } from '../activities/hosts/facts.ts';
 import { isHeld, maxHoldMs } from '../activities/hosts/restore-hold.ts';
+import { getS3Options } from '../activities/s3/bucket-access.ts';
 import { awsS3Regions } from '../activities/s3/client.ts';
 import { type AgentSettings, childEnvironment, loadAgentSettings, placesOf } from '../config/agent.ts';
-import { bucketOwners } from '../config/bucket-owners.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { formatWarning, redirectWarnings } from '../config/warnings.ts';
@@ -63,8 +63,8 @@ export async function runAgent(
       settings: agent,
       environment: childEnvironment(),
       stores: awsS3Regions({
-        forcePathStyle: settings.inventory.aws.s3ForcePathStyle,
-        owners: bucketOwners(settings.inventory),
+        // No role: the host's own has the permissions of an agent.
+        ...getS3Options(settings.inventory),
         userAgent: 'rekindle-agent',
       }),
       sealing: keys,

@@ -11,7 +11,7 @@ export function backupStoresOf({ clusters }: Pick<Inventory, 'clusters'>) {
       (one) => one?.buckets.velero !== undefined && (bucket ?? one.buckets.velero) === one.buckets.velero,
     );
     if (holder?.buckets.velero === undefined) return null;
-    const { velero, veleroPrefix } = holder.buckets;
-    return { region: holder.region, bucket: velero, ...(veleroPrefix !== undefined && { prefix: veleroPrefix }) };
+    const { velero, veleroPrefix, veleroRegion: region = holder.region } = holder.buckets;
+    return { region, bucket: velero, ...(veleroPrefix !== undefined && { prefix: veleroPrefix }) };
   };
 }

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { Context } from '@temporalio/activity';
 import { createAutoscalingActivities } from '../activities/autoscaling/activities.ts';
-import { awsAutoScalingRegions } from '../activities/autoscaling/client.ts';
+import { withAccountCheck } from '../activities/aws/account-check.ts';
 import { createBackupStoreActivities } from '../activities/backup-stores/activities.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
 import { createBackupActivities } from '../activities/backups/activities.ts';
@@ -14,7 +14,6 @@ import { createLeaseClient, knowsRun } from '../activities/coordination/client.t
 import { createDatabaseActivities } from '../activities/databases/activities.ts';
 import { createDrillActivities, defaultProbeImage } from '../activities/drills/activities.ts';
 import { createEc2Activities } from '../activities/ec2/activities.ts';
-import { awsEc2Regions } from '../activities/ec2/client.ts';
 import { createEtcdActivities } from '../activities/etcd/activities.ts';
 import { createInventoryActivities } from '../activities/inventory/activities.ts';
 import { createKastenActivities, createKastenRestoreActivities } from '../activities/kasten/activities.ts';
@@ -25,18 +24,15 @@ import { createNotificationActivities } from '../activities/notifications/activi
 import { outbox } from '../activities/notifications/client.ts';
 import { createOutcomeActivities } from '../activities/outcome/activities.ts';
 import { createQuotaActivities } from '../activities/quotas/activities.ts';
-import { awsQuotaRegions } from '../activities/quotas/client.ts';
 import { createRestoreActivities } from '../activities/restores/activities.ts';
 import { tarArchives } from '../activities/restores/client.ts';
 import { KeptContents } from '../activities/restores/saved/kept-contents.ts';
 import { createRunbookActivities } from '../activities/runbooks/activities.ts';
 import { createS3Activities } from '../activities/s3/activities.ts';
-import { awsS3Regions } from '../activities/s3/client.ts';
 import { createSnapshotActivities } from '../activities/snapshots/activities.ts';
 import { createStagingActivities } from '../activities/staging/activities.ts';
 import { createVeleroActivities } from '../activities/velero/activities.ts';
 import { httpSignedFiles } from '../activities/velero/client.ts';
-import { bucketOwners } from '../config/bucket-owners.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import type { KeyRing } from '../config/keys/key-ring.ts';
 import { readSigningKey } from '../config/keys/report-signature.ts';
@@ -49,6 +45,7 @@ import { findTaskFailure } from '../temporal/run-checks.ts';
 import { inputSchemas } from '../workflows/scenarios.ts';
 import { activityInputs } from './activity-inputs.ts';
 import { ageIdentities } from './age-identities.ts';
+import { connectAws } from './aws-systems.ts';
 import { backupStoresOf } from './backup-stores-of.ts';
 import { clusterAddresses } from './cluster-addresses.ts';
 import { mergeActivities } from './merge-activities.ts';
@@ -64,10 +61,9 @@ export function createAllActivities(
     return ring;
   };
   const clusters = connectKubernetes(clusterAddresses(inventory));
-  const s3 = { forcePathStyle: inventory.aws.s3ForcePathStyle, owners: bucketOwners(inventory) };
-  const machines = awsAutoScalingRegions();
-  const volumes = awsEc2Regions();
-  const artefacts = awsS3Regions(s3);
+  const aws = connectAws(inventory);
+  const artefacts = aws.s3;
+  const { ec2: volumes, machines } = withAccountCheck({ ...aws, clusters, inventory });
   const files = httpSignedFiles();
   const tolerantClient = createTolerantClient(client);
   const leases = createLeaseClient({
@@ -110,7 +106,7 @@ export function createAllActivities(
     losses: createLossActivities({ clusters, regions: volumes }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
-    quotas: createQuotaActivities({ regions: awsQuotaRegions() }),
+    quotas: createQuotaActivities({ regions: aws.quotas }),
     snapshots: createSnapshotActivities({ clusters }),
     databases: createDatabaseActivities(databases),
     drills: createDrillActivities({

@@ -23,8 +23,10 @@ import {
   StopInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import { withMiddleware } from '../aws/client.ts';
-import { awsConnection } from '../aws/connection.ts';
+import { clientsByAccess, type RoleResolver } from '../aws/cluster-scope.ts';
+import { roleConnection } from '../aws/connection.ts';
 import { awsErrorCodes } from '../aws/error-codes.ts';
+import type { AwsAccess } from '../aws/port.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
 import type { Machine } from './contract.ts';
 import type { AutoScalingRegion, AutoScalingRegions, Group, GroupSize } from './port.ts';
@@ -35,20 +37,9 @@ const groupsPerCall = 50;
 const filterValues = 200;
 const statusesPerCall = 100;
 
-/** The real Auto Scaling and EC2; the clients of a region are made when first asked for. */
-export function awsAutoScalingRegions(): AutoScalingRegions & { close(): void } {
-  const regions = new Map<string, AwsRegion>();
-  return {
-    region(name) {
-      const region = regions.get(name) ?? new AwsRegion(name);
-      regions.set(name, region);
-      return region;
-    },
-    close() {
-      for (const region of regions.values()) region.close();
-      regions.clear();
-    },
-  };
+/** The real Auto Scaling and EC2. */
+export function awsAutoScalingRegions(getRole: RoleResolver = () => null): AutoScalingRegions & { close(): void } {
+  return clientsByAccess(getRole, (access) => new AwsRegion(access));
 }
 
 class AwsRegion implements AutoScalingRegion {
@@ -58,11 +49,11 @@ class AwsRegion implements AutoScalingRegion {
   readonly #counting: AutoScalingClient;
   readonly #ec2: EC2Client;
 
-  constructor(region: string) {
-    this.region = region;
-    this.#scaling = withMiddleware(new AutoScalingClient(awsConnection('autoscaling', region)));
-    this.#counting = withMiddleware(new AutoScalingClient(awsConnection('autoscaling', region, 'throttled-only')));
-    this.#ec2 = withMiddleware(new EC2Client(awsConnection('ec2', region)));
+  constructor(access: AwsAccess) {
+    this.region = access.region;
+    this.#scaling = withMiddleware(new AutoScalingClient(roleConnection('autoscaling', access)));
+    this.#counting = withMiddleware(new AutoScalingClient(roleConnection('autoscaling', access, 'throttled-only')));
+    this.#ec2 = withMiddleware(new EC2Client(roleConnection('ec2', access)));
   }
 
   close(): void {

@@ -5,7 +5,7 @@ import type { RestoreDependencies } from '../restores/dependencies.ts';
 import { chooseBackup } from '../restores/velero/find-backup.ts';
 import { veleroKinds } from '../velero/kinds.ts';
 import type { BackupObject } from '../velero/objects.ts';
-import { storedBackup, storedBackups } from '../velero/stored-backups.ts';
+import { findStoreRegion, storedBackup, storedBackups } from '../velero/stored-backups.ts';
 import type { BackupStoreActivities } from './contract.ts';
 import { ensureNamespace } from './ensure-namespace.ts';
 import { listHeldBack, recordHeldBack } from './held-back-records.ts';
@@ -57,7 +57,11 @@ export function createBackupStoreActivities({
     },
 
     /** Safe to retry: a location of that name that reads the same bucket is left as it is. */
-    ensureReadOnlyLocation: (input) => ensureReadOnlyLocation(open(input.cluster), input, pace.signal()),
+    async ensureReadOnlyLocation(input) {
+      // Velero follows no redirect, and signs its download URLs for the region of the location.
+      const store = { ...input.store, region: await findStoreRegion(deps.regions, input.store, pace.signal()) };
+      return ensureReadOnlyLocation(open(input.cluster), { ...input, store }, pace.signal());
+    },
 
     /** Safe to retry: creates only where nothing is. */
     ensureNamespace: ({ cluster, namespace, ...holder }) => ensureNamespace(open(cluster), namespace, holder),

@@ -27,6 +27,11 @@ export async function ensureReadOnlyLocation(
     const samePlace = objectStorage?.bucket === store.bucket && (objectStorage.prefix ?? '') === (store.prefix ?? '');
     if (accessMode === 'ReadOnly' && samePlace) {
       if (madeBy(before) !== input.recoveryId && !isShared(before)) await share(cluster, before, input);
+      const { region = store.region } = (before.spec as LocationSpec).config ?? {};
+      if (region !== store.region) {
+        const body = { spec: { config: { region: store.region } } };
+        await cluster.patch(veleroKinds.storageLocation, { namespace, name }, body, { uid: before.metadata.uid ?? '' });
+      }
       return 'as it was';
     }
     const message = `BackupStorageLocation ${name} is there as ${accessMode ?? 'ReadWrite'} of bucket ${[objectStorage?.bucket, objectStorage?.prefix].filter(Boolean).join('/')}`;

@@ -19,7 +19,9 @@ import {
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { unarchivedDays } from '../../contracts/snapshot-maker.ts';
 import { withMiddleware } from '../aws/client.ts';
-import { awsConnection } from '../aws/connection.ts';
+import { clientsByAccess, type RoleResolver } from '../aws/cluster-scope.ts';
+import { roleConnection } from '../aws/connection.ts';
+import type { AwsAccess } from '../aws/port.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
 import { BatchedReads, SharedReads } from '../shared-reads.ts';
 import type { SnapshotFetch, VolumeInitialization } from './contract.ts';
@@ -43,20 +45,9 @@ const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectStat
 
 type SeenVolume = Ec2Volume | { readonly notFound: string };
 
-/** The real EC2 and STS; one pair of clients a region, made when first asked for. */
-export function awsEc2Regions(): Ec2Regions & { close(): void } {
-  const regions = new Map<string, AwsEc2Region>();
-  return {
-    region(name) {
-      const region = regions.get(name) ?? new AwsEc2Region(name);
-      regions.set(name, region);
-      return region;
-    },
-    close() {
-      for (const region of regions.values()) region.close();
-      regions.clear();
-    },
-  };
+/** The real EC2 and STS. */
+export function awsEc2Regions(getRole: RoleResolver = () => null): Ec2Regions & { close(): void } {
+  return clientsByAccess(getRole, (access) => new AwsEc2Region(access));
 }
 
 class AwsEc2Region implements Ec2Region {
@@ -66,10 +57,10 @@ class AwsEc2Region implements Ec2Region {
   readonly #shared = new SharedReads();
   readonly #volumes = new BatchedReads<SeenVolume>((ids) => this.#volumesById(ids));
 
-  constructor(region: string) {
-    this.region = region;
-    this.#ec2 = withMiddleware(new EC2Client(awsConnection('ec2', region)));
-    this.#sts = withMiddleware(new STSClient(awsConnection('sts', region)));
+  constructor(access: AwsAccess) {
+    this.region = access.region;
+    this.#ec2 = withMiddleware(new EC2Client(roleConnection('ec2', access)));
+    this.#sts = withMiddleware(new STSClient(roleConnection('sts', access)));
   }
 
   close(): void {

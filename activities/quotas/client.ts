@@ -2,7 +2,9 @@ import { EC2Client, paginateDescribeInstances } from '@aws-sdk/client-ec2';
 import { GetServiceQuotaCommand, ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { withMiddleware } from '../aws/client.ts';
-import { awsConnection } from '../aws/connection.ts';
+import { clientsByAccess, type RoleResolver } from '../aws/cluster-scope.ts';
+import { roleConnection } from '../aws/connection.ts';
+import type { AwsAccess } from '../aws/port.ts';
 import { translateAwsError } from '../aws/translate.ts';
 import { type CountedMachine, type QuotaRegion, type QuotaRegions, standardVcpus } from './port.ts';
 import { countedMachine } from './translate.ts';
@@ -10,21 +12,15 @@ import { countedMachine } from './translate.ts';
 /** Most that DescribeInstances gives at once. */
 const pageSize = 1_000;
 
-/** The real Service Quotas and EC2; the clients of a region are made when first asked for. */
-export function awsQuotaRegions(): QuotaRegions {
-  const regions = new Map<string, QuotaRegion>();
-  return {
-    region(name) {
-      const region = regions.get(name) ?? awsRegion(name);
-      regions.set(name, region);
-      return region;
-    },
-  };
+/** The real Service Quotas and EC2. */
+export function awsQuotaRegions(getRole: RoleResolver = () => null): QuotaRegions & { close(): void } {
+  return clientsByAccess(getRole, awsRegion);
 }
 
-function awsRegion(region: string): QuotaRegion {
-  const quotas = withMiddleware(new ServiceQuotasClient(awsConnection('servicequotas', region)));
-  const ec2 = withMiddleware(new EC2Client(awsConnection('ec2', region)));
+function awsRegion(access: AwsAccess): QuotaRegion & { close(): void } {
+  const { region } = access;
+  const quotas = withMiddleware(new ServiceQuotasClient(roleConnection('servicequotas', access)));
+  const ec2 = withMiddleware(new EC2Client(roleConnection('ec2', access)));
   const call = async <Answer>(operation: string, target: string, run: () => Promise<Answer>): Promise<Answer> => {
     try {
       return await run();
@@ -33,6 +29,10 @@ function awsRegion(region: string): QuotaRegion {
     }
   };
   return {
+    close() {
+      quotas.destroy();
+      ec2.destroy();
+    },
     standardVcpus: (signal) =>
       call('Service Quotas GetServiceQuota', standardVcpus, async () => {
         const command = new GetServiceQuotaCommand({ ServiceCode: 'ec2', QuotaCode: standardVcpus });

@@ -13,10 +13,13 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
+import { RekindleError } from '../../errors/rekindle-error.ts';
 import { withMiddleware } from '../aws/client.ts';
-import { awsConnection } from '../aws/connection.ts';
+import { formatRole } from '../aws/cluster-scope.ts';
+import { roleConnection, roleOrOwnCredentials } from '../aws/connection.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
 import { receivedParts } from '../received-parts.ts';
+import type { BucketRoleResolver } from './bucket-access.ts';
 import { s3Uri } from './keys.ts';
 import type {
   BucketProtection,
@@ -29,13 +32,19 @@ import type {
   StoredObject,
 } from './port.ts';
 import { textOf } from './text-body.ts';
-import { isAlreadyThere, isNoSuchObject, s3ErrorCodes } from './translate.ts';
+import { findRedirectRegion, isAlreadyThere, isNoSuchObject, s3ErrorCodes } from './translate.ts';
 
 export interface S3Options {
   /** Buckets in the path instead of the host name, for S3-compatible stores. */
   readonly forcePathStyle: boolean;
   /** AWS accounts by bucket. */
   readonly owners?: ReadonlyMap<string, string>;
+  /** Regions by bucket. */
+  readonly regions?: ReadonlyMap<string, string>;
+  /** Default: the credentials of the process. */
+  readonly getRole?: BucketRoleResolver;
+  /** For operators, who may be allowed to read a bucket but not to assume the role of its cluster. */
+  readonly fallBackToOwnCredentials?: boolean;
   /** Lets CloudTrail distinguish agents from workers; default: a worker. */
   readonly userAgent?: 'rekindle-agent';
 }
@@ -89,53 +98,74 @@ async function isMissing(client: S3Client, error: unknown, { bucket, key, signal
   }
 }
 
-/** The real S3; one client a region, made when first asked for. */
-export function awsS3Regions({ forcePathStyle, owners, userAgent }: S3Options): S3Regions & { close(): void } {
-  const opened = new Map<string, S3Client>();
-  const clientOf = (region: string, patience: { readonly requestTimeout?: number }): S3Client => {
-    const id = JSON.stringify([region, patience]);
-    const there = opened.get(id);
-    if (there !== undefined) return there;
-    const connection = awsConnection('s3', region);
+/** The real S3. `region(name)` only sets the default: a bucket is called in the region that the inventory or a redirect names. */
+export function awsS3Regions(options: S3Options): S3Regions & { close(): void } {
+  const buckets = new BucketClients(options);
+  return { region: (name) => new AwsS3Region(name, buckets), close: () => buckets.close() };
+}
+
+class BucketClients {
+  /** By bucket: from the inventory, and from redirects. */
+  readonly regions: Map<string, string>;
+  readonly #options: S3Options;
+  readonly #opened = new Map<string, S3Client>();
+
+  constructor(options: S3Options) {
+    this.#options = options;
+    this.regions = new Map(options.regions);
+  }
+
+  get(region: string, { bucket, key, isUpload = false }: S3Call): S3Client {
+    const { forcePathStyle, owners, userAgent, getRole, fallBackToOwnCredentials } = this.#options;
+    const role = getRole?.(bucket, key) ?? null;
+    const id = `${region} ${isUpload} ${formatRole(role)}`;
+    const opened = this.#opened.get(id);
+    if (opened !== undefined) return opened;
+    const connection = roleConnection('s3', { region, role });
     const client = new S3Client({
       ...connection,
+      ...(role !== null && fallBackToOwnCredentials && { credentials: roleOrOwnCredentials({ region, role }) }),
       ...(userAgent !== undefined && { customUserAgent: userAgent }),
-      requestHandler: { ...connection.requestHandler, ...patience },
+      requestHandler: { ...connection.requestHandler, ...(isUpload && whileJoining) },
       forcePathStyle,
     });
-    opened.set(id, demandOwners(withMiddleware(client), owners));
+    this.#opened.set(id, demandOwners(withMiddleware(client), owners));
     return client;
-  };
-  return {
-    region: (name) => new AwsS3Region(name, clientOf(name, {}), () => clientOf(name, whileJoining)),
-    close() {
-      for (const client of opened.values()) client.destroy();
-      opened.clear();
-    },
-  };
+  }
+
+  close(): void {
+    for (const client of this.#opened.values()) client.destroy();
+    this.#opened.clear();
+  }
+}
+
+interface S3Call {
+  readonly bucket: string;
+  /** Or a prefix; empty for the bucket itself. */
+  readonly key: string;
+  /** Its body is a stream, which cannot be sent twice. */
+  readonly isUpload?: boolean;
 }
 
 class AwsS3Region implements S3Region {
-  readonly #region: string;
-  readonly #client: S3Client;
-  readonly #patientClient: () => S3Client;
+  readonly #defaultRegion: string;
+  readonly #buckets: BucketClients;
 
-  constructor(region: string, client: S3Client, patientClient: () => S3Client) {
-    this.#region = region;
-    this.#client = client;
-    this.#patientClient = patientClient;
+  constructor(defaultRegion: string, buckets: BucketClients) {
+    this.#defaultRegion = defaultRegion;
+    this.#buckets = buckets;
   }
 
   put(object: NewObject): Promise<void> {
-    return this.#call('S3 PutObject', s3Uri(object.bucket, object.key), true, async () => {
-      await this.#client.send(new PutObjectCommand({ ...putOf(object), Body: object.body }));
+    return this.#call('S3 PutObject', object, true, async (client) => {
+      await client.send(new PutObjectCommand({ ...putOf(object), Body: object.body }));
     });
   }
 
   putIfAbsent(object: NewObject): Promise<'stored' | 'already-there'> {
-    return this.#call('S3 PutObject', s3Uri(object.bucket, object.key), true, async () => {
+    return this.#call('S3 PutObject', object, true, async (client) => {
       try {
-        await this.#client.send(new PutObjectCommand({ ...putOf(object), Body: object.body, IfNoneMatch: '*' }));
+        await client.send(new PutObjectCommand({ ...putOf(object), Body: object.body, IfNoneMatch: '*' }));
         return 'stored';
       } catch (error) {
         if (!isAlreadyThere(awsErrorName(error))) throw error;
@@ -146,8 +176,8 @@ class AwsS3Region implements S3Region {
 
   get(bucket: string, key: string, signal?: AbortSignal): Promise<StoredObject | null> {
     const command = new GetObjectCommand({ Bucket: bucket, Key: key, ChecksumMode: 'ENABLED' });
-    return this.#read({ bucket, key, signal }, async () => {
-      const answer = await this.#client.send(command, during(signal));
+    return this.#read({ bucket, key, signal }, async (client) => {
+      const answer = await client.send(command, during(signal));
       return {
         body: await textOf(answer, s3Uri(bucket, key)),
         storedAt: answer.LastModified?.toISOString() ?? '',
@@ -157,12 +187,12 @@ class AwsS3Region implements S3Region {
   }
 
   /** Null when there is no such object. */
-  #read<T>(object: ReadObject, read: () => Promise<T>): Promise<T | null> {
-    return this.#call('S3 GetObject', s3Uri(object.bucket, object.key), false, async () => {
+  #read<T>(object: ReadObject, read: (client: S3Client) => Promise<T>): Promise<T | null> {
+    return this.#call('S3 GetObject', object, false, async (client) => {
       try {
-        return await read();
+        return await read(client);
       } catch (error) {
-        if (!(await isMissing(this.#client, error, object))) throw error;
+        if (!(await isMissing(client, error, object))) throw error;
         return null;
       }
     });
@@ -173,9 +203,9 @@ class AwsS3Region implements S3Region {
   }
 
   upload({ body, ...object }: LargeObject, signal?: AbortSignal): Promise<void> {
-    return this.#call('S3 multipart upload', s3Uri(object.bucket, object.key), true, async () => {
+    return this.#call('S3 multipart upload', { ...object, isUpload: true }, true, async (client) => {
       const upload = new Upload({
-        client: this.#patientClient(),
+        client,
         partSize: partBytes,
         queueSize: partsAtOnce,
         params: { ...putOf(object), Body: body },
@@ -185,15 +215,20 @@ class AwsS3Region implements S3Region {
       try {
         const { VersionId } = await upload.done();
         // Not every store carries the lock of the first request over to an object that came in parts.
-        if (object.lockedUntil) await this.#keep(object, VersionId, object.lockedUntil);
+        if (object.lockedUntil) await this.#keep(client, object, VersionId, object.lockedUntil);
       } finally {
         signal?.removeEventListener('abort', abort);
       }
     });
   }
 
-  async #keep({ bucket, key }: Pick<NewObject, 'bucket' | 'key'>, versionId: string | undefined, until: Date) {
-    await this.#client.send(
+  async #keep(
+    client: S3Client,
+    { bucket, key }: Pick<NewObject, 'bucket' | 'key'>,
+    versionId: string | undefined,
+    until: Date,
+  ) {
+    await client.send(
       new PutObjectRetentionCommand({
         Bucket: bucket,
         Key: key,
@@ -205,9 +240,14 @@ class AwsS3Region implements S3Region {
   }
 
   download(bucket: string, key: string, signal?: AbortSignal): Promise<LargeStoredObject | null> {
-    const about = { operation: 'S3 GetObject', target: s3Uri(bucket, key), region: this.#region, effect: false };
-    return this.#read({ bucket, key, signal }, async () => {
-      const answer = await this.#client.send(new GetObjectCommand({ Bucket: bucket, Key: key }), during(signal));
+    const about = {
+      operation: 'S3 GetObject',
+      target: s3Uri(bucket, key),
+      region: this.#getRegion(bucket),
+      effect: false,
+    };
+    return this.#read({ bucket, key, signal }, async (client) => {
+      const answer = await client.send(new GetObjectCommand({ Bucket: bucket, Key: key }), during(signal));
       const translate = (error: unknown) => (signal?.aborted ? error : translateAwsError(error, about, s3ErrorCodes));
       return {
         body: receivedParts(answer.Body as Readable, translate),
@@ -219,15 +259,15 @@ class AwsS3Region implements S3Region {
   }
 
   remove(bucket: string, key: string): Promise<void> {
-    return this.#call('S3 DeleteObject', s3Uri(bucket, key), true, async () => {
-      await this.#client.send(new DeleteObjectCommand({ Bucket: bucket, Key: key }));
+    return this.#call('S3 DeleteObject', { bucket, key }, true, async (client) => {
+      await client.send(new DeleteObjectCommand({ Bucket: bucket, Key: key }));
     });
   }
 
   list(bucket: string, prefix: string, signal?: AbortSignal): Promise<readonly ObjectInfo[]> {
-    return this.#call('S3 ListObjectsV2', s3Uri(bucket, prefix), false, async () => {
+    return this.#call('S3 ListObjectsV2', { bucket, key: prefix }, false, async (client) => {
       const found: ObjectInfo[] = [];
-      const pages = paginateListObjectsV2({ client: this.#client }, { Bucket: bucket, Prefix: prefix }, during(signal));
+      const pages = paginateListObjectsV2({ client }, { Bucket: bucket, Prefix: prefix }, during(signal));
       for await (const page of pages) {
         for (const { Key, Size, LastModified } of page.Contents ?? []) {
           if (Key !== undefined)
@@ -239,17 +279,17 @@ class AwsS3Region implements S3Region {
   }
 
   protection(bucket: string, signal?: AbortSignal): Promise<BucketProtection> {
-    return this.#call('S3 GetBucketVersioning', bucket, false, async () => {
-      const { Status } = await this.#client.send(new GetBucketVersioningCommand({ Bucket: bucket }), during(signal));
-      return { versioning: Status === 'Enabled', ...(await this.#objectLock(bucket, signal)) };
+    return this.#call('S3 GetBucketVersioning', { bucket, key: '' }, false, async (client) => {
+      const { Status } = await client.send(new GetBucketVersioningCommand({ Bucket: bucket }), during(signal));
+      return { versioning: Status === 'Enabled', ...(await this.#objectLock(client, bucket, signal)) };
     });
   }
 
   encryptsWithKms(bucket: string, signal?: AbortSignal): Promise<boolean> {
-    return this.#call('S3 GetBucketEncryption', bucket, false, async () => {
+    return this.#call('S3 GetBucketEncryption', { bucket, key: '' }, false, async (client) => {
       try {
         const command = new GetBucketEncryptionCommand({ Bucket: bucket });
-        const answer = await this.#client.send(command, during(signal));
+        const answer = await client.send(command, during(signal));
         const [rule] = answer.ServerSideEncryptionConfiguration?.Rules ?? [];
         return rule?.ApplyServerSideEncryptionByDefault?.SSEAlgorithm?.startsWith('aws:kms') === true;
       } catch (error) {
@@ -259,10 +299,14 @@ class AwsS3Region implements S3Region {
     });
   }
 
-  async #objectLock(bucket: string, signal?: AbortSignal): Promise<Omit<BucketProtection, 'versioning'>> {
+  async #objectLock(
+    client: S3Client,
+    bucket: string,
+    signal?: AbortSignal,
+  ): Promise<Omit<BucketProtection, 'versioning'>> {
     try {
       const command = new GetObjectLockConfigurationCommand({ Bucket: bucket });
-      const answer = await this.#client.send(command, during(signal));
+      const answer = await client.send(command, during(signal));
       const { ObjectLockEnabled, Rule } = answer.ObjectLockConfiguration ?? {};
       const { Days, Years } = Rule?.DefaultRetention ?? {};
       const retentionDays = Days || (Years ?? 0) * 365;
@@ -273,11 +317,36 @@ class AwsS3Region implements S3Region {
     }
   }
 
-  async #call<Answer>(operation: string, target: string, effect: boolean, run: () => Promise<Answer>): Promise<Answer> {
+  findRegion(bucket: string, prefix: string, signal?: AbortSignal): Promise<string> {
+    return this.#call('S3 ListObjectsV2', { bucket, key: prefix }, false, async (client) => {
+      await client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix, MaxKeys: 1 }), during(signal));
+      return this.#getRegion(bucket);
+    });
+  }
+
+  #getRegion(bucket: string): string {
+    return this.#buckets.regions.get(bucket) ?? this.#defaultRegion;
+  }
+
+  /** The SDK's `followRegionRedirects` remembers nothing, and switches the region of a client that concurrent calls share. */
+  async #call<Answer>(
+    operation: string,
+    call: S3Call,
+    effect: boolean,
+    run: (client: S3Client) => Promise<Answer>,
+    mayRedirect = true,
+  ): Promise<Answer> {
+    const { bucket, key } = call;
+    const region = this.#getRegion(bucket);
     try {
-      return await run();
+      return await run(this.#buckets.get(region, call));
     } catch (error) {
-      throw translateAwsError(error, { operation, target, region: this.#region, effect }, s3ErrorCodes);
+      const target = key === '' ? bucket : s3Uri(bucket, key);
+      const redirect = mayRedirect ? findRedirectRegion(error, region) : null;
+      if (redirect === null) throw translateAwsError(error, { operation, target, region, effect }, s3ErrorCodes);
+      this.#buckets.regions.set(bucket, redirect);
+      if (!call.isUpload) return this.#call(operation, call, effect, run, false);
+      throw new RekindleError('unavailable', `${operation} of ${target}: the bucket is in ${redirect}, not ${region}`);
     }
   }
 }

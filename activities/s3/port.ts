@@ -64,6 +64,8 @@ export interface S3Region {
   remove(bucket: string, key: string): Promise<void>;
   /** All pages, in the order of their keys. */
   list(bucket: string, prefix: string, signal?: AbortSignal): Promise<readonly ObjectInfo[]>;
+  /** The region in which the bucket answers. It lists `prefix`, so it needs no further permission. */
+  findRegion(bucket: string, prefix: string, signal?: AbortSignal): Promise<string>;
   protection(bucket: string, signal?: AbortSignal): Promise<BucketProtection>;
   /** Whether S3 encrypts what is stored there with a KMS key, so that reading the bucket alone gives nothing away. */
   encryptsWithKms(bucket: string, signal?: AbortSignal): Promise<boolean>;

@@ -1,3 +1,4 @@
+import { region } from '../../contracts/name-schemas.ts';
 import type { Code } from '../../errors/codes.ts';
 
 /** Names of errors that only S3 knows, beside `activities/aws/error-codes.ts`. */
@@ -21,6 +22,14 @@ export const s3ErrorCodes: Readonly<Record<string, Code>> = {
   'KMS.KMSInvalidStateException': 'key-unusable',
   'KMS.NotFoundException': 'key-unusable',
 };
+
+/** The region that S3 names when it rejects a request that was sent to, or signed for, another one. */
+export function findRedirectRegion(error: unknown, calledRegion: string): string | null {
+  const { $response } = Object(error) as { $response?: { statusCode?: number; headers?: Record<string, string> } };
+  if (![301, 307, 400].includes($response?.statusCode ?? 0)) return null;
+  const named = region.safeParse($response?.headers?.['x-amz-bucket-region']);
+  return named.success && named.data !== calledRegion ? named.data : null;
+}
 
 /** What S3 answers to a conditional write whose condition does not hold. */
 export function isAlreadyThere(errorName: string): boolean {

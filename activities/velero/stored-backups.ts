@@ -19,9 +19,14 @@ const suffixes: Readonly<Record<Exclude<FileKind, 'RestoreResults'> | 'PodVolume
 const atOnce = 8;
 
 /** Where Velero keeps what it knows of backups or restores; it trims the slashes of a prefix, too. */
-export function folderOf({ prefix = '' }: BackupStore, what: 'backups' | 'restores'): string {
+export function folderOf({ prefix = '' }: Pick<BackupStore, 'prefix'>, what: 'backups' | 'restores'): string {
   const trimmed = prefix.replace(/^\/+|\/+$/g, '');
   return trimmed === '' ? `${what}/` : `${trimmed}/${what}/`;
+}
+
+/** Where the bucket really is, which a plan may not know. */
+export function findStoreRegion(stores: S3Regions, place: BackupStore, signal: AbortSignal): Promise<string> {
+  return stores.region(place.region).findRegion(place.bucket, folderOf(place, 'backups'), signal);
 }
 
 /** The backups of a bucket as their records have them. A folder without a record is a backup under way, or one that never ended. */

@@ -3,8 +3,8 @@ import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster
 import { codeBlock } from './render-procedure.ts';
 
 /** What must be in place before any command of the runbook is typed. */
-export function preparation({ aws, kubectl, facts }: NamedCluster): string {
-  const account = facts.buckets.account;
+export function preparation({ aws, kubectl, facts, account: ofRole }: NamedCluster): string {
+  const account = ofRole ?? facts.buckets.account;
   const agents = facts.kind === 'eks' ? '' : ', and `systemctl stop rekindle-agent` on the control-plane hosts';
   return [
     '## Before you type anything',
@@ -18,6 +18,9 @@ export function preparation({ aws, kubectl, facts }: NamedCluster): string {
 ${facts.kubeconfig === undefined ? '' : `export KUBECONFIG=${quote(facts.kubeconfig)}\n`}${aws} sts get-caller-identity
 ${kubectl} get nodes`),
     `${account === undefined ? 'It must be the account of this cluster' : `The account must be ${account}`}. ` +
+      (ofRole === undefined
+        ? ''
+        : `Commands use one AWS CLI profile per account: configure \`account-${ofRole}\` with your own credentials (\`aws configure sso\`). `) +
       (facts.kubeconfig === undefined
         ? ''
         : 'Where that kubeconfig does not exist, take your own, with the same context. ') +

@@ -51,6 +51,12 @@ export const coreCodes = {
     'A policy, webhook or limit of the cluster refuses the object: satisfy it or make an exception, then decide `retry`.',
   ),
   unauthenticated: permanent('Renew the credentials of the worker, then decide `retry`.'),
+  'aws-role-unknown': permanent(
+    'Run this release, with the same inventory, on all workers, then decide `retry`. No AWS call was made.',
+  ),
+  'aws-account-mismatch': permanent(
+    'Set `roleArn` of the cluster to a role in its AWS account, or give the worker credentials for that account. Restart the worker, then decide `retry`.',
+  ),
   'rejected-by-api': permanent(
     'The service refused the request as invalid; read the cause, then decide `retry` or `abort`.',
   ),

@@ -93,6 +93,10 @@ export class FakeS3Region implements S3Region {
       .map(({ key, body, storedAt }) => ({ key, bytes: Buffer.byteLength(body), storedAt }));
   }
 
+  async findRegion(): Promise<string> {
+    return 'us-east-1';
+  }
+
   async protection(bucket: string): Promise<BucketProtection> {
     this.#demand(bucket);
     return { versioning: true, objectLock: true };

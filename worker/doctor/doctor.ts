@@ -1,9 +1,5 @@
-import { awsAutoScalingRegions } from '../../activities/autoscaling/client.ts';
-import { awsEc2Regions } from '../../activities/ec2/client.ts';
+import { withAwsCluster } from '../../activities/aws/cluster-scope.ts';
 import { connectKubernetes } from '../../activities/kubernetes/client.ts';
-import { awsQuotaRegions } from '../../activities/quotas/client.ts';
-import { awsS3Regions } from '../../activities/s3/client.ts';
-import { bucketOwners } from '../../config/bucket-owners.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { listScheduleWarnings } from '../../config/daylight-saving.ts';
 import { EnvironmentError } from '../../config/environment.ts';
@@ -11,6 +7,7 @@ import { readKeyFile } from '../../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../../config/settings.ts';
 import { redirectWarnings } from '../../config/warnings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { connectAws } from '../aws-systems.ts';
 import { clusterAddresses } from '../cluster-addresses.ts';
 import { checkRuns } from './check-runs.ts';
 import { checkStoredBackups } from './check-stored-backups.ts';
@@ -44,13 +41,9 @@ async function runChecks(): Promise<readonly Finding[]> {
     return [node, fail('inventory', error.message, mend)];
   }
   const { inventory, environment } = settings;
-  const s3 = { forcePathStyle: inventory.aws.s3ForcePathStyle, owners: bucketOwners(inventory) };
   const systems = {
     clusters: connectKubernetes(clusterAddresses(inventory), 'rekindle-doctor'),
-    ec2: awsEc2Regions(),
-    machines: awsAutoScalingRegions(),
-    quotas: awsQuotaRegions(),
-    s3: awsS3Regions(s3),
+    ...connectAws(inventory),
   };
   const checkTemporal = async (): Promise<readonly Finding[]> => {
     const unused = await checkTemporalUnused(settings);
@@ -65,7 +58,9 @@ async function runChecks(): Promise<readonly Finding[]> {
   };
   const looks = [
     checkTemporal(),
-    ...Object.entries(inventory.clusters).map(([name, cluster]) => lookAtCluster(name, cluster, systems)),
+    ...Object.entries(inventory.clusters).map(([name, cluster]) =>
+      withAwsCluster(name, () => lookAtCluster(name, cluster, systems)),
+    ),
     ...checkStoredBackups(settings, systems.s3),
   ];
   const inventoryFound = ok('inventory', `${environment.inventoryPath}: ${Object.keys(inventory.clusters).join(', ')}`);

@@ -22,12 +22,14 @@ export async function withBucket<T>(
   work: (store: S3Region) => Promise<T>,
 ): Promise<T> {
   const cluster = Object.values(inventory?.clusters ?? {}).find(({ buckets }) => buckets.artefacts === bucket);
-  const region = options.region ?? cluster?.region ?? (await readConfiguredRegion());
+  const region =
+    options.region ?? cluster?.buckets.artefactsRegion ?? cluster?.region ?? (await readConfiguredRegion());
   if (region === null) {
     throw new RekindleError('precondition-unmet', `the AWS region of the bucket ${bucket} is unknown`, {
       advice: 'Pass --region, or set AWS_REGION or a region in the AWS profile.',
     });
   }
+  // No role: the role of a cluster may not read host files.
   const s3 = awsS3Regions({
     forcePathStyle: options.pathStyle ?? inventory?.aws.s3ForcePathStyle ?? false,
     ...(inventory !== null && { owners: bucketOwners(inventory) }),

@@ -1,4 +1,5 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { withAwsCluster } from '../../activities/aws/cluster-scope.ts';
 import { distrusted } from '../../contracts/unauthenticated.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { unmarkedArguments } from '../../workflows/recovery/interceptors/run-mark.ts';
@@ -6,6 +7,7 @@ import { unmarkedArguments } from '../../workflows/recovery/interceptors/run-mar
 /**
  * With codec keys no activity runs on an input that was not encrypted for it, in this very run of its workflow: whoever may only write to
  * Temporal commands nothing, nor repeats what an earlier run has commanded.
+ * AWS calls use the role of the cluster that the input names, else of the cluster that the workflow acts on.
  *
  * @param hasKeys - whether this worker has codec keys; without them an input that names no run is taken
  */
@@ -22,11 +24,13 @@ export function authenticityInterceptor(hasKeys: boolean): ActivityInterceptorsF
             const because = distrusted(argument);
             if (because !== null) throw refusal(because);
           }
-          const { args, writtenFor, answer } = unmarkedArguments(workflowExecution?.runId ?? '', input.args);
+          const { args, writtenFor, cluster, answer } = unmarkedArguments(workflowExecution?.runId ?? '', input.args);
           if (writtenFor === 'another run' || (writtenFor === 'none' && hasKeys)) {
             throw refusal('it was not written for this run of the workflow');
           }
-          return answer(await next({ ...input, args }));
+          const { cluster: named } = Object(args[0]) as { cluster?: unknown };
+          const awsCluster = typeof named === 'string' ? named : (cluster ?? null);
+          return answer(await withAwsCluster(awsCluster, () => next({ ...input, args })));
         },
       },
     };

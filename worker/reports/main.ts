@@ -1,20 +1,21 @@
 import { CheckpointFolder } from '../../activities/checkpoints/folder.ts';
 import { findCluster } from '../../activities/inventory/admission.ts';
+import { bucketRoles, getS3Options } from '../../activities/s3/bucket-access.ts';
 import { awsS3Regions } from '../../activities/s3/client.ts';
 import type { S3Regions } from '../../activities/s3/port.ts';
 import { listReports, type ReportBucket, readReport, readReportMarkdown } from '../../activities/s3/stored-reports.ts';
-import { bucketOwners } from '../../config/bucket-owners.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
 import type { Settings } from '../../config/settings.ts';
 import { parseWorkflowId, type ReportStore } from '../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-/** The artefact buckets of the inventory, read with the AWS credentials of this process. It needs no worker and no Temporal. */
+/** The artefact buckets of the inventory, read with the role of each cluster, else with the credentials of this process. It needs no worker and no Temporal. */
 export function openReportStore(
   { inventory, codecKeyFile, environment }: Settings,
   regions: S3Regions & { close(): void } = awsS3Regions({
-    forcePathStyle: inventory.aws.s3ForcePathStyle,
-    owners: bucketOwners(inventory),
+    ...getS3Options(inventory),
+    getRole: bucketRoles(inventory),
+    fallBackToOwnCredentials: true,
   }),
 ): ReportStore {
   const keys = codecKeyFile === null ? null : readKeyFile(codecKeyFile);

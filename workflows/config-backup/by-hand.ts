@@ -23,7 +23,7 @@ export const procedure: Procedure = {
       : [restore(cluster), save(cluster, cluster.facts.configBackup.recipients)],
 };
 
-function restore({ aws, kubectl, facts, name }: NamedCluster): ByHand {
+function restore({ awsForBucket: { artefacts: aws }, kubectl, facts, name }: NamedCluster): ByHand {
   return {
     title: 'the configuration from an archive',
     before:

@@ -42,7 +42,7 @@ function into(source: NamedCluster, target: NamedCluster): ByHand {
         what: 'Make the backups known there, read-only.',
         commands: `
 BUCKET=${source.facts.buckets.velero === undefined ? '' : quote(source.facts.buckets.velero)}
-${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.region)} --access-mode ReadOnly${credentialOf(source)}
+${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.buckets.veleroRegion ?? source.facts.region)} --access-mode ReadOnly${credentialOf(source)}
 sleep 90
 ${velero} backup-location get ${location}
 ${velero} backup get --selector velero.io/storage-location=${location}
@@ -53,6 +53,7 @@ BACKUP=`,
           'add `--prefix`.',
       },
       holdBack(target),
+      ...(source.account === target.account ? [] : [shareSnapshots(source, target)]),
       ...(near ? [] : volumesFirst(source, target)),
       {
         what: 'Restore; where several priorities are given, run it once for each, in their order.',
@@ -105,6 +106,18 @@ ${kubectl} -n ${quote(facts.velero.namespace)} create configmap by-hand-held-bac
   };
 }
 
+function shareSnapshots(source: NamedCluster, target: NamedCluster): Step {
+  return {
+    what: `Share the backup’s EBS snapshots with the account of ${inCode(target.name)}. (If the account of ${inCode(source.name)} is lost, only snapshots that were shared before can be used.)`,
+    commands: `
+ACCOUNT=$(${target.aws} sts get-caller-identity --query Account --output text)
+for SHARED in $(${source.aws} ec2 describe-snapshots --owner-ids self --filters "Name=tag:velero.io/backup,Values=\${BACKUP:?}" --query 'Snapshots[].SnapshotId' --output text); do
+  ${source.aws} ec2 modify-snapshot-attribute --snapshot-id "$SHARED" --attribute createVolumePermission --operation-type add --user-ids "\${ACCOUNT:?}"
+done`,
+    note: 'A snapshot that the default key `aws/ebs` encrypts cannot be shared; a customer managed key must allow the other account. After the restore, run the same with `--operation-type remove`.',
+  };
+}
+
 /** Snapshots belong to a region: copied, they become volumes and claims before anything wants to mount them. */
 function volumesFirst(source: NamedCluster, target: NamedCluster): Step[] {
   const from = quote(source.facts.region);
@@ -144,7 +157,7 @@ CONTEXT=
 PLUGIN=
 BUCKET=${facts.buckets.velero === undefined ? '' : quote(facts.buckets.velero)}
 velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} install --provider aws --plugins "\${PLUGIN:?}" --bucket "\${BUCKET:?}"${prefixFlag(facts.buckets.veleroPrefix)} \\
-  --backup-location-config region=${quote(facts.region)} --snapshot-location-config region=${quote(facts.region)} --secret-file ./credentials --restore-only --wait
+  --backup-location-config region=${quote(facts.buckets.veleroRegion ?? facts.region)} --snapshot-location-config region=${quote(facts.region)} --secret-file ./credentials --restore-only --wait
 kubectl --context "\${CONTEXT:?}" -n ${quote(facts.velero.namespace)} patch backupstoragelocation default --type merge -p '{"spec":{"accessMode":"ReadOnly"}}'
 sleep 90
 velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} backup get`,

@@ -11,7 +11,8 @@ export const procedure: Procedure = {
   starts: ({ name, facts }) =>
     facts.kind === 'eks' ? [] : [{ when: 'Saves a snapshot and tries to restore it', cluster: name, input: {} }],
   byHand: (cluster) => {
-    const { facts, aws, name } = cluster;
+    const { facts, name } = cluster;
+    const aws = cluster.awsForBucket.etcd;
     const hosts = etcdHosts(cluster);
     if (hosts.length === 0) return [];
     return [

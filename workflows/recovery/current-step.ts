@@ -1,6 +1,7 @@
 interface CurrentStep {
   rekindleStep?: string;
   rekindleWait?: string | null;
+  rekindleCluster?: string;
 }
 
 /** Modules are shared by all runs on a worker; the global object is each run's own. */
@@ -16,6 +17,15 @@ export function doing(what: string): void {
 
 export function currentStep(): string | null {
   return ofThisRun().rekindleStep ?? null;
+}
+
+/** Names the cluster that the workflow acts on. Activities whose input names no cluster call AWS with its role. */
+export function setCurrentCluster(cluster: string): void {
+  ofThisRun().rekindleCluster = cluster;
+}
+
+export function getCurrentCluster(): string | undefined {
+  return ofThisRun().rekindleCluster;
 }
 
 /** What workflow code is waiting for. Shown until the next report or step. */

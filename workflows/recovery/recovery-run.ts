@@ -11,7 +11,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { createBucketOutage } from './bucket-outage.ts';
 import { buildReport } from './build-report.ts';
-import { currentStep, currentWait, reportWait } from './current-step.ts';
+import { currentStep, currentWait, reportWait, setCurrentCluster } from './current-step.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
 import type { EndedByStep } from './failure.ts';
 import { noteAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
@@ -82,6 +82,7 @@ export class RecoveryRun {
   admit(admitted: Admitted<RecoveryInput>, target: string, leased: string = admitted.input.cluster): void {
     this.#input = admitted.input;
     this.leased = leased;
+    setCurrentCluster(leased);
     this.settings = admitted.settings;
     this.journal.state.target = target;
     this.#publish();

@@ -49,6 +49,14 @@ it('makes the bucket known once, to be read only, with the rights that are named
   });
 });
 
+it('corrects the region of an existing location', async () => {
+  await ensureReadOnlyLocation(cluster, input, signal);
+  await ensureReadOnlyLocation(cluster, { ...input, store: { ...input.store, region: 'eu-west-1' } }, signal);
+  expect(await cluster.read(veleroKinds.storageLocation, ref)).toMatchObject({
+    spec: { config: { region: 'eu-west-1', s3Url: 'http://store' } },
+  });
+});
+
 it('never takes a location that may be written to', async () => {
   await cluster.create<KubernetesObject>(veleroKinds.storageLocation, {
     metadata: ref,

@@ -106,7 +106,7 @@ ${cluster.kubectl} -n kube-system rollout restart daemonset`,
   };
 }
 
-function fetchSnapshot({ aws, facts, name }: NamedCluster, hosts: readonly EtcdHost[]): Step {
+function fetchSnapshot({ awsForBucket: { etcd: aws }, facts, name }: NamedCluster, hosts: readonly EtcdHost[]): Step {
   const bucket = facts.buckets.etcd;
   const find =
     bucket === undefined

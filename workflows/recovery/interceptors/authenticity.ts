@@ -4,6 +4,7 @@ import { notificationsWorkflowType } from '../../../contracts/notifications/cont
 import { type Approval, approveUpdate } from '../../../contracts/recovery/messages.ts';
 import { distrusted, fromAnybody, fromCodecServer } from '../../../contracts/unauthenticated.ts';
 import type { Code } from '../../../errors/codes.ts';
+import { getCurrentCluster, setCurrentCluster } from '../current-step.ts';
 import { answerTo, markedArguments } from './run-mark.ts';
 
 /** Anybody who could start these would hold scopes, or write to people in our name. */
@@ -26,7 +27,11 @@ export function interceptors(): WorkflowInterceptors {
             // It holds an approved plan: one that was kept from an earlier run must not begin another.
             throw refusal('the state that a recovery takes along', 'this run continues no other');
           }
-          return next(input.args.length === 0 ? input : { ...input, args: [fromAnybody(first), ...rest] });
+          const given = fromAnybody(first);
+          // A recovery replaces it once its input is admitted.
+          const { cluster } = Object(given) as { cluster?: unknown };
+          if (typeof cluster === 'string' && cluster.length <= 253) setCurrentCluster(cluster);
+          return next(input.args.length === 0 ? input : { ...input, args: [given, ...rest] });
         },
         async handleSignal(input, next) {
           const because = firstDistrusted(input.args);
@@ -46,7 +51,7 @@ export function interceptors(): WorkflowInterceptors {
       {
         async scheduleActivity(input, next) {
           const info = workflowInfo();
-          const result = await next({ ...input, args: markedArguments(info, input.args) });
+          const result = await next({ ...input, args: markedArguments(info, input.args, getCurrentCluster()) });
           const what = `the result of ${input.activityType}`;
           demandAuthentic(what, [result]);
           const answer = answerTo(info, result);

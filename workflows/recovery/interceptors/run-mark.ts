@@ -11,6 +11,8 @@ interface InputMark {
   readonly first: string;
   /** Digest of the input, so that the mark of one cannot go with another. */
   readonly input: string;
+  /** The cluster that the workflow acts on. It chooses the IAM role, so it travels here: a header would not be authenticated. */
+  readonly cluster?: string;
 }
 
 interface MarkedResult {
@@ -24,15 +26,20 @@ export interface Execution {
 }
 
 /** The arguments of an activity with the mark of the run that schedules it. */
-export function markedArguments({ runId, firstExecutionRunId }: Execution, args: readonly unknown[]): unknown[] {
+export function markedArguments(
+  { runId, firstExecutionRunId }: Execution,
+  args: readonly unknown[],
+  cluster?: string,
+): unknown[] {
   const mark: InputMark = { 'rekindle.io/run': runId, first: firstExecutionRunId, input: hashJson(args) };
-  return [...args, mark];
+  return [...args, cluster === undefined ? mark : { ...mark, cluster }];
 }
 
 export interface UnmarkedArguments {
   readonly args: unknown[];
   /** `none`: nobody said for which run they are. */
   readonly writtenFor: 'this run' | 'another run' | 'none';
+  readonly cluster?: string | undefined;
   /** The result with the mark of who asked. */
   answer(value: unknown): unknown;
 }
@@ -41,10 +48,11 @@ export interface UnmarkedArguments {
 export function unmarkedArguments(runId: string, given: readonly unknown[]): UnmarkedArguments {
   const mark = given.at(-1);
   if (!has(mark, 'rekindle.io/run')) return { args: [...given], writtenFor: 'none', answer: (value) => value };
-  const { first, input, 'rekindle.io/run': run } = mark as unknown as InputMark;
+  const { first, input, cluster, 'rekindle.io/run': run } = mark as unknown as InputMark;
   const args = given.slice(0, -1);
   return {
     args,
+    cluster,
     writtenFor: run === runId && input === hashJson(args) ? 'this run' : 'another run',
     answer: (value) => ({ 'rekindle.io/answers': first, value }) satisfies MarkedResult,
   };

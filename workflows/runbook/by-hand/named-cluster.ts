@@ -9,8 +9,12 @@ export interface NamedCluster {
   readonly facts: Cluster;
   /** `kubectl --context prod` */
   readonly kubectl: string;
-  /** `aws --region us-east-1` */
+  /** `aws --region us-east-1`; with `--profile` if the cluster has a role. */
   readonly aws: string;
+  /** The same, in the region of each bucket. */
+  readonly awsForBucket: Readonly<Record<'artefacts' | 'etcd', string>>;
+  /** The account of `roleArn`. */
+  readonly account: string | undefined;
   /** `velero --kubecontext prod --namespace velero` */
   readonly velero: string;
   /** Critical namespaces that come back together, in the order of their priorities. */
@@ -22,12 +26,18 @@ export function namedCluster(inventory: Inventory, name: string): NamedCluster |
   const facts = ownValue(inventory.clusters, name);
   if (facts === undefined) return null;
   const context = quote(facts.context);
+  const account = facts.roleArn?.split(':')[4];
+  // Not the role itself: it trusts the worker only, and its policy denies changes that no recovery has tagged.
+  const aws = (region = facts.region) =>
+    `aws${account === undefined ? '' : ` --profile account-${account}`} --region ${quote(region)}`;
   return {
     name,
     inventory,
     facts,
     kubectl: `kubectl --context ${context}`,
-    aws: `aws --region ${quote(facts.region)}`,
+    aws: aws(),
+    awsForBucket: { artefacts: aws(facts.buckets.artefactsRegion), etcd: aws(facts.buckets.etcdRegion) },
+    account,
     velero: `velero --kubecontext ${context} --namespace ${quote(facts.velero.namespace)}`,
     priorities: byPriority(facts),
   };
