@@ -1,7 +1,7 @@
 /** `npm run schema`: writes the generated files of this folder, and copies the version from package.json. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import packageFile from '../package.json' with { type: 'json' };
-import { stack } from './cloudformation/stack.ts';
+import { buildTemplates } from './cloudformation/templates.ts';
 import { dashboard } from './monitoring/dashboard.ts';
 import { prometheusRule } from './monitoring/prometheus-rule.ts';
 
@@ -11,16 +11,8 @@ const asJson = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
 
 writeFileSync(file('monitoring/prometheus-rule.yaml'), prometheusRule(read('monitoring/rules.yaml')));
 writeFileSync(file('monitoring/dashboard.json'), asJson(dashboard()));
-writeFileSync(
-  file('cloudformation/stack.json'),
-  asJson(
-    stack({
-      orchestrator: read('iam/orchestrator.json'),
-      hostAgent: read('iam/host-agent.json'),
-      veleroReader: read('iam/velero-reader.json'),
-    }),
-  ),
-);
+for (const [name, template] of Object.entries(buildTemplates((policy) => read(`iam/${policy}.json`))))
+  writeFileSync(file(`cloudformation/${name}`), asJson(template));
 for (const name of ['chart/Chart.yaml', '../docker-compose.yml']) {
   writeFileSync(
     file(name),

@@ -33,10 +33,6 @@ function roleOf({ accessKeyId, userAgent }: Caller): Role | undefined {
   return /(^|\s)rekindle(\s|$)/.test(userAgent) ? 'orchestrator' : undefined;
 }
 
-const assumeClusterRoles: readonly Statement[] = [
-  { Sid: 'AssumeClusterRoles', Effect: 'Allow', Action: 'sts:AssumeRole', Resource: 'arn:aws:iam::*:role/rekindle-*' },
-];
-
 const known = new Map<string, Identity>();
 
 /** undefined for whoever may do everything. */
@@ -73,11 +69,10 @@ function identityOfSession({ role }: Session): Identity {
 
 /** One policy for each cluster, as somebody has it whose worker serves several; and that of chaos drills, where they may happen. */
 function policiesOf(role: Role): readonly (readonly Statement[])[] {
-  if (role === 'assume-cluster-roles') return [assumeClusterRoles];
   const own = allClusters.map((cluster) => filledIn(role, cluster));
   const ofBuckets = allClusters.map((cluster) => filledIn('orchestrator-buckets', cluster));
   const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
-  const rest = [filledIn('chaos-drills', drCluster), assumeClusterRoles];
+  const rest = [filledIn('chaos-drills', drCluster), filledIn('assume-cluster-roles', drCluster)];
   return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest] : own;
 }
 
@@ -89,6 +84,7 @@ function filledIn(
 ): readonly Statement[] {
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
     .replaceAll('VELERO_BUCKET', veleroBucket)
+    .replaceAll('VELERO_PREFIX/', '')
     .replaceAll('ARTEFACT_BUCKET', buckets.artefacts.name)
     .replaceAll('ETCD_BUCKET', buckets.etcd.name)
     .replaceAll('CLUSTER', name)

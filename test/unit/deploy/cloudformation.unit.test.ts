@@ -1,54 +1,155 @@
+import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { stack } from '../../../deploy/cloudformation/stack.ts';
+import { buildTemplates } from '../../../deploy/cloudformation/templates.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
 
-const documents = {
-  orchestrator: readRepositoryFile('deploy/iam/orchestrator.json'),
-  hostAgent: readRepositoryFile('deploy/iam/host-agent.json'),
-  veleroReader: readRepositoryFile('deploy/iam/velero-reader.json'),
-};
-const { Resources: resources, Parameters: parameters } = stack(documents);
-const values: Readonly<Record<string, string>> = {
-  ...{ 'AWS::Partition': 'aws', 'AWS::Region': 'REGION', 'AWS::AccountId': 'ACCOUNT', Cluster: 'CLUSTER' },
-  ...{ ArtefactBucketName: 'ARTEFACT_BUCKET', EtcdBucketName: 'ETCD_BUCKET', VeleroBucketName: 'VELERO_BUCKET' },
-};
+const readPolicy = (name) => readRepositoryFile(`deploy/iam/${name}.json`);
+const templates = buildTemplates(readPolicy);
+const listFiles = (folder) => readdirSync(new URL(`../../../deploy/${folder}/`, import.meta.url));
 
-/** As CloudFormation fills it in. */
-function filledIn(document: unknown) {
-  const fill = (text: string) => text.replaceAll(/\$\{([\w:]+)\}/g, (_whole, name: string) => values[name] ?? '');
-  const filled = JSON.parse(JSON.stringify(document), (_key, value) =>
-    typeof value?.['Fn::Sub'] === 'string' ? fill(value['Fn::Sub']) : value,
-  );
-  return typeof filled === 'string' ? JSON.parse(filled) : filled;
+/** The resources that CloudFormation would create. A reference to a resource resolves to its logical ID. */
+function deploy(file, given) {
+  const { Parameters, Conditions, Resources } = templates[file];
+  const values = { 'AWS::Partition': 'aws', 'AWS::Region': 'eu-west-1', 'AWS::AccountId': '111122223333', ...given };
+  for (const [name, { Default, AllowedPattern, Type }] of Object.entries(Parameters)) {
+    values[name] ??= Default;
+    expect(values[name], name).toMatch(new RegExp(`^${AllowedPattern ?? '.*'}$`));
+    if (Type === 'CommaDelimitedList') values[name] = values[name].split(',');
+  }
+  const holds = (name) => resolve(Conditions[name]);
+  const created = Object.keys(Resources).filter((id) => !Resources[id].Condition || holds(Resources[id].Condition));
+  function lookUp(name) {
+    if (name === 'AWS::NoValue' || name in values) return values[name];
+    expect(created).toContain(name);
+    return name;
+  }
+  function resolve(node) {
+    if (typeof node !== 'object') return node;
+    if (Array.isArray(node)) return node.map(resolve).filter((item) => item !== undefined);
+    const [[key, argument], ...others] = Object.entries(node);
+    if (key === 'Ref') return lookUp(argument);
+    if (key === 'Condition' && others.length === 0) return holds(argument);
+    if (key === 'Fn::GetAtt') return lookUp(argument[0]);
+    if (key === 'Fn::If') return resolve(argument[holds(argument[0]) ? 1 : 2]);
+    if (key === 'Fn::Not') return !resolve(argument[0]);
+    if (key === 'Fn::And') return argument.every(resolve);
+    if (key === 'Fn::Equals') return resolve(argument[0]) === resolve(argument[1]);
+    if (key === 'Fn::Sub') {
+      const [text, local = {}] = [argument].flat();
+      return text.replaceAll(/\$\{([\w:]+)\}/g, (_all, name) => (name in local ? resolve(local[name]) : lookUp(name)));
+    }
+    return Object.fromEntries(Object.entries(node).map(([name, value]) => [name, resolve(value)]));
+  }
+  return Object.fromEntries(created.map((id) => [id, resolve(Resources[id].Properties)]));
 }
 
-describe('the CloudFormation template', () => {
-  it('is the one that `npm run schema` writes', () => {
-    expect(JSON.parse(readRepositoryFile('deploy/cloudformation/stack.json'))).toEqual(stack(documents));
+/** As deploy/iam/README.md fills a policy in. */
+function fillIn(name, values) {
+  const text = Object.entries(values).reduce((filled, [from, to]) => filled.replaceAll(from, to), readPolicy(name));
+  return JSON.stringify(JSON.parse(text));
+}
+
+const eks = { Cluster: 'prod', EksClusterName: 'Shop_Prod', ArtefactBucketName: 'acme-rekindle' };
+const workerRole = 'arn:aws:iam::999988887777:role/rekindle-worker';
+
+describe('the CloudFormation templates', () => {
+  it.each(Object.keys(templates))('%s is current', (file) => {
+    expect(JSON.parse(readRepositoryFile(`deploy/cloudformation/${file}`))).toEqual(templates[file]);
   });
 
-  it('gives the rights of deploy/iam, no more and no less, within the lengths that IAM takes', () => {
-    const [inline] = resources.WorkerRole.Properties.Policies;
-    const given = {
-      orchestrator: inline?.PolicyDocument,
-      hostAgent: resources.HostAgentPolicy.Properties.PolicyDocument,
-      veleroReader: resources.VeleroReaderPolicy.Properties.PolicyDocument,
+  it('grant exactly the policies of deploy/iam', () => {
+    const created = deploy('stack.json', {
+      ...eks,
+      ...{ EtcdBucketName: 'acme-etcd', VeleroBucketName: 'acme-velero', VeleroPrefix: 'eks/prod' },
+    });
+    const values = {
+      ...{ REGION: 'eu-west-1', ACCOUNT: '111122223333', CLUSTER: 'prod', EKS_NAME: 'Shop_Prod' },
+      ...{ ARTEFACT_BUCKET: 'acme-rekindle', ETCD_BUCKET: 'acme-etcd', VELERO_BUCKET: 'acme-velero' },
+      VELERO_PREFIX: 'eks/prod',
     };
-    const longest = { orchestrator: 10_240, hostAgent: 6_144, veleroReader: 6_144 };
-    for (const name of Object.keys(given) as (keyof typeof given)[]) {
-      expect(filledIn(given[name])).toEqual(JSON.parse(documents[name]));
-      // Names take more room than what stands for them: 60 characters in a bucket's, and there are some thirty.
-      expect(JSON.stringify(JSON.parse(documents[name])).length + 30 * 60).toBeLessThan(longest[name]);
-    }
+    expect(created.WorkerRole.ManagedPolicyArns.map((id) => created[id].PolicyDocument)).toEqual([
+      fillIn('orchestrator', values),
+      fillIn('orchestrator-buckets', values),
+    ]);
+    expect(created.HostAgentPolicy.PolicyDocument).toBe(fillIn('host-agent', values));
+    expect(created.VeleroReaderPolicy.PolicyDocument).toBe(fillIn('velero-reader', values));
+    const worker = deploy('worker.json', {});
+    expect(worker.WorkerRole.ManagedPolicyArns.map((id) => worker[id].PolicyDocument)).toEqual([
+      fillIn('assume-cluster-roles', {}),
+    ]);
   });
 
-  it('makes buckets that nobody empties by accident or reads by the public', () => {
-    for (const { DeletionPolicy, Properties } of [resources.ArtefactBucket, resources.EtcdBucket]) {
-      expect(DeletionPolicy).toBe('Retain');
-      expect(Properties).toMatchObject({ ObjectLockEnabled: true, VersioningConfiguration: { Status: 'Enabled' } });
-      expect(Object.values(Properties.PublicAccessBlockConfiguration)).toEqual([true, true, true, true]);
+  it('keep the resources of a stack that was created with the first four parameters', () => {
+    const created = deploy('stack.json', {
+      ...{ Cluster: 'prod', ArtefactBucketName: 'acme-rekindle' },
+      ...{ EtcdBucketName: 'acme-etcd', VeleroBucketName: 'acme-velero' },
+    });
+    expect(Object.keys(created)).toEqual(
+      expect.arrayContaining(['Key', 'ArtefactBucket', 'EtcdBucket', 'HostAgentPolicy', 'VeleroReaderPolicy']),
+    );
+    expect(created.AccessEntry).toBeUndefined();
+    expect(created.OrchestratorPolicy.PolicyDocument).toContain('kubernetes.io/cluster/prod"');
+    expect(created.OrchestratorBucketsPolicy.PolicyDocument).toContain('acme-velero/backups/*');
+    expect(created.WorkerRole.AssumeRolePolicyDocument.Statement).toMatchObject([
+      { Principal: { Service: 'pods.eks.amazonaws.com' } },
+    ]);
+  });
+
+  it('give an EKS cluster an access entry for groups that deploy/rbac binds, and no etcd bucket', () => {
+    const { AccessEntry, EtcdBucket, OrchestratorBucketsPolicy } = deploy('stack.json', eks);
+    expect(AccessEntry).toMatchObject({ ClusterName: 'Shop_Prod', PrincipalArn: 'WorkerRole' });
+    const files = AccessEntry.KubernetesGroups.map((group) => `${group.replace('rekindle:', '')}.yaml`);
+    expect(files).toContain('volume-rebind.yaml');
+    expect(listFiles('rbac')).toEqual(expect.arrayContaining(files));
+    expect(EtcdBucket).toBeUndefined();
+    expect(OrchestratorBucketsPolicy.PolicyDocument).not.toMatch(/:::[/"]/);
+  });
+
+  it.each([
+    ['', undefined],
+    ['secret-7', { StringEquals: { 'sts:ExternalId': 'secret-7' } }],
+  ])('let only the worker role assume a cluster role (external ID %j)', (ExternalId, Condition) => {
+    const { WorkerRole } = deploy('stack.json', { ...eks, TrustedRoleArn: workerRole, ExternalId });
+    expect(WorkerRole.AssumeRolePolicyDocument.Statement).toEqual([
+      { Effect: 'Allow', Action: 'sts:AssumeRole', Principal: { AWS: workerRole }, Condition },
+      { Effect: 'Allow', Action: 'sts:TagSession', Principal: { AWS: workerRole } },
+    ]);
+  });
+
+  it('attach an optional policy only on request', () => {
+    const { WorkerRole } = deploy('stack.json', { ...eks, ChaosDrills: 'true' });
+    expect(WorkerRole.ManagedPolicyArns).toEqual([
+      'OrchestratorPolicy',
+      'OrchestratorBucketsPolicy',
+      'ChaosDrillsPolicy',
+    ]);
+  });
+
+  it('leave the buckets to another stack on request', () => {
+    const created = deploy('stack.json', { ...eks, EtcdBucketName: 'acme-etcd', CreateBuckets: 'false' });
+    expect(Object.keys(created).filter((id) => /^(Key|\w+Bucket|\w+BucketPolicy)$/.test(id))).toEqual([]);
+  });
+
+  it.each(['stack.json', 'buckets.json'])('%s creates private, versioned buckets that outlive the stack', (file) => {
+    const created = deploy(file, { ...eks, EtcdBucketName: 'acme-etcd' });
+    for (const id of ['ArtefactBucket', 'EtcdBucket']) {
+      expect(templates[file].Resources[id].DeletionPolicy).toBe('Retain');
+      expect(created[id]).toMatchObject({ ObjectLockEnabled: true, VersioningConfiguration: { Status: 'Enabled' } });
+      expect(Object.values(created[id].PublicAccessBlockConfiguration)).toEqual([true, true, true, true]);
     }
-    for (const name of ['ArtefactBucketName', 'EtcdBucketName'] as const)
-      expect(new RegExp(`^${parameters[name].AllowedPattern}$`).test('acme-rekindle')).toBe(true);
   });
 });
+
+it.each(listFiles('iam').filter((file) => file.endsWith('.json')))(
+  '%s fits a managed policy with the longest names',
+  (file) => {
+    const bucket = 'b'.repeat(63);
+    const filled = fillIn(file.replace('.json', ''), {
+      ...{ 'arn:aws:': 'arn:aws-us-gov:', REGION: 'ap-southeast-10', ACCOUNT: '111122223333' },
+      ...{ CLUSTER: 'c'.repeat(63), EKS_NAME: 'e'.repeat(100), VELERO_PREFIX: 'p'.repeat(200) },
+      ...{ ARTEFACT_BUCKET: bucket, ETCD_BUCKET: bucket, VELERO_BUCKET: bucket },
+    });
+    expect(filled).not.toMatch(/\b[A-Z]+_[A-Z]+\b/);
+    expect(filled.length).toBeLessThanOrEqual(6_144);
+  },
+);
