@@ -161,6 +161,8 @@ clusters:
     kind: eks
     context: arn:aws:eks:us-west-2:123456789012:cluster/dr
     region: us-west-2
+    # For a cluster in another AWS account: docs/accounts.md.
+    # roleArn: arn:aws:iam::444455556666:role/rekindle-dr
     autoScalingGroups: [dr-workers]
     buckets:
       artefacts: acme-rekindle-artefacts-west

@@ -13,7 +13,7 @@ import { seedPart } from './seed/seed-part.ts';
 import { serversPart } from './seed/servers-part.ts';
 import { temporalPart } from './temporal/temporal-part.ts';
 import { temporalUiPart } from './temporal/ui-part.ts';
-import { type ClusterTopology, clustersOf, drCluster, isEks } from './topology.ts';
+import { type ClusterTopology, clustersOf, drCluster, hasAccounts, isEks } from './topology.ts';
 import { veleroPart } from './velero/velero-part.ts';
 
 const awsSeed = awsSeedPart(clustersOf);
@@ -46,6 +46,7 @@ const extras: Readonly<Record<string, readonly string[]>> = {
   databases: ['databases'],
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],
+  accounts: ['accounts', drCluster.name, 'velero'],
 };
 
 const extraNames: readonly string[] = Object.keys(extras);
@@ -70,6 +71,9 @@ export function chooseExtras(context: SandboxContext, names: readonly string[]):
     if (!extraNames.includes(name)) throw new Error(`no extra ${name}; there is: ${extraNames.join(', ')}`);
   }
   const wanted = names.flatMap((name) => extras[name] ?? []);
+  if (wanted.includes('accounts') && !hasAccounts(context) && context.state.fact('aws-seed.prod') !== undefined) {
+    throw new Error('--with accounts moves a cluster and a bucket, so it needs a new REKINDLE_SANDBOX_DIR');
+  }
   if (wanted.includes('eks') && !isEks(context) && context.state.fact('aws-seed.prod') !== undefined) {
     throw new Error('--with eks changes the AWS tags of the clusters, so it needs a new REKINDLE_SANDBOX_DIR');
   }

@@ -1,9 +1,18 @@
 /** `<dir>/env`: the standard names under which everything finds this sandbox; for dotenv, and for `set -a; . <dir>/env`. */
 import type { SandboxContext } from './context.ts';
 import { binariesDirectory } from './parts/binaries-directory.ts';
+import type { ClusterTopology } from './topology.ts';
 
 /** The emulator takes any key; these are not the user's and open nothing. */
 export const sandboxCredentials = { accessKeyId: 'sandbox', secretAccessKey: 'sandbox-not-a-secret' } as const;
+
+/** An administrator of the second account. */
+export const secondAccountKeyId = 'sandbox-second-account';
+
+/** An administrator of the account of a cluster. */
+export function getAdminCredentials({ account }: Pick<ClusterTopology, 'account'>) {
+  return account === undefined ? sandboxCredentials : { ...sandboxCredentials, accessKeyId: secondAccountKeyId };
+}
 
 /** Every variable but PATH. The ports must have been chosen. */
 export function sandboxEnvironment(context: SandboxContext): Record<string, string> {

@@ -5,9 +5,10 @@ import { stringify } from 'yaml';
 import type { InventoryFile } from '../config/schema.ts';
 import { ageIdentityPath, ageRecipient } from './age-identity.ts';
 import { buckets } from './aws/account.ts';
+import { clusterRole } from './aws/sts/roles.ts';
 import { workerKubeconfig } from './cluster/worker-rights.ts';
 import type { SandboxContext } from './context.ts';
-import { type ClusterTopology, clusterHosts, clustersOf, hostInstanceFact } from './topology.ts';
+import { type ClusterTopology, clusterHosts, clustersOf, hasAccounts, hostInstanceFact } from './topology.ts';
 import { readerSecretName, veleroNamespace } from './velero/velero-objects.ts';
 
 /** One for everything, every night, and one for the namespace that must not be lost. */
@@ -34,6 +35,7 @@ function clusterEntry(
   cluster: ClusterTopology,
   kubeconfig: string,
 ): InventoryFile['clusters'][string] {
+  const { arn: roleArn, externalId } = clusterRole(cluster);
   return {
     kind: 'self-managed',
     context: cluster.name,
@@ -47,7 +49,12 @@ function clusterEntry(
     },
     autoScalingGroups: ['a', 'b', 'c'].map((zone) => `${cluster.name}-workers-${zone}`),
     velero: { namespace: veleroNamespace, readCredential: { secret: readerSecretName(cluster.name) } },
-    buckets: { artefacts: buckets.artefacts.name, etcd: buckets.etcd.name, velero: cluster.veleroBucket },
+    ...(hasAccounts(context) && { roleArn, ...(externalId !== undefined && { externalId }) }),
+    buckets: {
+      ...(cluster.ownBuckets ?? { artefacts: buckets.artefacts.name, etcd: buckets.etcd.name }),
+      velero: cluster.veleroBucket,
+      ...(cluster.veleroRegion !== undefined && { veleroRegion: cluster.veleroRegion }),
+    },
     ...(cluster.workloads ? { policies } : {}),
     consistencyChecks: context.state.read().extras?.includes('databases') && cluster.workloads ? shopChecks : [],
     criticalNamespaces: cluster.workloads ? [{ name: 'production', priority: 1 }] : [],

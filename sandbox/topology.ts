@@ -1,5 +1,6 @@
 /** Which clusters the sandbox has, and with how many control-plane hosts. */
 import { existsSync } from 'node:fs';
+import { secondAccountId } from './aws/account.ts';
 import type { SandboxContext } from './context.ts';
 import { type HostDirectory, hostDirectory } from './hosts/host-directory.ts';
 
@@ -10,6 +11,12 @@ export interface ClusterTopology {
   readonly eksName: string;
   /** Bucket of its Velero: two servers that write into one would each expire the other's backups. */
   readonly veleroBucket: string;
+  /** Absent: the home region. */
+  readonly veleroRegion?: string;
+  /** Absent: the first account. */
+  readonly account?: string;
+  /** Absent: the buckets that the clusters of the first account share. */
+  readonly ownBuckets?: { readonly artefacts: string; readonly etcd: string };
   /** Instances in each of its three Auto Scaling groups. */
   readonly instancesPerGroup: number;
   /** False: classes and namespaces only, because others are restored into it. */
@@ -33,11 +40,23 @@ export const drCluster: ClusterTopology = {
   workloads: false,
 };
 
+export const drInSecondAccount: ClusterTopology = {
+  ...drCluster,
+  account: secondAccountId,
+  ownBuckets: { artefacts: 'rekindle-artefacts-dr', etcd: 'rekindle-etcd-dr' },
+};
+
+/** Whether `up --with accounts` has given each cluster a role and an account, and moved the Velero bucket of `prod` to another region. */
+export function hasAccounts(context: SandboxContext): boolean {
+  return context.state.read().extras?.includes('accounts') ?? false;
+}
+
 /** All that a sandbox can have. */
 export const allClusters = [prod, drCluster] as const;
 
 /** The clusters of this sandbox: `prod`, and `dr` once an `up --with dr` has asked for it. */
 export function clustersOf(context: SandboxContext): readonly ClusterTopology[] {
+  if (hasAccounts(context)) return [{ ...prod, veleroRegion: 'eu-west-1' }, drInSecondAccount];
   return context.state.read().extras?.includes(drCluster.name) ? [prod, drCluster] : [prod];
 }
 

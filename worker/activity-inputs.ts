@@ -20,6 +20,7 @@ import { quotaInputs } from '../activities/quotas/input-schema.ts';
 import { restoreInputs } from '../activities/restores/input-schema.ts';
 import { runbookInputs } from '../activities/runbooks/input-schema.ts';
 import { s3Inputs } from '../activities/s3/input-schema.ts';
+import { snapshotSharingInputs } from '../activities/snapshot-sharing/input-schema.ts';
 import { snapshotInputs } from '../activities/snapshots/input-schema.ts';
 import { stagingInputs } from '../activities/staging/input-schema.ts';
 import { veleroInputs } from '../activities/velero/input-schema.ts';
@@ -37,6 +38,7 @@ export const activityInputs = {
   notifications: notificationInputs,
   quotas: quotaInputs,
   snapshots: snapshotInputs,
+  snapshotSharing: snapshotSharingInputs,
   databases: databaseInputs,
   drills: drillInputs,
   ec2: ec2Inputs,

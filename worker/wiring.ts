@@ -29,6 +29,7 @@ import { tarArchives } from '../activities/restores/client.ts';
 import { KeptContents } from '../activities/restores/saved/kept-contents.ts';
 import { createRunbookActivities } from '../activities/runbooks/activities.ts';
 import { createS3Activities } from '../activities/s3/activities.ts';
+import { createSnapshotSharingActivities } from '../activities/snapshot-sharing/activities.ts';
 import { createSnapshotActivities } from '../activities/snapshots/activities.ts';
 import { createStagingActivities } from '../activities/staging/activities.ts';
 import { createVeleroActivities } from '../activities/velero/activities.ts';
@@ -108,6 +109,7 @@ export function createAllActivities(
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
     snapshots: createSnapshotActivities({ clusters }),
+    snapshotSharing: createSnapshotSharingActivities({ inventory, ec2: volumes, permissions: aws.snapshotPermissions }),
     databases: createDatabaseActivities(databases),
     drills: createDrillActivities({
       databases,

@@ -10,6 +10,7 @@ import type {
   StoredList,
   SurveyInput,
 } from '../restores/contract.ts';
+import type { NeededSnapshots } from '../snapshot-sharing/contract.ts';
 import type { BackupStore, VeleroPlace } from '../velero/contract.ts';
 
 export interface FindStoredInput extends Omit<FindBackupInput, keyof VeleroPlace | 'fromBucket'> {
@@ -37,9 +38,13 @@ export interface SurveyStoredInput extends Omit<SurveyInput, 'modifiers'> {
   readonly store: BackupStore;
   readonly neutralising: Neutralising;
   readonly modifiers: readonly ModifierRule[];
+  /** Asks for `neededSnapshots`. */
+  readonly listSnapshots?: true;
 }
 
 export interface StoredSurvey extends RestoreSurvey {
+  /** Absent unless asked for, and if no volume is created from an EBS snapshot. */
+  readonly neededSnapshots?: NeededSnapshots;
   /** Rules of the input, then those that neutralise. */
   readonly rules: readonly ModifierRule[];
   /** Up to 50 objects that are neutralised: `CronJob production/report: suspended`. */

@@ -43,7 +43,14 @@ export const backupStoreInputs = inputsOf<BackupStoreActivities>()({
   }),
   listHeldBack: z.strictObject({ ...veleroPlace, fromCluster: name, namespaces: texts.nullable() }),
   findStoredBackup: z.strictObject({ store, ...wanted }),
-  surveyStoredBackup: z.strictObject({ ...veleroPlace, ...identity, ...selection, store, neutralising }),
+  surveyStoredBackup: z.strictObject({
+    ...veleroPlace,
+    ...identity,
+    ...selection,
+    store,
+    neutralising,
+    listSnapshots: z.exactOptional(z.literal(true)),
+  }),
   readTarget: z.strictObject({ ...veleroPlace, backup: text }),
   ensureReadOnlyLocation: location,
   ensureNamespace: z.strictObject({

@@ -1,6 +1,6 @@
 import { ownValue } from '../../contracts/own-value.ts';
 import { kinds } from '../kubernetes/kinds.ts';
-import type { Node } from '../kubernetes/objects.ts';
+import type { Node, PersistentVolumeClaim } from '../kubernetes/objects.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
 import type { RestoreSurvey, SnapshotVolume } from '../restores/contract.ts';
@@ -13,7 +13,12 @@ import { bucketFiles } from '../restores/saved/backup-files.ts';
 import { openFound } from '../restores/saved/open-saved.ts';
 import { surveySaved } from '../restores/survey.ts';
 import { inOtherZones, snapshotVolumes } from '../restores/velero/snapshot-volumes.ts';
-import { type NativeSnapshot, parseNativeSnapshots, parseVolumeInfos } from '../restores/velero/volume-infos.ts';
+import {
+  type NativeSnapshot,
+  parseEbsSnapshots,
+  parseNativeSnapshots,
+  parseVolumeInfos,
+} from '../restores/velero/volume-infos.ts';
 import { knownStoredBackup } from '../velero/stored-backups.ts';
 import type { StoredSurvey, SurveyStoredInput } from './contract.ts';
 import { mergeRules } from './merge-rules.ts';
@@ -59,6 +64,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   return {
     ...survey,
     ...(unusedOptions.length > 0 && { unusedOptions }),
+    ...(input.listSnapshots && listNeededSnapshots(selected, infos, survey)),
     rules: modifiers,
     neutralised: changes.slice(0, mostNamed),
     neutralisedCount: changes.length,
@@ -69,6 +75,22 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
     movedWorkloads: moved.slice(0, mostNamed).map(({ saved: one }) => nameOf(one)),
     unplacedWorkloads: await unplaced(cluster, selected, input.neutralising.zones, pace.signal()),
   };
+}
+
+/** Those of all selected PVCs: Velero cannot skip single PVs. */
+function listNeededSnapshots(
+  selected: readonly SavedObject[],
+  infos: string | null,
+  { backup, claimsWithData, claimData }: RestoreSurvey,
+): Pick<StoredSurvey, 'neededSnapshots'> {
+  if (claimsWithData === 0 && !claimData?.newVolumes.length) return {};
+  const volumeNames = new Set(
+    selected.flatMap(({ resource, object }) =>
+      resource === 'persistentvolumeclaims' ? ((object as PersistentVolumeClaim).spec?.volumeName ?? []) : [],
+    ),
+  );
+  const neededSnapshots = parseEbsSnapshots(infos, `BackupVolumeInfos of ${backup.name}`, volumeNames);
+  return neededSnapshots.snapshotIds.length + neededSnapshots.csiSnapshotIds.length === 0 ? {} : { neededSnapshots };
 }
 
 function describeUnusedZones(

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Inventory } from '../../config/schema.ts';
+import type { Cluster, Inventory } from '../../config/schema.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { admit, findCluster } from './admission.ts';
@@ -11,6 +11,10 @@ export interface InventoryDependencies {
   readonly inputSchemas: Readonly<Partial<Record<Slug, z.ZodType>>>;
   /** Whether this worker can save checkpoints. */
   readonly checkpoints?: boolean;
+}
+
+function getAccount({ roleArn }: Cluster): string | undefined {
+  return roleArn?.split(':')[4];
 }
 
 export function createInventoryActivities({
@@ -30,13 +34,18 @@ export function createInventoryActivities({
       return { veleroNamespace: velero.namespace, criticalNamespaces };
     },
     async readBackupStore({ cluster }) {
-      const { region, buckets, velero } = findCluster(inventory, cluster);
+      const source = findCluster(inventory, cluster);
+      const { region, buckets, velero } = source;
+      const foreignClusters = Object.entries(inventory.clusters)
+        .filter(([, other]) => getAccount(other) !== getAccount(source))
+        .map(([name]) => name);
       return {
         region,
         bucket: buckets.velero ?? null,
         ...(buckets.veleroPrefix !== undefined && { prefix: buckets.veleroPrefix }),
         readCredential: velero.readCredential ?? null,
         artefactBucket: buckets.artefacts,
+        ...(foreignClusters.length > 0 && { foreignClusters }),
       };
     },
     async readBackupPolicy({ cluster, policy }) {

@@ -61,6 +61,8 @@ export interface BackupStoreFacts {
   readonly readCredential: { readonly secret: string; readonly key: string } | null;
   /** Where the counts of its databases lie, among others. */
   readonly artefactBucket: string;
+  /** Clusters that may be in another AWS account, judging by `roleArn`. Absent: none. */
+  readonly foreignClusters?: readonly string[];
 }
 
 export interface VeleroSettings {

@@ -1,5 +1,6 @@
 /** The front's admin port, typed. Every method throws when the front does not answer or refuses. */
 
+import { accountId } from './account.ts';
 import type { StatusCheck } from './ec2/instance.ts';
 import type { EksCluster, EksClusterSettings, NodeGroupSettings } from './eks/cluster.ts';
 import type { ForeignSnapshot, GenerationStatus, ReceivedNotice, ServiceMarks } from './front/admin.ts';
@@ -16,9 +17,11 @@ export type FaultTarget = Pick<FaultRule, 'service' | 'action' | 'remaining' | '
 
 export class FrontAdmin {
   private readonly endpoint: string;
+  private readonly account: string;
 
   /** @param endpoint `http://127.0.0.1:<admin port>` */
-  constructor(endpoint: string) {
+  constructor(endpoint: string, account: string = accountId) {
+    this.account = account;
     this.endpoint = endpoint.replace(/\/$/, '');
   }
 
@@ -172,7 +175,8 @@ export class FrontAdmin {
   private async call<T>(method: string, path: string, body?: unknown): Promise<T> {
     const response = await fetch(this.endpoint + path, {
       method,
-      ...(body !== undefined && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
+      headers: { 'content-type': 'application/json', 'x-account': this.account },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
     });
     const content = (await response.json()) as T & { error?: string };
     if (!response.ok) throw new Error(`the front's admin port refused ${method} ${path}: ${content.error}`);

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { SandboxContext } from '../context.ts';
-import { sandboxCredentials } from '../environment-file.ts';
+import { getAdminCredentials, sandboxCredentials } from '../environment-file.ts';
 import { ensurePart } from '../parts/ensure-part.ts';
 import {
   ensureProcess,
@@ -25,8 +25,8 @@ import { FrontAdmin } from './admin-client.ts';
 const mend = 'npm run sandbox -- up';
 
 /** The admin port of a running front. */
-export function frontAdmin(context: SandboxContext): FrontAdmin {
-  return new FrontAdmin(`http://127.0.0.1:${context.state.knownPort('aws-front-admin')}`);
+export function frontAdmin(context: SandboxContext, account?: string): FrontAdmin {
+  return new FrontAdmin(`http://127.0.0.1:${context.state.knownPort('aws-front-admin')}`, account);
 }
 
 async function motoAnswers(port: number): Promise<boolean> {
@@ -113,7 +113,10 @@ export const awsFrontPart: ManagedPart = {
   },
 };
 
-type SeededCluster = Pick<ClusterTopology, 'name' | 'instancesPerGroup' | 'veleroBucket'>;
+type SeededCluster = Pick<
+  ClusterTopology,
+  'name' | 'instancesPerGroup' | 'veleroBucket' | 'veleroRegion' | 'account' | 'ownBuckets'
+>;
 
 /** The network, groups and buckets of each cluster. Seeded once in each life of the emulator. */
 export function awsSeedPart(clustersOf: (context: SandboxContext) => readonly SeededCluster[]): ManagedPart {
@@ -129,19 +132,22 @@ export function awsSeedPart(clustersOf: (context: SandboxContext) => readonly Se
       // What the front remembers of an earlier life of the emulator belongs to nothing any more.
       if (known.generation !== undefined && !known.motoKnowsIt) await admin.reset();
       const { generation = '' } = known.motoKnowsIt ? known : await admin.markGeneration();
-      for (const [index, { name, instancesPerGroup, veleroBucket }] of clustersOf(context).entries()) {
+      for (const [index, cluster] of clustersOf(context).entries()) {
+        const { name, instancesPerGroup, veleroBucket, veleroRegion, ownBuckets } = cluster;
         if (context.state.fact(factOf(name)) === generation) continue;
         // The SDK is loaded by the `up` that needs it and by no other.
         const { seedAws } = await import('./seed.ts');
         await seedAws({
           endpoint: `http://127.0.0.1:${context.state.knownPort('aws-front')}`,
-          credentials: sandboxCredentials,
+          credentials: getAdminCredentials(cluster),
           cluster: name,
           awsName: awsClusterName(context, name),
           managedNodeGroups: managedNodeGroups(context, name),
           addressBlock: index,
           instancesPerGroup,
           veleroBucket,
+          veleroRegion,
+          ownBuckets,
         });
         const hosts = clusterHosts(context, name).map((host) => host.name);
         if (hosts.length > 1) {

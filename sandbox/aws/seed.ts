@@ -46,6 +46,9 @@ export interface AwsSeed {
   readonly instancesPerGroup: number;
   /** Bucket of the cluster's Velero. */
   readonly veleroBucket: string;
+  readonly veleroRegion?: string | undefined;
+  /** Instead of the shared ones. */
+  readonly ownBuckets?: Readonly<Record<keyof typeof buckets, string>> | undefined;
 }
 
 export interface SeededAws {
@@ -86,19 +89,25 @@ export async function seedAws(seed: AwsSeed): Promise<SeededAws> {
   const ec2 = new EC2Client(options);
   const autoScaling = new AutoScalingClient(options);
   const s3 = new S3Client({ ...options, forcePathStyle: true });
+  const veleroS3 = new S3Client({ ...options, region: seed.veleroRegion ?? homeRegion, forcePathStyle: true });
+  const { artefacts = buckets.artefacts.name, etcd = buckets.etcd.name } = seed.ownBuckets ?? {};
   try {
     const vpcId = await ensureVpc(ec2, seed);
     const [subnets, securityGroup, imageId] = await Promise.all([
       ensureSubnets(ec2, seed, vpcId),
       ensureSecurityGroup(ec2, seed, vpcId),
       ensureImage(ec2),
-      ensureBuckets(s3, seed.veleroBucket),
+      ensureBuckets([
+        { ...buckets.artefacts, s3, name: artefacts },
+        { ...buckets.etcd, s3, name: etcd, usesKms: true },
+        { s3: veleroS3, name: seed.veleroBucket, objectLock: false },
+      ]),
     ]);
     const launchTemplateId = await ensureLaunchTemplate(ec2, seed, imageId, securityGroup);
     const groups = await ensureGroups(autoScaling, seed, subnets);
     return { vpcId, subnets, imageId, launchTemplateId, groups };
   } finally {
-    for (const client of [ec2, autoScaling, s3]) client.destroy();
+    for (const client of [ec2, autoScaling, s3, veleroS3]) client.destroy();
   }
 }
 
@@ -244,15 +253,17 @@ async function ensureGroups(
   return names;
 }
 
-async function ensureBuckets(s3: S3Client, veleroBucket: string): Promise<void> {
-  for (const { name, objectLock } of [...Object.values(buckets), { name: veleroBucket, objectLock: false }]) {
+async function ensureBuckets(
+  wanted: readonly { s3: S3Client; name: string; objectLock: boolean; usesKms?: boolean }[],
+): Promise<void> {
+  for (const { s3, name, objectLock, usesKms } of wanted) {
     try {
       await s3.send(new CreateBucketCommand({ Bucket: name, ObjectLockEnabledForBucket: objectLock }));
     } catch (error) {
       const owned = error instanceof Error && /^BucketAlready/.test(error.name);
       if (!owned) throw error;
     }
-    if (name === buckets.etcd.name) {
+    if (usesKms) {
       const byKms = { ApplyServerSideEncryptionByDefault: { SSEAlgorithm: 'aws:kms' as const } };
       const configuration = { ServerSideEncryptionConfiguration: { Rules: [byKms] } };
       await s3.send(new PutBucketEncryptionCommand({ Bucket: name, ...configuration }));

@@ -1,12 +1,12 @@
 /** All controllers of one cluster in one process. */
 import { join } from 'node:path';
 import type { SandboxContext } from '../context.ts';
-import { sandboxCredentials } from '../environment-file.ts';
+import { getAdminCredentials } from '../environment-file.ts';
 import { egressFolder } from '../network/pod-egress.ts';
 import { runPodNetwork } from '../network/pod-network.ts';
 import { ownerVariable } from '../processes/detached-process.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { awsClusterName } from '../topology.ts';
+import { awsClusterName, findCluster } from '../topology.ts';
 import { Cloud } from './cloud.ts';
 import { createView, runView, viewIsReady } from './cluster-view.ts';
 import { createAttacher } from './csi/attacher.ts';
@@ -47,7 +47,8 @@ export async function runControllers(
   const { context, cluster } = options;
   const { report } = context;
   const api = KubernetesApi.open(options.kubeconfig, cluster, userAgent);
-  const cloud = new Cloud({ endpoint: options.endpoint, region: options.region, credentials: sandboxCredentials });
+  const credentials = getAdminCredentials(findCluster(context, cluster));
+  const cloud = new Cloud({ endpoint: options.endpoint, region: options.region, credentials });
   const awsName = awsClusterName(context, cluster);
   const roots = volumeRoots(context);
   const view = createView({

@@ -4,8 +4,8 @@ import { frontAdmin } from '../aws/parts.ts';
 import type { SandboxContext } from '../context.ts';
 import { Cloud } from '../controllers/cloud.ts';
 import { KubernetesApi } from '../controllers/kubernetes/kubernetes-api.ts';
-import { sandboxCredentials } from '../environment-file.ts';
-import { awsClusterName } from '../topology.ts';
+import { getAdminCredentials } from '../environment-file.ts';
+import { awsClusterName, findCluster } from '../topology.ts';
 
 export interface ClusterAccess {
   readonly context: SandboxContext;
@@ -20,6 +20,7 @@ export interface ClusterAccess {
 /** The sandbox must have been up. */
 export async function openCluster(context: SandboxContext, cluster = 'prod'): Promise<ClusterAccess> {
   const { state } = context;
+  const topology = findCluster(context, cluster);
   return {
     context,
     cluster,
@@ -28,8 +29,8 @@ export async function openCluster(context: SandboxContext, cluster = 'prod'): Pr
     cloud: new Cloud({
       endpoint: `http://127.0.0.1:${state.knownPort('aws-front')}`,
       region: 'us-east-1',
-      credentials: sandboxCredentials,
+      credentials: getAdminCredentials(topology),
     }),
-    front: frontAdmin(context),
+    front: frontAdmin(context, topology.account),
   };
 }

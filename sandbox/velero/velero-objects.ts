@@ -14,6 +14,7 @@ export interface VeleroWorld {
   /** The AWS front, as the server reaches it. */
   readonly endpoint: string;
   readonly region: string;
+  readonly bucketRegion?: string;
 }
 
 type Placed = KubernetesObject & Readonly<Record<string, unknown>>;
@@ -42,7 +43,7 @@ export function readerSecret(cluster: string): Placed {
 }
 
 /** The default backup storage location and the default place of volume snapshots. */
-export function veleroLocations({ bucket, endpoint, region }: VeleroWorld): readonly Placed[] {
+export function veleroLocations({ bucket, endpoint, region, bucketRegion = region }: VeleroWorld): readonly Placed[] {
   return [
     velero('BackupStorageLocation', 'default', {
       spec: {
@@ -52,7 +53,7 @@ export function veleroLocations({ bucket, endpoint, region }: VeleroWorld): read
         objectStorage: { bucket },
         backupSyncPeriod: '5s',
         validationFrequency: `${validationSeconds}s`,
-        config: { region, s3Url: endpoint, s3ForcePathStyle: 'true', checksumAlgorithm: '' },
+        config: { region: bucketRegion, s3Url: endpoint, s3ForcePathStyle: 'true', checksumAlgorithm: '' },
       },
     }),
     velero('VolumeSnapshotLocation', 'default', { spec: { provider: 'aws', config: { region } } }),

@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { ensureKubeconfig, setUpKubeconfig } from '../cluster/cluster-directory.ts';
 import { workerRightsInVelero } from '../cluster/worker-rights.ts';
 import type { SandboxContext } from '../context.ts';
-import { sandboxCredentials } from '../environment-file.ts';
+import { getAdminCredentials } from '../environment-file.ts';
 import { binariesDirectory, linkParts, replaceLink } from '../parts/binaries-directory.ts';
 import { partVersions } from '../parts/catalogue.ts';
 import { ensurePart } from '../parts/ensure-part.ts';
@@ -43,8 +43,10 @@ async function installedKinds(program: string): Promise<KubernetesObject[]> {
 export async function installVelero(context: SandboxContext, cluster: string, kubeconfig: string): Promise<void> {
   const { applyObjects } = await import('../cluster/apply-objects.ts');
   await applyObjects(kubeconfig, cluster, await installedKinds(join(binariesDirectory(context), 'velero')));
+  const { veleroBucket, veleroRegion = region } = findCluster(context, cluster);
   const locations = veleroLocations({
-    bucket: findCluster(context, cluster).veleroBucket,
+    bucket: veleroBucket,
+    bucketRegion: veleroRegion,
     endpoint: endpointOf(context),
     region,
   });
@@ -89,7 +91,7 @@ export async function startVeleroServer(
   const endpoint = endpointOf(context);
   const credentials = context.path('velero', cluster, 'credentials');
   mkdirSync(dirname(credentials), { recursive: true });
-  writeIfChanged(credentials, credentialsFile(sandboxCredentials.accessKeyId));
+  writeIfChanged(credentials, credentialsFile(getAdminCredentials(findCluster(context, cluster)).accessKeyId));
   await ensureProcess(context, {
     name,
     command: join(binariesDirectory(context), 'velero'),

@@ -6,6 +6,7 @@ import { matrix as movedData } from './moved-data.ts';
 import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
+import { matrix as secondAccount } from './second-account.ts';
 
 /** The `matrix` of every scenario, from the file with its name; and what needs a sandbox of its own: it breaks whole clusters. */
 export const scenarioMatrices: readonly ScenarioMatrix[] = [
@@ -16,6 +17,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   rebindSources,
   backupPolicies,
   movedData,
+  secondAccount,
 ];
 
 async function load(slug: string): Promise<ScenarioMatrix> {

@@ -1,11 +1,20 @@
 /** Roles, accounts and bucket regions in the sandbox's AWS, through the real SDK. */
-import { DescribeVolumesCommand, EC2Client } from '@aws-sdk/client-ec2';
+import { Readable } from 'node:stream';
+import {
+  CreateVolumeCommand,
+  type CreateVolumePermission,
+  DescribeSnapshotsCommand,
+  DescribeVolumesCommand,
+  EC2Client,
+  ModifySnapshotAttributeCommand,
+} from '@aws-sdk/client-ec2';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { AssumeRoleCommand, GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { SignatureV4 } from '@smithy/signature-v4';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { AwsCredentials } from '../../activities/aws/port.ts';
-import { accountId, buckets, homeRegion, secondAccountId } from '../../sandbox/aws/account.ts';
+import { awsS3Regions, type S3Options } from '../../activities/s3/client.ts';
+import { accountId, buckets, homeRegion, otherAccountId, secondAccountId } from '../../sandbox/aws/account.ts';
 import { assumeOnlyKeyId, readerKeyId } from '../../sandbox/aws/front/identities.ts';
 import { defaultTiming } from '../../sandbox/aws/front/timing.ts';
 import { sandboxCredentials } from '../../sandbox/environment-file.ts';
@@ -73,6 +82,86 @@ describe('AssumeRole', () => {
     const expired = await assume(prodRole);
     await aws.admin.setTiming({ roleSession: defaultTiming.roleSession });
     await expect(list(expired)).rejects.toMatchObject({ name: 'RequestExpired' });
+  });
+});
+
+it('hides the volumes of one account from the other', async () => {
+  const { VolumeId = '' } = await aws.ec2.send(new CreateVolumeCommand({ AvailabilityZone: 'us-east-1a', Size: 1 }));
+  const find = async (session: AwsCredentials) =>
+    new EC2Client(as(session)).send(new DescribeVolumesCommand({ VolumeIds: [VolumeId] }));
+  expect((await find(await assume(prodRole))).Volumes).toHaveLength(1);
+  await expect(find(await assume(drRole, 'sandbox-external-id'))).rejects.toMatchObject({
+    name: 'InvalidVolume.NotFound',
+  });
+});
+
+it('lets a role share only Velero snapshots, and only with its peer', async () => {
+  const SnapshotId = (await aws.admin.addForeignSnapshot({ ownerId: accountId, volumeSize: 1, visibility: 'private' }))
+    .snapshotId;
+  const ec2 = new EC2Client(as(await assume(prodRole)));
+  const share = (...Add: CreateVolumePermission[]) =>
+    ec2.send(new ModifySnapshotAttributeCommand({ SnapshotId, CreateVolumePermission: { Add } }));
+  const [peer, denied] = [{ UserId: secondAccountId }, { name: 'UnauthorizedOperation' }];
+  await expect(share(peer)).rejects.toMatchObject(denied);
+  await aws.admin.markSnapshot(SnapshotId, { tags: { 'velero.io/backup': 'nightly' } });
+  await expect(share({ UserId: otherAccountId })).rejects.toMatchObject(denied);
+  await expect(share(peer, { Group: 'all' })).rejects.toMatchObject(denied);
+  const other = new EC2Client(as(await assume(drRole, 'sandbox-external-id')));
+  const find = () => other.send(new DescribeSnapshotsCommand({ SnapshotIds: [SnapshotId] }));
+  await expect(find()).rejects.toMatchObject({ name: 'InvalidSnapshot.NotFound' });
+  await share(peer);
+  expect((await find()).Snapshots).toMatchObject([{ OwnerId: accountId }]);
+});
+
+describe('the S3 client of Rekindle', () => {
+  const bucket = 'rekindle-velero';
+  const object = { bucket, key: 'backups/a', contentType: 'text/plain', metadata: {} };
+
+  beforeAll(async () => {
+    const s3 = new S3Client(as(sandboxCredentials, 'eu-west-1'));
+    await s3.send(new CreateBucketCommand({ Bucket: bucket }));
+    await s3.send(new PutObjectCommand({ Bucket: bucket, Key: object.key, Body: 'saved' }));
+    vi.stubEnv('AWS_ENDPOINT_URL', aws.endpoint);
+    vi.stubEnv('AWS_PROFILE', '');
+    vi.stubEnv('AWS_SECRET_ACCESS_KEY', sandboxCredentials.secretAccessKey);
+    return () => void vi.unstubAllEnvs();
+  });
+
+  function connect(accessKeyId: string, options: Partial<S3Options> = {}) {
+    vi.stubEnv('AWS_ACCESS_KEY_ID', accessKeyId);
+    const regions = awsS3Regions({ forcePathStyle: true, ...options });
+    onTestFinished(() => regions.close());
+    return regions.region(homeRegion);
+  }
+
+  it.each([
+    ['follows one redirect to the region of a bucket', {}, [301, 200, 200]],
+    ['needs none with the region from the inventory', { regions: new Map([[bucket, 'eu-west-1']]) }, [200, 200]],
+  ])('%s', async (_, options, statuses) => {
+    const s3 = connect(assumeOnlyKeyId, { ...options, getRole: () => ({ roleArn: prodRole }) });
+    const after = await aws.admin.journalMark();
+    expect(await s3.getText(bucket, object.key)).toBe('saved');
+    expect(await s3.findRegion(bucket, 'backups/')).toBe('eu-west-1');
+    const calls = async () => (await aws.admin.journal({ after, service: 's3' })).map(({ status }) => status);
+    await expect.poll(calls).toEqual(statuses);
+  });
+
+  it('fails a redirected upload as retryable, and sends the retry to the right region', async () => {
+    const s3 = connect('administrator');
+    const upload = () => s3.upload({ ...object, key: 'large', body: Readable.from([Buffer.from('data')]) });
+    await expect(upload()).rejects.toMatchObject({ code: 'unavailable', retryable: true });
+    await upload();
+    expect(await s3.getText(bucket, 'large')).toBe('data');
+  });
+
+  it('reads with the credentials of an operator who may not assume the role, only where that is asked for', async () => {
+    const getRole = () => ({ roleArn: prodRole });
+    await expect(connect(readerKeyId, { getRole }).getText(bucket, object.key)).rejects.toMatchObject({
+      code: 'forbidden',
+      message: expect.stringContaining('AssumeRole'),
+    });
+    const s3 = connect(readerKeyId, { getRole, fallBackToOwnCredentials: true });
+    expect(await s3.getText(bucket, object.key)).toBe('saved');
   });
 });
 

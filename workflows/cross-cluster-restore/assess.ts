@@ -24,6 +24,7 @@ import {
   readTarget,
   surveyStoredBackup,
 } from './proxies.ts';
+import { assessSharing, includeShared } from './share-snapshots.ts';
 
 /**
  * Reads the source's bucket itself and the target: the plan names every object before anything is changed, the target's Velero does
@@ -78,6 +79,7 @@ export async function assess(
         ...(input.includeFinished !== undefined && { includeFinished: input.includeFinished }),
         ...(input.validate !== undefined && { validate: input.validate }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
+        ...(source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
         ...pickDataOptions(input),
         ...engineWanted(input, seen),
       });
@@ -97,7 +99,15 @@ export async function assess(
   );
   const drills = patched('cross-cluster-restore-rehearsed') ? await rehearsals(input, source) : null;
   const claims = await assessClaimData(cluster, settings.region, survey);
-  const facts = { ...claims, velero, health, source, found, target, survey, snapshots, neutralised: null };
+  const sharing = await assessSharing({ cluster, fromCluster: input.fromCluster }, survey);
+  const facts = {
+    ...{ ...claims, velero, health, source, found, target, survey, snapshots, neutralised: null },
+    ...(sharing !== undefined && {
+      sharing,
+      snapshots: includeShared(survey.movedVolumes, snapshots, sharing),
+      newVolumeSnapshots: includeShared(survey.claimData?.newVolumes ?? [], claims.newVolumeSnapshots ?? [], sharing),
+    }),
+  };
   return drills === null ? facts : { ...facts, drills };
 }
 

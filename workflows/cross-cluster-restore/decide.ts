@@ -19,7 +19,7 @@ export function decide(
   const { input } = admitted;
   const { fromCluster, toCluster } = input;
   if (facts.neutralised !== null) return decidePromotion(input, facts.neutralised, facts.pending ?? []);
-  const { source, found, survey, target, health } = facts;
+  const { source, found, survey, target, health, sharing } = facts;
   const { bucket } = source;
   if (health.kind === 'ill') return refuse(health.code, health.message);
   if (bucket === null) {
@@ -34,6 +34,11 @@ export function decide(
   if (from !== null && from !== name) {
     const message = `${toCluster} has a Backup ${found?.backup?.name} of its own, from location ${from}: Velero would restore that one`;
     return refuse('backup-name-taken', message);
+  }
+  if (sharing?.obstacles.length) {
+    const problems = sharing.obstacles.map(({ problem }) => problem).join('; ');
+    const message = `${toCluster} cannot use EBS snapshots of backup ${found?.backup?.name}: ${problems}`;
+    return refuse('precondition-unmet', message, sharing.obstacles.map(({ fix }) => fix).join('\n'));
   }
   const none = { backup: null, others: [] };
   const rules = survey?.rules ?? [];
@@ -59,6 +64,10 @@ export function decide(
         credential: source.readCredential,
       },
       moves,
+      ...(sharing !== undefined &&
+        sharing.toShare.length > 0 && {
+          sharing: { fromCluster, accountId: sharing.accountId, snapshotIds: sharing.toShare },
+        }),
       ...(survey?.needsIngressClass && { needsIngressClass: true }),
       ...(restoreInput !== undefined && { followUp: { fromCluster, restoreInput } }),
       ...(facts.drills !== undefined && { rehearsed: medians(facts.drills) }),
@@ -70,7 +79,7 @@ export function decide(
 function draft(
   base: PlanDraft,
   input: CrossClusterRestoreInput,
-  { found, survey, target, source, snapshots }: CrossFacts,
+  { found, survey, target, source, snapshots, sharing }: CrossFacts,
   moves: readonly VolumeMove[],
 ): PlanDraft {
   const { fromCluster, toCluster, neutralise = true } = input;
@@ -95,6 +104,7 @@ function draft(
     ],
     warnings: [
       ...base.warnings,
+      ...listSharingWarnings(sharing),
       ...(count === 0
         ? []
         : [
@@ -109,6 +119,13 @@ function draft(
       ...(neutralise ? [] : [`Nothing is neutralised: what acts in ${fromCluster} acts in ${toCluster} as well.`]),
     ],
   };
+}
+
+function listSharingWarnings(sharing: CrossFacts['sharing']): string[] {
+  if (sharing === undefined || sharing.kmsKeyIds.length === 0) return [];
+  return [
+    `The volumes can be created only if account ${sharing.accountId} may use the KMS key of the snapshots, which was not checked: ${sharing.kmsKeyIds.join(', ')}`,
+  ];
 }
 
 /** A kind that an older cluster lacks is reported by the survey; here the distance as such. Not blocking: it mostly works. */

@@ -6,6 +6,7 @@ import type {
   TargetFacts,
 } from '../../activities/backup-stores/contract.ts';
 import type { BackupStoreFacts, VeleroSettings } from '../../activities/inventory/contract.ts';
+import type { SharingPlan } from '../../activities/snapshot-sharing/contract.ts';
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
 import type { ClaimDataFacts } from '../namespace-restore/part.ts';
 import type { HealthVerdict } from '../velero/judge-health.ts';
@@ -22,6 +23,8 @@ export interface CrossFacts extends ClaimDataFacts {
   readonly survey: StoredSurvey | null;
   /** Of the volumes that the survey says are moved, in their order. */
   readonly snapshots: AskedSnapshots;
+  /** Present if the restore needs EBS snapshots of another AWS account. */
+  readonly sharing?: SharingPlan;
   /** What may be promoted; null in a restore. */
   readonly neutralised: readonly NeutralisedObject[] | null;
   /** In a promotion: custom resources that earlier restores held back. */

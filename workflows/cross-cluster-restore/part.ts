@@ -15,6 +15,7 @@ import type { CrossMemory, CrossWork } from './work.ts';
 
 export type { CrossFacts } from './facts.ts';
 export { identifyPlan as identifyCrossRestore } from './plan-identity.ts';
+export { releaseSnapshots } from './share-snapshots.ts';
 export { locationSteps } from './steps.ts';
 export type { CrossMemory, CrossWork } from './work.ts';
 

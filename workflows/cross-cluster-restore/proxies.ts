@@ -2,6 +2,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { BackupStoreActivities } from '../../activities/backup-stores/contract.ts';
 import type { DrillActivities } from '../../activities/drills/contract.ts';
 import type { InventoryActivities } from '../../activities/inventory/contract.ts';
+import type { SnapshotSharingActivities } from '../../activities/snapshot-sharing/contract.ts';
 import { changing, reading, undoing, waiting } from '../recovery/retries.ts';
 
 /** Limits of the waits, seconds, each with its reason. */
@@ -10,6 +11,8 @@ export const limits = {
   sync: 300,
   /** How long the same took in drills is good to know; nobody waits for it on the day. */
   rehearsed: 20,
+  /** A few EC2 calls for each snapshot, which AWS throttles at about five changes a second. */
+  sharing: 1_200,
 } as const;
 
 const margin = 30;
@@ -24,5 +27,7 @@ export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
 export const { surveyStoredBackup } = proxyActivities<BackupStoreActivities>(surveying);
 export const { ensureReadOnlyLocation, ensureNamespace, ensureIngressClass, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);
+export const { readSnapshotSharing } = proxyActivities<SnapshotSharingActivities>(surveying);
+export const { shareSnapshots, unshareSnapshots } = proxyActivities<SnapshotSharingActivities>(waiting(limits.sharing));
 export const { removeReadOnlyLocation } = proxyActivities<BackupStoreActivities>(undoing);
 export const { waitBackupSynced } = proxyActivities<BackupStoreActivities>(waiting(limits.sync + margin));

@@ -10,6 +10,7 @@ import {
   removeReadOnlyLocation,
   waitBackupSynced,
 } from './proxies.ts';
+import { sharingSteps } from './share-snapshots.ts';
 import { volumeSteps } from './volume-steps.ts';
 import type { CrossMemory, CrossWork } from './work.ts';
 
@@ -19,6 +20,7 @@ export function steps(work: CrossWork, memory: CrossMemory, context: ScenarioCon
   return [
     ...(needsVelero(work.restore) ? locationSteps(work, context) : []),
     ...neutralisationSteps(work, context),
+    ...sharingSteps(work, context),
     ...volumeSteps(work, memory, context),
     ...restoreSteps(work.restore, memory, context),
   ].map((step) => asRehearsed(step, work.rehearsed));

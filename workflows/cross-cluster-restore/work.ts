@@ -18,6 +18,12 @@ export type CrossWork =
       };
       /** Volumes that the recovery makes by itself, in other zones than Velero would. */
       readonly moves: readonly VolumeMove[];
+      /** EBS snapshots that the source's account shares with the target's during the recovery. */
+      readonly sharing?: {
+        readonly fromCluster: string;
+        readonly accountId: string;
+        readonly snapshotIds: readonly string[];
+      };
       /** Present if neutralised Ingresses name the placeholder IngressClass. */
       readonly needsIngressClass?: true;
       /** Recorded for the promotion if custom resources are held back. */

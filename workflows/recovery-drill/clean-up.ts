@@ -2,6 +2,7 @@ import { sleep } from '@temporalio/workflow';
 import type { DrillRemains } from '../../activities/drills/contract.ts';
 import type { SettledRestores } from '../../activities/restores/contract.ts';
 import type { DrillFinding } from '../../contracts/recovery/drill.ts';
+import { releaseSnapshots } from '../cross-cluster-restore/part.ts';
 import { directName } from '../namespace-restore/part.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { settleRestores, limits as velero } from '../velero/proxies.ts';
@@ -47,6 +48,7 @@ export async function removeLeftovers(work: DrillWork, context: ScenarioContext)
   for (const recoveryId of work.leftovers) {
     context.report(`Taking away what drill ${recoveryId} left`);
     await remove(work, recoveryId, [], context);
+    await releaseSnapshots(work.restore, recoveryId);
   }
   return work.leftovers.length === 0 ? '' : `what ${work.leftovers.join(', ')} left is taken away; `;
 }

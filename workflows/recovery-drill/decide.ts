@@ -44,6 +44,13 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   if (restore.kind === 'nothing-to-do') return refuse('nothing-selected', restore.message);
   if (restore.kind === 'refuse') return restore;
   if (restore.work.kind !== 'restore') return refuse('nothing-selected', 'nothing would be restored');
+  if (input.kind === 'volume' && facts.restoreFacts?.sharing !== undefined) {
+    return refuse(
+      'drill-kind-impossible',
+      `${cluster} is in another AWS account than ${source}, and volume-rebind uses a snapshot of another account only after an approval`,
+      `Run this kind of drill in a cluster in the account of ${source}.`,
+    );
+  }
   // A drill is never promoted.
   const { followUp: _followUp, ...rehearsal } = restore.work;
   const work: DrillWork = {

@@ -31,6 +31,7 @@ interface VolumeInfo {
   readonly backupMethod?: unknown;
   readonly result?: unknown;
   readonly skipped?: unknown;
+  readonly csiSnapshotInfo?: { readonly snapshotHandle?: unknown };
   readonly nativeSnapshotInfo?: {
     readonly snapshotHandle?: string;
     readonly volumeType?: string;
@@ -74,6 +75,23 @@ export function parseNativeSnapshots(text: string | null, file: string): Readonl
     });
   }
   return known;
+}
+
+/** The EBS snapshots that hold the data of these PVs. One whose data was moved to the bucket is not needed. */
+export function parseEbsSnapshots(text: string | null, file: string, volumeNames: ReadonlySet<string>) {
+  const methods = parseVolumeInfos(text, file);
+  const list = (method: VolumeData, getHandle: (info: VolumeInfo) => unknown) =>
+    volumeRecords(text, file)
+      .filter(({ pvName }) => typeof pvName === 'string' && volumeNames.has(pvName) && methods.get(pvName) === method)
+      .map(getHandle)
+      .filter((handle): handle is string => typeof handle === 'string' && /^snap-[0-9a-f]{8,17}$/.test(handle));
+  return {
+    snapshotIds: list('native-snapshot', (info) => info.nativeSnapshotInfo?.snapshotHandle),
+    csiSnapshotIds: list(
+      'csi-snapshot',
+      (info) => info.snapshotDataMoved !== true && info.csiSnapshotInfo?.snapshotHandle,
+    ),
+  };
 }
 
 /** What Velero has noted of each volume. @throws RekindleError `velero-file-damaged` */

@@ -13,7 +13,7 @@ export class GroupTable {
   private readonly memberRows: Table<MemberRow>;
   private readonly groups = new Map<string, AutoScalingGroup>();
 
-  constructor(store: DurableStore) {
+  constructor(store: Pick<DurableStore, 'table'>) {
     this.rows = store.table('groups');
     this.memberRows = store.table('members');
     for (const [name, row] of this.rows.entries()) this.groups.set(name, { ...row, members: [] });

@@ -1,4 +1,3 @@
-import { accountId } from '../account.ts';
 import type { World } from '../front/world.ts';
 import type { XmlValue } from '../wire/xml.ts';
 import { type Instance, instanceXml, type ShownDevice } from './instance.ts';
@@ -35,7 +34,7 @@ export function reservationsXml(world: World, instances: readonly Instance[]): X
   }
   return [...byReservation.entries()].map(([reservationId, members]) => ({
     reservationId,
-    ownerId: accountId,
+    ownerId: world.accountId,
     groupSet: [],
     instancesSet: members.map((instance) => instanceXml(instance, devices.get(instance.id) ?? [], now)),
   }));

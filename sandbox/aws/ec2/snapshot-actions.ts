@@ -1,4 +1,4 @@
-import { accountId } from '../account.ts';
+import { awsManagedEbsKey } from '../account.ts';
 import { type Action, type Actions, succeeded } from '../front/action.ts';
 import { newId, type World } from '../front/world.ts';
 import { AwsFailure } from '../wire/failure.ts';
@@ -28,13 +28,13 @@ function snapshotNotFound(id: string): AwsFailure {
 
 function usableSnapshot(world: World, id: string, region?: string): Snapshot {
   const snapshot = world.snapshots.get(checkedId(id, 'snap', 'snapshotId'));
-  if (!snapshot || !mayUse(snapshot) || !liesIn(snapshot, region)) throw snapshotNotFound(id);
+  if (!snapshot || !mayUse(snapshot, world.accountId) || !liesIn(snapshot, region)) throw snapshotNotFound(id);
   return snapshot;
 }
 
 export function ownSnapshot(world: World, id: string): Snapshot {
   const snapshot = usableSnapshot(world, id);
-  if (snapshot.ownerId !== accountId) {
+  if (snapshot.ownerId !== world.accountId) {
     throw new AwsFailure('AuthFailure', `Not authorized for images: [${id}]`, 403);
   }
   return snapshot;
@@ -65,7 +65,7 @@ const createSnapshot: Action = async (world, parameters) => {
   const snapshot = snapshotOf(world, parameters, now, tags, volume.id, volume);
   world.snapshots.put(snapshot.id, snapshot);
   await saveData(world, snapshot.id, () => world.directories.createSnapshot(snapshot.id, volume.id));
-  return snapshotXml(snapshot, now);
+  return snapshotXml(snapshot, now, world.accountId);
 };
 
 function snapshotOf(
@@ -79,7 +79,7 @@ function snapshotOf(
   return {
     id: newId('snap'),
     volumeId,
-    ownerId: accountId,
+    ownerId: world.accountId,
     description: parameters.get('Description') ?? '',
     volumeSize: source.size,
     encrypted: source.encrypted,
@@ -134,7 +134,7 @@ const snapshotFilters = [
   'volume-size',
 ];
 
-function filterable(snapshot: Snapshot, now: number): Filterable {
+function filterable(snapshot: Snapshot, now: number, accountId: string): Filterable {
   return {
     tags: snapshot.ownerId === accountId ? snapshot.tags : {},
     values: {
@@ -154,11 +154,11 @@ function filterable(snapshot: Snapshot, now: number): Filterable {
 }
 
 /** Owner.N: `self`, or account ids; what is not the caller's is shown only when it may be used. */
-function ownerTest(parameters: QueryParameters): (snapshot: Snapshot) => boolean {
+function ownerTest(parameters: QueryParameters, accountId: string): (snapshot: Snapshot) => boolean {
   const owners = parameters.list('Owner').map((owner) => (owner === 'self' ? accountId : owner));
   const restorableBy = parameters.list('RestorableBy').map((user) => (user === 'self' ? accountId : user));
   return (snapshot) =>
-    mayUse(snapshot) &&
+    mayUse(snapshot, accountId) &&
     (owners.length === 0 || owners.includes(snapshot.ownerId)) &&
     (restorableBy.length === 0 ||
       restorableBy.some((user) => (user === 'all' ? snapshot.public : mayUse(snapshot, user))));
@@ -173,17 +173,20 @@ export const describeSnapshotsIn =
     stopDryRun(parameters);
     for (const id of ids) usableSnapshot(world, id, region);
     const now = world.now();
-    const owned = ownerTest(parameters);
+    const owned = ownerTest(parameters, world.accountId);
     const wanted = new Set(ids);
     const found = [...world.snapshots.values()].filter(
       (snapshot) =>
         (wanted.size === 0 || wanted.has(snapshot.id)) &&
         owned(snapshot) &&
         liesIn(snapshot, region) &&
-        test(filterable(snapshot, now)),
+        test(filterable(snapshot, now, world.accountId)),
     );
     const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
-    return { snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now)), nextToken: shown.nextToken };
+    return {
+      snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now, world.accountId)),
+      nextToken: shown.nextToken,
+    };
   };
 
 const describeSnapshotAttribute: Action = (world, parameters) => {
@@ -198,24 +201,25 @@ const describeSnapshotAttribute: Action = (world, parameters) => {
   };
 };
 
+/** ModifySnapshotAttribute takes them in two forms. */
+export function readPermissionChanges(parameters: QueryParameters, kind: 'Add' | 'Remove') {
+  const read = (field: string, list: string) => [
+    ...parameters.structures(`CreateVolumePermission.${kind}`).flatMap((entry) => entry.get(field) ?? []),
+    ...(parameters.get('OperationType') === kind.toLowerCase() ? parameters.list(list) : []),
+  ];
+  return { users: read('UserId', 'UserId'), groups: read('Group', 'UserGroup') };
+}
+
 const modifySnapshotAttribute: Action = (world, parameters) => {
   const snapshot = ownSnapshot(world, parameters.required('SnapshotId'));
-  const operation = parameters.get('OperationType');
-  const named = (kind: 'Add' | 'Remove') => parameters.structures(`CreateVolumePermission.${kind}`);
-  const users = (kind: 'Add' | 'Remove') => [
-    ...named(kind).flatMap((entry) => entry.get('UserId') ?? []),
-    ...(operation === kind.toLowerCase() ? parameters.list('UserId') : []),
-  ];
-  const groups = (kind: 'Add' | 'Remove') => [
-    ...named(kind).flatMap((entry) => entry.get('Group') ?? []),
-    ...(operation === kind.toLowerCase() ? parameters.list('UserGroup') : []),
-  ];
+  const [added, removed] = [readPermissionChanges(parameters, 'Add'), readPermissionChanges(parameters, 'Remove')];
   stopDryRun(parameters);
-  const removed = new Set(users('Remove'));
+  if (added.users.length > 0 && snapshot.kmsKeyId === awsManagedEbsKey(world.accountId))
+    throw new AwsFailure('OperationNotPermitted', 'Encrypted snapshots with EBS default key cannot be shared');
   world.snapshots.put(snapshot.id, {
     ...snapshot,
-    public: (snapshot.public || groups('Add').includes('all')) && !groups('Remove').includes('all'),
-    sharedWith: [...new Set([...snapshot.sharedWith, ...users('Add')])].filter((user) => !removed.has(user)),
+    public: (snapshot.public || added.groups.includes('all')) && !removed.groups.includes('all'),
+    sharedWith: [...new Set([...snapshot.sharedWith, ...added.users])].filter((user) => !removed.users.includes(user)),
   });
   return succeeded;
 };

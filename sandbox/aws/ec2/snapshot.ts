@@ -1,4 +1,4 @@
-import { accountId, homeRegion } from '../account.ts';
+import { homeRegion } from '../account.ts';
 import type { XmlValue } from '../wire/xml.ts';
 import { tagSet } from './volume.ts';
 
@@ -55,11 +55,11 @@ export function liesIn(snapshot: Snapshot, region: string = homeRegion): boolean
 }
 
 /** Whether an account may describe it and make volumes from it. */
-export function mayUse(snapshot: Snapshot, account: string = accountId): boolean {
+export function mayUse(snapshot: Snapshot, account: string): boolean {
   return snapshot.ownerId === account || snapshot.public || snapshot.sharedWith.includes(account);
 }
 
-export function snapshotXml(snapshot: Snapshot, now: number): Readonly<Record<string, XmlValue>> {
+export function snapshotXml(snapshot: Snapshot, now: number, accountId: string): Readonly<Record<string, XmlValue>> {
   const state = snapshotState(snapshot, now);
   return {
     snapshotId: snapshot.id,

@@ -1,5 +1,4 @@
 /** Tags: of instances, volumes and snapshots here, of everything else in moto; DescribeTags shows both. */
-import { accountId } from '../account.ts';
 import { type Action, type Actions, succeeded } from '../front/action.ts';
 import type { Table } from '../front/store.ts';
 import type { World } from '../front/world.ts';
@@ -135,7 +134,7 @@ async function allTags(world: World): Promise<ShownTag[]> {
   };
   for (const volume of world.volumes.values()) add('volume', volume.id, volume.tags);
   for (const snapshot of world.snapshots.values()) {
-    if (snapshot.ownerId === accountId) add('snapshot', snapshot.id, snapshot.tags);
+    if (snapshot.ownerId === world.accountId) add('snapshot', snapshot.id, snapshot.tags);
   }
   for (const instance of world.instances.values()) add('instance', instance.id, instance.tags);
   return shown;

@@ -3,6 +3,7 @@ import { earlierUse, rememberUse, tokenOfDeleted } from '../front/idempotency.ts
 import { newId, type World } from '../front/world.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { checkedId, comparable, stopDryRun } from './request.ts';
+import { mayUse } from './snapshot.ts';
 import { currentAttachments, type Volume, VolumeState, volumeState, volumeXml } from './volume.ts';
 import { readVolumeRequest } from './volume-request.ts';
 
@@ -37,10 +38,14 @@ const createVolume: Action = async (world, parameters) => {
   if (earlier) {
     const first = world.volumes.get(earlier.made[0] ?? '');
     if (!first || volumeState(first, world.now()) === VolumeState.error) throw tokenOfDeleted();
-    return volumeXml(first, world.now());
+    return volumeXml(first, world.now(), world.accountId);
   }
   const now = world.now();
-  const request = readVolumeRequest(parameters, { zones, snapshot: (id) => world.snapshots.get(id), now });
+  const snapshot = (id: string) => {
+    const found = world.snapshots.get(id);
+    return found && mayUse(found, world.accountId) ? found : undefined;
+  };
+  const request = readVolumeRequest(parameters, { zones, snapshot, now });
   stopDryRun(parameters);
   const end = failingEnd(world, request.snapshotId);
   const id = newId('vol');
@@ -56,7 +61,7 @@ const createVolume: Action = async (world, parameters) => {
   });
   rememberUse(world, 'CreateVolume', token, { parameters: asked, made: [volume.id] });
   prepareData(world, volume);
-  return volumeXml(volume, now);
+  return volumeXml(volume, now, world.accountId);
 };
 
 /** How the volume that is made now will fail, or null; counts it. */

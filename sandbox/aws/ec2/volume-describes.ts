@@ -63,7 +63,10 @@ const describeVolumes: Action = (world, parameters) => {
     (volume) => (wanted.size === 0 || wanted.has(volume.id)) && test(filterableVolume(volume, now)),
   );
   const shown = page(found, (volume) => ({ order: volume.createTime, key: volume.id }), asked);
-  return { volumeSet: shown.entries.map((volume) => volumeXml(volume, now)), nextToken: shown.nextToken };
+  return {
+    volumeSet: shown.entries.map((volume) => volumeXml(volume, now, world.accountId)),
+    nextToken: shown.nextToken,
+  };
 };
 
 /** How far a volume from a snapshot is initialized, by its size and rate. AWS says so only where a rate was asked for. */

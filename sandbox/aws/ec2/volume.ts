@@ -84,7 +84,7 @@ export function attachmentXml(volumeId: string, attachment: Attachment, now: num
   };
 }
 
-export function volumeXml(volume: Volume, now: number): Readonly<Record<string, XmlValue>> {
+export function volumeXml(volume: Volume, now: number, ownerId = accountId): Readonly<Record<string, XmlValue>> {
   return {
     volumeId: volume.id,
     size: volume.size,
@@ -102,7 +102,7 @@ export function volumeXml(volume: Volume, now: number): Readonly<Record<string, 
     kmsKeyId: volume.kmsKeyId,
     multiAttachEnabled: volume.multiAttach,
     volumeInitializationRate: volume.initializationRate,
-    ownerId: accountId,
-    volumeArn: `arn:aws:ec2:${homeRegion}:${accountId}:volume/${volume.id}`,
+    ownerId,
+    volumeArn: `arn:aws:ec2:${homeRegion}:${ownerId}:volume/${volume.id}`,
   };
 }

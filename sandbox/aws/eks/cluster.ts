@@ -1,6 +1,5 @@
 /** The front's record of an EKS cluster, and the changes that the admin port makes to it. */
 import { randomUUID } from 'node:crypto';
-import { accountId } from '../account.ts';
 import type { GroupTag } from '../autoscaling/group.ts';
 import type { World } from '../front/world.ts';
 
@@ -64,7 +63,7 @@ export function putCluster(world: World, name: string, settings: Partial<EksClus
     name,
     id: randomUUID(),
     createdAt: world.now(),
-    accountId,
+    accountId: world.accountId,
     endpoint,
     certificateAuthority,
     stsEndpoint,

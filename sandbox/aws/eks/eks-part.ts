@@ -5,7 +5,7 @@ import { rightsGroups } from '../../cluster/worker-rights.ts';
 import type { SandboxContext } from '../../context.ts';
 import { sandboxCredentials } from '../../environment-file.ts';
 import { type ManagedPart, PartState } from '../../processes/managed-part.ts';
-import { awsClusterName, managedNodeGroups } from '../../topology.ts';
+import { awsClusterName, findCluster, managedNodeGroups } from '../../topology.ts';
 import { accountId } from '../account.ts';
 import { frontAdmin } from '../parts.ts';
 import { listRoles } from '../sts/roles.ts';
@@ -33,7 +33,7 @@ export function eksPart(cluster: string): ManagedPart {
 
     async start(context) {
       if (context.state.fact(name) === wanted(context)) return;
-      const admin = frontAdmin(context);
+      const admin = frontAdmin(context, findCluster(context, cluster).account);
       const eksName = awsClusterName(context, cluster);
       await admin.setEksCluster(eksName, {
         endpoint: clusterServer(context, cluster),

@@ -1,7 +1,6 @@
 /** The front's other port: faults, journal, seeding and looks behind the scenes, as JSON over HTTP on the loopback interface. */
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { accountId } from '../account.ts';
 import { type Instance, InstanceState, type StatusCheck } from '../ec2/instance.ts';
 import { tellMoto } from '../ec2/instance-actions.ts';
 import { beginTermination } from '../ec2/lifetime.ts';
@@ -24,7 +23,18 @@ import { newId, type World } from './world.ts';
 
 /** What Data Lifecycle Manager and AWS Backup do with a snapshot: they alone write tags that begin with `aws:`. */
 export type ServiceMarks = Partial<
-  Pick<Snapshot, 'tags' | 'storageTier' | 'region' | 'volumeId' | 'ownerId' | 'sharedWith' | 'fastRestoreZones'>
+  Pick<
+    Snapshot,
+    | 'tags'
+    | 'storageTier'
+    | 'region'
+    | 'volumeId'
+    | 'ownerId'
+    | 'encrypted'
+    | 'kmsKeyId'
+    | 'sharedWith'
+    | 'fastRestoreZones'
+  >
 >;
 
 /** A snapshot of another account, as a test wants it. */
@@ -120,10 +130,12 @@ const routes: Readonly<Record<string, Route>> = {
 
 export function createAdmin(world: World, journal: Journal): Server {
   return createServer((request, response) => {
-    handle(world, journal, request, response).catch((error: unknown) => {
-      const message = error instanceof Error ? error.message : String(error);
-      reply(response, error instanceof NotFound ? 404 : 400, { error: message });
-    });
+    handle(world.inAccount(request.headers['x-account']?.toString()), journal, request, response).catch(
+      (error: unknown) => {
+        const message = error instanceof Error ? error.message : String(error);
+        reply(response, error instanceof NotFound ? 404 : 400, { error: message });
+      },
+    );
   });
 }
 
@@ -210,7 +222,7 @@ function seedForeignSnapshot(world: World, wanted: ForeignSnapshot): { snapshotI
     dataReady: true,
     tags: wanted.tags ?? {},
     public: wanted.visibility === 'public',
-    sharedWith: wanted.visibility === 'shared' ? [accountId] : [],
+    sharedWith: wanted.visibility === 'shared' ? [world.accountId] : [],
   };
   world.snapshots.put(snapshot.id, snapshot);
   return { snapshotId: snapshot.id };

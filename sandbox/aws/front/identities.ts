@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../environment.ts';
-import { sandboxCredentials } from '../../environment-file.ts';
+import { sandboxCredentials, secondAccountKeyId } from '../../environment-file.ts';
 import { allClusters, type ClusterTopology, drCluster } from '../../topology.ts';
-import { accountId, buckets, homeRegion } from '../account.ts';
+import { accountId, buckets, homeRegion, secondAccountId } from '../account.ts';
 import { findSession, type Session } from '../sts/roles.ts';
 import type { Caller } from './caller.ts';
 import { isAllowed, type Statement } from './policy.ts';
@@ -47,6 +47,7 @@ export function identityOf(caller: Caller): Identity | undefined {
 }
 
 export function getCallerAccount({ accessKeyId }: Caller): string {
+  if (accessKeyId === secondAccountKeyId) return secondAccountId;
   return findSession(accessKeyId)?.role.accountId ?? accountId;
 }
 
@@ -57,7 +58,7 @@ export function mayAssume(caller: Caller, roleArn: string): boolean {
 
 /** The policies of one cluster, in the account of the role. */
 function identityOfSession({ role }: Session): Identity {
-  const files = ['orchestrator', 'orchestrator-buckets', 'snapshot-fetch'];
+  const files = ['orchestrator', 'orchestrator-buckets', 'snapshot-fetch', 'snapshot-share'];
   if (role.cluster.name === drCluster.name) files.push('chaos-drills');
   const identity = known.get(role.arn) ?? {
     name: role.arn,
@@ -79,14 +80,15 @@ function policiesOf(role: Role): readonly (readonly Statement[])[] {
 /** Covers both names that the cluster may have in AWS: with and without `up --with eks`. */
 function filledIn(
   file: string,
-  { name, eksName, veleroBucket }: ClusterTopology,
+  { name, eksName, veleroBucket, ownBuckets }: ClusterTopology,
   account = accountId,
 ): readonly Statement[] {
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
     .replaceAll('VELERO_BUCKET', veleroBucket)
     .replaceAll('VELERO_PREFIX/', '')
-    .replaceAll('ARTEFACT_BUCKET', buckets.artefacts.name)
-    .replaceAll('ETCD_BUCKET', buckets.etcd.name)
+    .replaceAll('ARTEFACT_BUCKET', ownBuckets?.artefacts ?? buckets.artefacts.name)
+    .replaceAll('ETCD_BUCKET', ownBuckets?.etcd ?? buckets.etcd.name)
+    .replaceAll('PEER_ID', account === accountId ? secondAccountId : accountId)
     .replaceAll('CLUSTER', name)
     .replaceAll('REGION', homeRegion)
     .replace(/\bACCOUNT\b/g, account);

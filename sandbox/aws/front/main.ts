@@ -37,13 +37,14 @@ mkdirSync(state, { recursive: true });
 const directories = new VolumeDirectories(option('data'));
 await directories.releaseOwners();
 const world = new World(new DurableStore(join(state, 'front.jsonl')), new Moto(option('moto')), directories);
-finishCopies(world);
+const accounts = [world, ...world.otherAccounts];
+accounts.forEach(finishCopies);
 // Asked for early: the emulator loads its EC2 at the first call.
 world.moto.zones().catch(() => undefined);
 const journal = new Journal(join(state, 'journal.jsonl'));
-const stopReconciling = startReconciling(world);
-const clock = setInterval(() => settle(world), 100);
-const sweep = setInterval(() => forgetOldTokens(world), 60_000);
+const reconcilers = accounts.map(startReconciling);
+const clock = setInterval(() => accounts.forEach(settle), 100);
+const sweep = setInterval(() => accounts.forEach(forgetOldTokens), 60_000);
 const front = createFront(world, journal).listen(Number(option('port')), '127.0.0.1');
 const admin = createAdmin(world, journal).listen(Number(option('admin-port')), '127.0.0.1');
 
@@ -51,7 +52,7 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.on(signal, () => {
     clearInterval(clock);
     clearInterval(sweep);
-    stopReconciling();
+    for (const stop of reconcilers) stop();
     for (const server of [front, admin]) {
       server.close();
       server.closeAllConnections();

@@ -41,6 +41,8 @@ function holds(operator: string, actual: Values | undefined, wanted: readonly st
     // True for a request without the key as well: that is what `Null` beside it is for.
     case 'ForAllValues:StringEquals':
       return values.every((value) => wanted.includes(value));
+    case 'ForAllValues:StringLike':
+      return values.every((value) => wanted.some((pattern) => isLike(value, pattern)));
     case 'Null':
       return wanted.includes(String(values.length === 0));
     default:

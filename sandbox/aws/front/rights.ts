@@ -1,13 +1,14 @@
 /**
  * Whether a caller may make a call: judged by the policies of `deploy/iam` and the tags of what it acts on, before anything is carried out.
  */
-import { accountId, homeRegion } from '../account.ts';
+import { homeRegion } from '../account.ts';
 import { requestedTags } from '../ec2/request.ts';
+import { readPermissionChanges } from '../ec2/snapshot-actions.ts';
 import { type EksCall, getEksResource } from '../eks/api.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import type { Caller } from './caller.ts';
-import { type Identity, identityOf } from './identities.ts';
+import { getCallerAccount, type Identity, identityOf } from './identities.ts';
 import { isAllowed, type PolicyRequest } from './policy.ts';
 import { existenceRequest, type S3Call, s3Requests } from './s3-requests.ts';
 import type { World } from './world.ts';
@@ -34,13 +35,14 @@ export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined
   if (denied === undefined) return undefined;
   const message = `User: ${identity.name} is not authorized to perform: ${denied.action} on resource: ${denied.resource}`;
   if (call.eks !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
+  if (call.caller.service === 'kms') return new AwsFailure('AccessDeniedException', message);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
 }
 
 /** False for whom S3 refuses an object that is not there, instead of saying so. */
 export function learnsOfMissingObjects(caller: Caller, path: string): boolean {
   const identity = identityOf(caller);
-  return identity === undefined || isAllowedTo(identity, existenceRequest(path));
+  return identity === undefined || isAllowedTo(identity, existenceRequest(path, getCallerAccount(caller)));
 }
 
 function isAllowedTo({ policies }: Identity, request: PolicyRequest): boolean {
@@ -49,19 +51,28 @@ function isAllowedTo({ policies }: Identity, request: PolicyRequest): boolean {
 
 function requestsOf(known: Known, { caller, action, parameters, body, s3, eks }: JudgedCall): readonly PolicyRequest[] {
   const { service, region } = caller;
-  if (s3 !== undefined) return s3Requests(s3);
+  const accountId = getCallerAccount(caller);
+  // A bucket of another account is refused before this: see `buckets.ts`.
+  if (s3 !== undefined) return s3Requests(s3, accountId);
   const requests =
     service === 'autoscaling'
       ? ofGroups(known, action, parameters)
       : service === 'ec2'
-        ? ofEc2(known, action, parameters)
-        : [{ action: `${service}:${action}`, resource: eks ? getEksResource(eks) : quotaOf(body), context: {} }];
+        ? ofEc2(known, accountId, action, parameters)
+        : [
+            {
+              action: `${service}:${action}`,
+              resource: eks ? getEksResource(eks) : getJsonResource(accountId, body),
+              context: {},
+            },
+          ];
   return requests.map((request) => ({ ...request, context: { ...request.context, 'aws:RequestedRegion': region } }));
 }
 
-function quotaOf(body = '{}'): string {
-  const { ServiceCode, QuotaCode } = JSON.parse(body) as Readonly<Record<string, string>>;
-  return `arn:aws:servicequotas:${homeRegion}:${accountId}:${ServiceCode}/${QuotaCode}`;
+/** Of a call to KMS or Service Quotas. */
+function getJsonResource(accountId: string, body = '{}'): string {
+  const { KeyId, ServiceCode, QuotaCode } = JSON.parse(body) as Readonly<Record<string, string>>;
+  return KeyId ?? `arn:aws:servicequotas:${homeRegion}:${accountId}:${ServiceCode}/${QuotaCode}`;
 }
 
 function ofGroups({ groups }: Known, action: string, parameters: QueryParameters): readonly PolicyRequest[] {
@@ -84,11 +95,11 @@ function ofGroups({ groups }: Known, action: string, parameters: QueryParameters
   }));
 }
 
-function ofEc2(known: Known, action: string, parameters: QueryParameters): readonly PolicyRequest[] {
+function ofEc2(known: Known, accountId: string, action: string, parameters: QueryParameters): readonly PolicyRequest[] {
   const name = `ec2:${action}`;
   const on = (type: string, id: string, context: PolicyRequest['context']): PolicyRequest => ({
     action: name,
-    resource: `arn:aws:ec2:${homeRegion}:${accountId}:${type}/${id}`,
+    resource: `arn:aws:ec2:${homeRegion}:${type === 'snapshot' ? '' : accountId}:${type}/${id}`,
     context,
   });
   const onSnapshot = (id = '*', region = homeRegion): PolicyRequest => ({
@@ -97,6 +108,18 @@ function ofEc2(known: Known, action: string, parameters: QueryParameters): reado
     context: resourceTags(known.snapshots.get(id)?.tags),
   });
   switch (action) {
+    case 'ModifySnapshotAttribute': {
+      const request = onSnapshot(parameters.get('SnapshotId'));
+      const changes = (['Add', 'Remove'] as const).flatMap((kind) => {
+        const { users, groups } = readPermissionChanges(parameters, kind);
+        return [
+          [`ec2:${kind}/userId`, users],
+          [`ec2:${kind}/group`, groups],
+        ];
+      });
+      return [{ ...request, context: { ...request.context, ...Object.fromEntries(changes) } }];
+    }
+    case 'DescribeSnapshotAttribute':
     case 'RestoreSnapshotTier':
     case 'DeleteSnapshot':
       return [onSnapshot(parameters.get('SnapshotId'))];
@@ -120,6 +143,7 @@ function ofEc2(known: Known, action: string, parameters: QueryParameters): reado
       const instance = on('instance', instanceId, resourceTags(known.instances.get(instanceId)?.tags));
       return volume === undefined ? [] : [on('volume', volume.id, resourceTags(volume.tags)), instance];
     }
+    case 'DeleteTags':
     case 'CreateTags': {
       const keys = { 'aws:TagKeys': parameters.structures('Tag').map((tag) => tag.get('Key') ?? '') };
       return parameters.list('ResourceId').map((id) => {

@@ -1,6 +1,5 @@
 /** What a call of S3 asks IAM for. Pure. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { accountId } from '../account.ts';
 import type { PolicyRequest } from './policy.ts';
 
 export interface S3Call {
@@ -26,7 +25,7 @@ const actions: Readonly<Record<string, string>> = {
   GetBucketEncryption: 'GetEncryptionConfiguration',
 };
 
-export function s3Requests({ operation, path, query, headers }: S3Call): readonly PolicyRequest[] {
+export function s3Requests({ operation, path, query, headers }: S3Call, accountId: string): readonly PolicyRequest[] {
   const [, bucket = '', ...rest] = path.split('/');
   const key = decodeURIComponent(rest.join('/'));
   const resource = `arn:aws:s3:::${bucket}${key === '' ? '' : `/${key}`}`;
@@ -41,7 +40,7 @@ export function s3Requests({ operation, path, query, headers }: S3Call): readonl
 }
 
 /** Who may not list a bucket does not learn that an object is missing: AWS refuses to answer. */
-export function existenceRequest(path: string): PolicyRequest {
+export function existenceRequest(path: string, accountId: string): PolicyRequest {
   const [, bucket = ''] = path.split('/');
   return {
     action: 's3:ListBucket',

@@ -9,7 +9,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { homeRegion } from '../account.ts';
+import { awsManagedEbsKey, homeRegion } from '../account.ts';
 import { autoScalingActions } from '../autoscaling/actions.ts';
 import { ec2Actions } from '../ec2/actions.ts';
 import { settle } from '../ec2/lifetime.ts';
@@ -22,6 +22,7 @@ import { AwsFailure, ec2FailureXml, queryFailureXml, s3FailureXml } from '../wir
 import { QueryParameters } from '../wire/query.ts';
 import { autoScalingNamespace, autoScalingReplyXml, ec2ReplyXml } from '../wire/reply.ts';
 import type { Action } from './action.ts';
+import { checkBucket, recordBucket } from './buckets.ts';
 import { type Caller, readCaller } from './caller.ts';
 import {
   FaultKind,
@@ -32,6 +33,7 @@ import {
   strikingRules,
   throttlingErrors,
 } from './faults.ts';
+import { getCallerAccount } from './identities.ts';
 import { type Journal, shownParameters } from './journal.ts';
 import { drain, relay, sendOn } from './pass-through.ts';
 import { deniedTo, learnsOfMissingObjects } from './rights.ts';
@@ -77,13 +79,14 @@ export function createFront(world: World, journal: Journal): Server {
 }
 
 async function answer(
-  world: World,
+  firstAccount: World,
   journal: Journal,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   const arrived = Date.now();
   const call = await readCall(request);
+  const world = firstAccount.inAccount(getCallerAccount(call.caller));
   const struck = strike(world, call);
   const outcome: Outcome = { status: 0, carriedOut: false, answered: true };
   try {
@@ -111,7 +114,7 @@ async function answer(
 function judged(world: World, call: Call): AwsFailure | undefined {
   const { body, ...rest } = call;
   try {
-    const invalid = checkSession(call.caller, world.now());
+    const invalid = checkSession(call.caller, world.now()) ?? (call.s3 && checkBucket(world, call.caller, call.s3));
     return invalid ?? deniedTo(world, { ...rest, ...(body !== undefined && { body: body.toString('utf8') }) });
   } catch (error) {
     return asFailure(error, call.caller.service);
@@ -135,7 +138,7 @@ async function readCall(request: IncomingMessage): Promise<Call> {
       requestId,
     };
   }
-  if (caller.service === 'servicequotas') {
+  if (caller.service === 'servicequotas' || caller.service === 'kms') {
     const body = await readBody(request);
     // `ServiceQuotasV20190624.GetServiceQuota`
     const action =
@@ -207,7 +210,7 @@ async function carryOut(
   const denied = judged(world, call);
   if (denied !== undefined) {
     request.resume();
-    outcome.denied = denied.message;
+    if (denied.status !== 301) outcome.denied = denied.message;
     return sendFailure(response, call, denied, outcome);
   }
   const loseReply = fatal?.kind === FaultKind.replyLost;
@@ -220,6 +223,12 @@ async function carryOut(
   if (service === 'servicequotas' || service === 'eks') {
     if (loseReply) return cut(request, outcome);
     return answerJson(world, call, response, outcome);
+  }
+  const managedKey = awsManagedEbsKey(world.accountId);
+  if (call.action === 'DescribeKey' && call.body?.includes(managedKey)) {
+    const KeyMetadata = { Arn: managedKey, KeyManager: 'AWS', KeyState: 'Enabled', Enabled: true };
+    outcome.status = 200;
+    return send(response, 200, JSON.stringify({ KeyMetadata }), call.requestId, jsonType);
   }
   if (!own) return passOn(world, call, request, response, outcome, loseReply);
   try {
@@ -287,6 +296,7 @@ async function passOn(
     return sendFailure(response, call, failure, outcome);
   }
   outcome.status = backend.statusCode ?? 0;
+  if (call.s3 && outcome.status < 300) recordBucket(world, call.caller, call.s3);
   if (loseReply) {
     await drain(backend);
     return cut(request, outcome);
@@ -326,8 +336,9 @@ function asFailure(error: unknown, service: string): AwsFailure {
 function sendFailure(response: ServerResponse, call: Call, failure: AwsFailure, outcome: Outcome): void {
   outcome.status = failure.status;
   outcome.error = failure.code;
+  response.setHeaders(new Headers(failure.headers));
   const { service } = call.caller;
-  if (service === 'servicequotas' || service === 'eks') {
+  if (service === 'servicequotas' || service === 'eks' || service === 'kms') {
     const json = JSON.stringify({ __type: failure.code, message: failure.message });
     send(response, failure.status, json, call.requestId, jsonType);
     return;

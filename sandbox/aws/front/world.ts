@@ -1,5 +1,6 @@
 /** What the front knows by itself, in tables that outlive it; everything else is moto's. */
 import { randomBytes } from 'node:crypto';
+import { accountId, secondAccountId } from '../account.ts';
 import type { LifecycleHook, ScalingActivity } from '../autoscaling/group.ts';
 import { GroupTable } from '../autoscaling/group-table.ts';
 import type { Instance } from '../ec2/instance.ts';
@@ -8,6 +9,7 @@ import type { Volume } from '../ec2/volume.ts';
 import type { EksCluster } from '../eks/cluster.ts';
 import type { VolumeDirectories } from '../volumes.ts';
 import type { ReceivedNotice } from './admin.ts';
+import type { Bucket } from './buckets.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
 import type { Moto } from './moto.ts';
 import type { DurableStore, Table } from './store.ts';
@@ -21,7 +23,12 @@ export interface TokenUse {
   readonly usedAt: number;
 }
 
+/** One account. Snapshots, buckets and EKS clusters name their owner, so the accounts share those tables, like faults and settings. */
 export class World {
+  readonly accountId: string;
+  /** The second account, in the first one. */
+  readonly otherAccounts: readonly World[];
+  readonly buckets: Table<Bucket>;
   readonly volumes: Table<Volume>;
   readonly snapshots: Table<Snapshot>;
   readonly instances: Table<Instance>;
@@ -37,20 +44,30 @@ export class World {
   readonly moto: Moto;
   readonly directories: VolumeDirectories;
 
-  constructor(store: DurableStore, moto: Moto, directories: VolumeDirectories) {
-    this.volumes = store.table('volumes');
-    this.snapshots = store.table('snapshots');
-    this.instances = store.table('instances');
-    this.groups = new GroupTable(store);
-    this.activities = store.table('activities');
-    this.hooks = store.table('hooks');
-    this.eksClusters = store.table('eksClusters');
-    this.tokens = store.table('tokens');
-    this.faultRules = store.table('faultRules');
-    this.notices = store.table('notices');
-    this.settings = store.table('settings');
+  constructor(store: DurableStore, moto: Moto, directories: VolumeDirectories, first?: World) {
+    this.accountId = first === undefined ? accountId : secondAccountId;
+    const own = {
+      table: <T>(name: string) => store.table<T>(first === undefined ? name : `${name}@${secondAccountId}`),
+    };
+    this.buckets = first?.buckets ?? store.table('buckets');
+    this.volumes = own.table('volumes');
+    this.snapshots = first?.snapshots ?? store.table('snapshots');
+    this.instances = own.table('instances');
+    this.groups = new GroupTable(own);
+    this.activities = own.table('activities');
+    this.hooks = own.table('hooks');
+    this.eksClusters = first?.eksClusters ?? store.table('eksClusters');
+    this.tokens = own.table('tokens');
+    this.faultRules = first?.faultRules ?? store.table('faultRules');
+    this.notices = first?.notices ?? store.table('notices');
+    this.settings = first?.settings ?? store.table('settings');
     this.moto = moto;
     this.directories = directories;
+    this.otherAccounts = first === undefined ? [new World(store, moto, directories, this)] : [];
+  }
+
+  inAccount(id: string | undefined): World {
+    return this.otherAccounts.find((world) => world.accountId === id) ?? this;
   }
 
   /** Milliseconds since 1970. */
@@ -106,6 +123,8 @@ export class World {
       table.clear();
     }
     this.eksClusters.clear();
+    for (const other of this.otherAccounts) other.clear();
+    this.buckets.clear();
     this.tokens.clear();
     this.faultRules.clear();
     this.notices.clear();

@@ -1,8 +1,8 @@
 /** The IAM roles of the sandbox and their sessions. A session is not stored: its access key names its role and its expiry. */
 import { createHmac } from 'node:crypto';
 import { sandboxCredentials } from '../../environment-file.ts';
-import { allClusters, type ClusterTopology, drCluster } from '../../topology.ts';
-import { accountId, secondAccountId } from '../account.ts';
+import { allClusters, type ClusterTopology, drInSecondAccount } from '../../topology.ts';
+import { accountId } from '../account.ts';
 import type { Caller } from '../front/caller.ts';
 import { AwsFailure } from '../wire/failure.ts';
 
@@ -22,7 +22,8 @@ export interface Session {
   readonly expiresAt: number;
 }
 
-export function clusterRole(cluster: ClusterTopology, account: string = accountId): ClusterRole {
+export function clusterRole(cluster: ClusterTopology): ClusterRole {
+  const { account = accountId } = cluster;
   const name = `rekindle-${cluster.name}`;
   return {
     arn: `arn:aws:iam::${account}:role/${name}`,
@@ -34,7 +35,7 @@ export function clusterRole(cluster: ClusterTopology, account: string = accountI
 }
 
 export function listRoles(): readonly ClusterRole[] {
-  return [...allClusters.map((cluster) => clusterRole(cluster)), clusterRole(drCluster, secondAccountId)];
+  return [...allClusters, drInSecondAccount].map(clusterRole);
 }
 
 /** `ASIA<account><expiry in seconds><CLUSTER>` */

@@ -4,12 +4,14 @@ import { escapeXml } from './xml.ts';
 export class AwsFailure extends Error {
   readonly code: string;
   readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
 
-  constructor(code: string, message: string, status = 400) {
+  constructor(code: string, message: string, status = 400, headers: Readonly<Record<string, string>> = {}) {
     super(message);
     this.name = 'AwsFailure';
     this.code = code;
     this.status = status;
+    this.headers = headers;
   }
 }
 

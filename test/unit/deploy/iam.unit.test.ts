@@ -23,8 +23,12 @@ const roles = Object.keys(systemsOf) as Role[];
 const chaos = 'chaos-drills';
 /** Optional, for snapshots that are archived or elsewhere. */
 const fetching = 'snapshot-fetch';
+/** Optional, for restores into another account. */
+const sharing = 'snapshot-share';
+type Policy = Role | typeof chaos | typeof fetching | typeof sharing;
+const allSystems = [...new Set(Object.values(systemsOf).flat()), 'snapshot-sharing'];
 
-function statementsOf(role: Role | typeof chaos | typeof fetching): readonly Statement[] {
+function statementsOf(role: Policy): readonly Statement[] {
   const files = role === 'orchestrator' ? [role, 'orchestrator-buckets'] : [role];
   return files.flatMap((file) => JSON.parse(readFileSync(new URL(`deploy/iam/${file}.json`, root), 'utf8')).Statement);
 }
@@ -52,6 +56,7 @@ const behindTheCall: readonly string[] = [
 const services: Readonly<Record<string, string>> = {
   ec2: 'ec2',
   eks: 'eks',
+  kms: 'kms',
   s3: 's3',
   sts: 'sts',
   'auto-scaling': 'autoscaling',
@@ -79,14 +84,14 @@ function actionsOf(systems: readonly string[]): ReadonlySet<string> {
   return new Set([...calls].flatMap((call) => actionsOfCall[call] ?? [call]));
 }
 
-function allowedTo(role: Role | typeof chaos | typeof fetching): ReadonlySet<string> {
+function allowedTo(role: Policy): ReadonlySet<string> {
   return new Set(statementsOf(role).flatMap((statement) => list(statement.Action)));
 }
 
 describe('the IAM policies together', () => {
   it('allow every call that the adapters make', () => {
-    const allowed = new Set(([...roles, chaos, fetching] as const).flatMap((role) => [...allowedTo(role)]));
-    const needed = actionsOf(Object.values(systemsOf).flat());
+    const allowed = new Set(([...roles, chaos, fetching, sharing] as const).flatMap((role) => [...allowedTo(role)]));
+    const needed = actionsOf(allSystems);
     expect(needed.size).toBeGreaterThan(6);
     expect([...needed].filter((action) => !allowed.has(action))).toEqual([]);
   });
@@ -96,7 +101,7 @@ describe('the IAM policies together', () => {
       const file = new URL(`activities/${system}/client.ts`, root);
       return existsSync(file) && readFileSync(file, 'utf8').includes("from '@aws-sdk/");
     });
-    expect(systems.toSorted()).toEqual([...new Set(Object.values(systemsOf).flat())].sort());
+    expect(systems.toSorted()).toEqual(allSystems.toSorted());
   });
 });
 
