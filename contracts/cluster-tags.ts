@@ -1,5 +1,6 @@
 /** Tags by which volumes and snapshots name the cluster that they belong to. */
-import { autoModeClusterTag } from './ebs-driver.ts';
+import { autoModeClusterTag, driverClusterTag } from './ebs-driver.ts';
+import type { RunSettings } from './recovery/input.ts';
 
 type Tags = Readonly<Record<string, string>>;
 
@@ -8,7 +9,7 @@ const ownedBy = 'kubernetes.io/cluster/';
 const clusterTag = 'KubernetesCluster';
 
 /** Whose value is the name: of the in-tree provisioner, of EKS for its instances and for Auto Mode's volumes, of the CSI driver. */
-const namesOfCluster = [clusterTag, 'eks:cluster-name', autoModeClusterTag, 'ebs.csi.aws.com/cluster-name'];
+const namesOfCluster = [clusterTag, 'eks:cluster-name', autoModeClusterTag, driverClusterTag];
 
 /** Cluster names that tags carry, sorted. */
 export function clustersOf(tags: Tags): readonly string[] {
@@ -41,8 +42,28 @@ export function clusterTags(cluster: string): Tags {
   return { [`${ownedBy}${cluster}`]: 'owned', [clusterTag]: cluster };
 }
 
+/** The tags among `tags` that name a cluster, completed with the one that the EBS CSI driver writes together with `KubernetesCluster`. */
+export function getRequiredTags(tags: Tags): Tags {
+  const name = tags[clusterTag];
+  return {
+    ...(name !== undefined && { [driverClusterTag]: name }),
+    ...Object.fromEntries(Object.entries(tags).filter(([key]) => namesCluster(key))),
+  };
+}
+
 /** What is left of tags once they name no cluster. */
 export function withoutCluster(tags: Tags): Tags {
-  const names = (key: string) => key.startsWith(ownedBy) || namesOfCluster.includes(key);
-  return Object.fromEntries(Object.entries(tags).filter(([key]) => !names(key)));
+  return Object.fromEntries(Object.entries(tags).filter(([key]) => !namesCluster(key)));
+}
+
+function namesCluster(key: string): boolean {
+  return key.startsWith(ownedBy) || namesOfCluster.includes(key);
+}
+
+/** The names that the inventory has for a cluster: its EKS name, and its own name unless AWS knows another cluster by that. */
+export function listOwnNames(
+  cluster: string,
+  { awsClusterName, otherClusters = [] }: Pick<RunSettings, 'awsClusterName' | 'otherClusters'>,
+): readonly string[] {
+  return [...new Set([awsClusterName ?? cluster, cluster])].filter((name) => !otherClusters.includes(name));
 }

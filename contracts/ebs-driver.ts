@@ -8,6 +8,9 @@ export const inTreeEbs = 'kubernetes.io/aws-ebs';
 /** The driver of Auto Mode may attach only volumes that carry this tag with the name of its EKS cluster. */
 export const autoModeClusterTag = 'eks:eks-cluster-name';
 
+/** AmazonEBSCSIDriverEKSClusterScopedPolicy lets the driver use only volumes that carry this tag with the name of its EKS cluster. */
+export const driverClusterTag = 'ebs.csi.aws.com/cluster-name';
+
 export function isEbsDriver(name: string): boolean {
   return name === ebsDriver || name === autoModeDriver;
 }

@@ -86,6 +86,10 @@ export function createAllActivities(
     ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys },
     contents: new KeptContents(tarArchives, { directory: tmpdir() }),
     stores: backupStoresOf(inventory),
+    awsClusterName: (name: string) => {
+      const cluster = ownValue(inventory.clusters, name);
+      return cluster?.kind === 'eks' ? cluster.eks?.name : undefined;
+    },
     allowedCustomResources: (cluster: string) => ownValue(inventory.clusters, cluster)?.allowedCustomResources ?? [],
   };
   const systems = {

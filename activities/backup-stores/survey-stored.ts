@@ -11,7 +11,7 @@ import type { SavedObject } from '../restores/objects/saved-objects.ts';
 import { selectObjects } from '../restores/objects/select-objects.ts';
 import { bucketFiles } from '../restores/saved/backup-files.ts';
 import { openFound } from '../restores/saved/open-saved.ts';
-import { surveySaved } from '../restores/survey.ts';
+import { planSaved } from '../restores/survey.ts';
 import { inOtherZones, snapshotVolumes } from '../restores/velero/snapshot-volumes.ts';
 import {
   type NativeSnapshot,
@@ -43,7 +43,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   const made = meant.filter((saved) => leftAlone(saved, { usesCsiSnapshots: false }) === null);
   const moved = zoneChanges(made, input.neutralising.zones);
   const modifiers = [...input.modifiers, ...rules, ...mergeRules(moved)];
-  const survey = await surveySaved(
+  const { survey, claims } = await planSaved(
     deps,
     { ...input, modifiers, holdBack: outward, zones: input.neutralising.zones },
     opened,
@@ -58,7 +58,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   const cluster = deps.clusters.cluster(input.cluster);
   const snapshots = parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`);
   const { zones, storageClasses } = input.neutralising;
-  const inOthers = inOtherZones(snapshotVolumes(selected, snapshots, storageClasses), zones);
+  const inOthers = inOtherZones(claims.completeVolumes(snapshotVolumes(selected, snapshots, storageClasses)), zones);
   const toMove = await absentFrom(cluster, inOthers, pace.signal());
   const unusedOptions = [...(survey.unusedOptions ?? []), ...describeUnusedZones(selected, snapshots, zones)];
   return {

@@ -1,3 +1,4 @@
+import type { AttributesClasses } from '../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
@@ -19,6 +20,8 @@ export interface ClaimFacts {
   /** The PersistentVolume that the claim names; or, when the claim is gone, the one whose claimRef names it. */
   readonly volume: VolumeState | null;
   readonly storageClass: StorageClassState | null;
+  /** Absent if the PVC and its PV exist and neither names a VolumeAttributesClass. */
+  readonly attributesClasses?: AttributesClasses;
   /** CSIDriver objects of the cluster, by name. */
   readonly csiDrivers: readonly string[];
   readonly consumers: readonly Consumer[];

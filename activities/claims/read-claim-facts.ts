@@ -1,3 +1,4 @@
+import { getAttributesClassName } from '../../contracts/ebs-volume-types.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { detectDatabase } from '../databases/detection.ts';
 import { kinds } from '../kubernetes/kinds.ts';
@@ -17,6 +18,7 @@ import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
 import { claimsOf, listReadOnlyClaims, otherClaimsOf, templateOf } from '../workloads/workload-reference.ts';
+import { listAttributesClasses } from './attributes-classes.ts';
 import { listClaimsAndVolumes } from './claims-and-volumes.ts';
 import type { AttachmentState, ClaimFacts, ReadClaimFactsInput } from './contract.ts';
 import { readNamespaceContents } from './read-namespace-contents.ts';
@@ -51,7 +53,10 @@ export async function readClaimFacts(
   const storageClass =
     classes.find(({ metadata }) => metadata.name === className) ??
     (className === undefined ? classes.find(isDefaultClass) : undefined);
+  // A saved definition may name a class as well.
+  const mayHaveClass = claim === null || volume === null || [claim, volume].some(getAttributesClassName);
   return {
+    ...(mayHaveClass && { attributesClasses: await listAttributesClasses(port, signal) }),
     namespaceFound: found !== null,
     claim: claim === null ? null : claimState(claim),
     volume: volume === null ? null : volumeState(volume),

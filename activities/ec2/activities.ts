@@ -49,18 +49,19 @@ export function createEc2Activities({ regions, pace = activityPace }: Ec2Depende
   async function factsOf(region: Ec2Region, volumeId: string, vantage: AwsVantage): Promise<VolumeFacts> {
     const answer = await region.volume(volumeId, pace.signal());
     if ('notFound' in answer) return missingVolume(volumeId, vantage, answer.notFound);
-    return { ...answer, vantage, notFoundMessage: null, initialization: await initializationOf(region, answer) };
+    return { ...answer, vantage, notFoundMessage: null, ...(await readStatus(region, answer)) };
   }
 
-  /** Informative only: a caller that may not ask, or an answer that does not come, leaves it unknown. */
-  async function initializationOf(region: Ec2Region, volume: Ec2Volume): Promise<VolumeInitialization> {
-    const readable = volume.state === 'available' || volume.state === 'in-use';
-    if (!readable || volume.sourceSnapshotId === null) return initializationUnknown;
+  /** A failed status call must not block the recovery of a volume that an operator has declared lost. */
+  async function readStatus(region: Ec2Region, volume: Ec2Volume): ReturnType<Ec2Region['volumeStatus']> {
+    if (volume.state !== 'available' && volume.state !== 'in-use') return { initialization: initializationUnknown };
     try {
-      return await region.initialization(volume.volumeId, pace.signal());
+      const status = await region.volumeStatus(volume.volumeId, pace.signal());
+      return volume.sourceSnapshotId === null ? { ...status, initialization: initializationUnknown } : status;
     } catch (error) {
-      if (error instanceof RekindleError) return initializationUnknown;
-      throw error;
+      if (!(error instanceof RekindleError)) throw error;
+      const detail = error.message.slice(0, longestRefusal);
+      return { initialization: initializationUnknown, health: { status: 'unreadable', isIoDisabled: false, detail } };
     }
   }
 

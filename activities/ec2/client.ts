@@ -12,6 +12,7 @@ import {
   paginateDescribeFastSnapshotRestores,
   paginateDescribeSnapshots,
   paginateDescribeSnapshotTierStatus,
+  paginateDescribeVolumeStatus,
   paginateDescribeVolumes,
   RestoreSnapshotTierCommand,
   type VolumeType,
@@ -24,7 +25,7 @@ import { roleConnection } from '../aws/connection.ts';
 import type { AwsAccess } from '../aws/port.ts';
 import { awsErrorName, translateAwsError } from '../aws/translate.ts';
 import { BatchedReads, SharedReads } from '../shared-reads.ts';
-import type { SnapshotFetch, VolumeInitialization } from './contract.ts';
+import type { SnapshotFetch, VolumeFacts, VolumeHealth } from './contract.ts';
 import type {
   Ec2Region,
   Ec2Regions,
@@ -34,7 +35,15 @@ import type {
   VolumeQuery,
   VolumeRequest,
 } from './port.ts';
-import { copyOf, ec2ErrorCodes, initializationOf, literalFilterValue, snapshotOf, volumeOf } from './translate.ts';
+import {
+  copyOf,
+  ec2ErrorCodes,
+  findVolumeHealth,
+  initializationOf,
+  literalFilterValue,
+  snapshotOf,
+  volumeOf,
+} from './translate.ts';
 
 const perPage = 500;
 /** Values that one filter of EC2 takes. */
@@ -136,11 +145,32 @@ class AwsEc2Region implements Ec2Region {
     });
   }
 
-  initialization(volumeId: string, signal?: AbortSignal): Promise<VolumeInitialization> {
+  volumeStatus(volumeId: string, signal?: AbortSignal): Promise<Pick<VolumeFacts, 'initialization' | 'health'>> {
     return this.#call('EC2 DescribeVolumeStatus', volumeId, false, async () => {
-      const answer = await this.#ec2.send(new DescribeVolumeStatusCommand({ VolumeIds: [volumeId] }), during(signal));
-      return initializationOf(answer.VolumeStatuses?.[0]);
+      const command = new DescribeVolumeStatusCommand({ VolumeIds: [volumeId], IncludeManagedResources: true });
+      const [item] = (await this.#ec2.send(command, during(signal))).VolumeStatuses ?? [];
+      const health = findVolumeHealth(item);
+      return { initialization: initializationOf(item), ...(health !== undefined && { health }) };
     });
+  }
+
+  impairedVolumes(signal?: AbortSignal): Promise<ReadonlyMap<string, VolumeHealth>> {
+    const list = () =>
+      this.#call('EC2 DescribeVolumeStatus', 'impaired volumes', false, async () => {
+        const pages = paginateDescribeVolumeStatus(
+          { client: this.#ec2, pageSize: perPage },
+          { Filters: filtersOf({ 'volume-status.status': ['impaired'] }), IncludeManagedResources: true },
+        );
+        const found = new Map<string, VolumeHealth>();
+        for await (const page of pages) {
+          for (const item of page.VolumeStatuses ?? []) {
+            const health = findVolumeHealth(item);
+            if (health !== undefined) found.set(item.VolumeId ?? '', health);
+          }
+        }
+        return found;
+      });
+    return this.#shared.read('impaired volumes', list, signal);
   }
 
   snapshots(query: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]> {

@@ -54,6 +54,16 @@ export interface VolumeFacts {
    * `unknown` where EC2 does not report it.
    */
   readonly initialization: VolumeInitialization;
+  /** Absent if the status check found nothing, or does not apply. Only `readVolume` and `waitVolumeAvailable` report it. */
+  readonly health?: VolumeHealth;
+}
+
+/** A finding of DescribeVolumeStatus. An impaired volume stays `available` or `in-use`. `unreadable`: the call failed. */
+export interface VolumeHealth {
+  readonly status: 'impaired' | 'warning' | 'unreadable';
+  readonly isIoDisabled: boolean;
+  /** The checks that did not pass and the events, or the error. */
+  readonly detail: string;
 }
 
 export interface VolumeInitialization {

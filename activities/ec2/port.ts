@@ -1,4 +1,4 @@
-import type { SnapshotFacts, SnapshotFetch, VolumeFacts, VolumeInitialization, VolumeShape } from './contract.ts';
+import type { SnapshotFacts, SnapshotFetch, VolumeFacts, VolumeHealth, VolumeShape } from './contract.ts';
 
 /** A volume as EC2 describes it. */
 export interface Ec2Volume
@@ -49,8 +49,10 @@ export interface Ec2Region {
   /** All pages, in no particular order. */
   volumesLike(query: VolumeQuery, signal?: AbortSignal): Promise<readonly Ec2Volume[]>;
   volumesTagged(tags: Readonly<Record<string, string>>, signal?: AbortSignal): Promise<readonly Ec2Volume[]>;
-  /** `unknown` where EC2 does not report it; a refusal of the call is thrown as any other. */
-  initialization(volumeId: string, signal?: AbortSignal): Promise<VolumeInitialization>;
+  /** A refusal of the call is thrown as any other. */
+  volumeStatus(volumeId: string, signal?: AbortSignal): Promise<Pick<VolumeFacts, 'initialization' | 'health'>>;
+  /** Every volume of the region whose status is `impaired`, by id. */
+  impairedVolumes(signal?: AbortSignal): Promise<ReadonlyMap<string, VolumeHealth>>;
   /** In no particular order. */
   snapshots(query: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]>;
   fastRestoreZones(snapshotId: string, signal?: AbortSignal): Promise<readonly string[]>;

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getRequiredTags } from '../../contracts/cluster-tags.ts';
 import { marks } from '../../contracts/marks.ts';
 
 /** Tags by which a repeat, an undo and an audit find what a recovery made. */
@@ -15,7 +16,7 @@ export const claimTags = {
   name: 'kubernetes.io/created-for/pvc/name',
 } as const;
 
-/** Without it the managed policy of the EBS CSI driver may not attach the volume. */
+/** Without it AmazonEBSCSIDriverPolicy does not let the driver manage the volume. */
 const csiClusterTag = 'ebs.csi.aws.com/cluster';
 
 /** Limits of EC2: tags a resource, characters of a value. */
@@ -50,7 +51,7 @@ function misleading(key: string): boolean {
   return names.includes(key) || prefixes.some((prefix) => key.toLowerCase().startsWith(prefix));
 }
 
-/** All tags of a new volume: ours first, then as many of the kept ones as EC2 allows, in the order of their names. */
+/** All tags of a new volume: ours and those that IAM policies require first, then as many of the kept ones as EC2 allows, in the order of their names. */
 export function volumeTags(input: {
   readonly recoveryId: string;
   readonly workflowId: string;
@@ -61,13 +62,18 @@ export function volumeTags(input: {
   readonly lineageTags?: Readonly<Record<string, string>>;
 }): Record<string, string> {
   const ours = {
+    ...getRequiredTags(input.tags ?? {}),
     ...input.lineageTags,
     ...madeForTags(input.recoveryId, input.pvName, input.attempt),
     [recoveryTags.workflowId]: fitted(input.workflowId),
     [csiClusterTag]: 'true',
     Name: fitted(input.name),
   };
-  const kept = Object.entries(keptTags(input.tags ?? {})).sort(([left], [right]) => (left < right ? -1 : 1));
+  // A later recovery finds the volume by the tags that name its PVC.
+  const rank = (key: string) => (key.startsWith('kubernetes.io/created-for/') ? 0 : 1);
+  const kept = Object.entries(keptTags(input.tags ?? {}))
+    .filter(([key]) => !Object.hasOwn(ours, key))
+    .sort(([left], [right]) => rank(left) - rank(right) || (left < right ? -1 : 1));
   return { ...Object.fromEntries(kept.slice(0, mostTags - Object.keys(ours).length)), ...ours };
 }
 

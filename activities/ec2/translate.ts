@@ -1,7 +1,14 @@
 import type { CopySnapshotRequest, Snapshot, Tag, Volume, VolumeStatusItem } from '@aws-sdk/client-ec2';
 import { attachmentStates, snapshotStates, volumeStates } from '../../contracts/aws-states.ts';
 import type { Code } from '../../errors/codes.ts';
-import type { SnapshotFetch, SnapshotState, VolumeAttachment, VolumeInitialization, VolumeState } from './contract.ts';
+import type {
+  SnapshotFetch,
+  SnapshotState,
+  VolumeAttachment,
+  VolumeHealth,
+  VolumeInitialization,
+  VolumeState,
+} from './contract.ts';
 import type { Ec2Snapshot, Ec2Volume } from './port.ts';
 
 /** Names of errors that only EC2 knows, beside `activities/aws/error-codes.ts`. */
@@ -98,6 +105,26 @@ export function initializationOf(item: VolumeStatusItem | undefined): VolumeInit
   if (state === 'initializing' || progress !== null) return { state: 'initializing', progressPercent: progress };
   return { state: 'unknown', progressPercent: null };
 }
+
+/** Undefined for the statuses `ok` and `insufficient-data`, unless I/O is disabled. */
+export function findVolumeHealth(item: VolumeStatusItem | undefined): VolumeHealth | undefined {
+  const { Status: status, Details: details = [] } = item?.VolumeStatus ?? {};
+  const isIoDisabled = details.some(({ Name, Status }) => Name === 'io-enabled' && Status === 'failed');
+  if (!isIoDisabled && status !== 'impaired' && status !== 'warning') return undefined;
+  const findings = [
+    ...details
+      .filter(({ Name, Status = '' }) => Name !== 'initialization-state' && !passedChecks.includes(Status))
+      .map(({ Name, Status }) => `${Name}: ${Status}`),
+    ...(item?.Events ?? []).slice(0, 3).map(({ EventType }) => `event ${EventType}`),
+  ];
+  return {
+    status: isIoDisabled || status === 'impaired' ? 'impaired' : 'warning',
+    isIoDisabled,
+    detail: findings.join(', ') || 'no details',
+  };
+}
+
+const passedChecks: readonly string[] = ['passed', 'normal', 'not-applicable'];
 
 function tagsOf(tags: readonly Tag[] | undefined): Record<string, string> {
   return Object.fromEntries((tags ?? []).flatMap((tag) => (tag.Key === undefined ? [] : [[tag.Key, tag.Value ?? '']])));

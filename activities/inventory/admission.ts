@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { approvalFor } from '../../config/approval.ts';
+import { getAwsClusterName } from '../../config/aws-access.ts';
 import { checkInput } from '../../config/check-input.ts';
 import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/schema.ts';
 import { unknownCluster } from '../../config/unknown-cluster.ts';
@@ -27,10 +28,22 @@ export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given
     input: { ...input, dryRun: input.dryRun ?? false, approval: stricter(input.approval, approval.mode) },
     settings: {
       ...settingsOf(inventory, cluster, approval.timeoutSeconds),
-      otherClusters: Object.keys(inventory.clusters).filter((name) => name !== input.cluster),
+      ...getClusterNames(inventory, input.cluster, cluster),
       fourEyes: approval.fourEyes,
       ...proofOf(inventory, approval),
     },
+  };
+}
+
+/** Clusters in different regions or accounts can have the same EKS name. */
+function getClusterNames({ clusters }: Inventory, name: string, cluster: Cluster) {
+  const awsClusterName = getAwsClusterName(name, cluster);
+  const others = Object.entries(clusters).flatMap(([other, facts]) =>
+    other === name ? [] : [other, getAwsClusterName(other, facts)],
+  );
+  return {
+    otherClusters: [...new Set(others)].filter((other) => other !== awsClusterName),
+    ...(cluster.kind === 'eks' && cluster.eks !== undefined && { awsClusterName }),
   };
 }
 

@@ -37,6 +37,7 @@ export const kinds = {
   autoscaler: kind('autoscaling/v2', 'HorizontalPodAutoscaler', 'horizontalpodautoscalers'),
   disruptionBudget: kind('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'),
   storageClass: kind('storage.k8s.io/v1', 'StorageClass', 'storageclasses', 'cluster'),
+  attributesClass: kind('storage.k8s.io/v1', 'VolumeAttributesClass', 'volumeattributesclasses', 'cluster'),
   csiDriver: kind('storage.k8s.io/v1', 'CSIDriver', 'csidrivers', 'cluster'),
   attachment: kind('storage.k8s.io/v1', 'VolumeAttachment', 'volumeattachments', 'cluster'),
   volumeSnapshot: kind('snapshot.storage.k8s.io/v1', 'VolumeSnapshot', 'volumesnapshots'),

@@ -160,6 +160,7 @@ export interface PersistentVolumeClaim extends KubernetesObject {
     readonly storageClassName?: string;
     readonly volumeMode?: string;
     readonly volumeName?: string;
+    readonly volumeAttributesClassName?: string;
     readonly dataSource?: { readonly kind: string; readonly name: string; readonly [field: string]: unknown };
     readonly [field: string]: unknown;
   };
@@ -180,6 +181,7 @@ export interface PersistentVolume extends KubernetesObject {
     readonly persistentVolumeReclaimPolicy?: string;
     readonly storageClassName?: string;
     readonly volumeMode?: string;
+    readonly volumeAttributesClassName?: string;
     readonly csi?: { readonly driver: string; readonly volumeHandle: string; readonly [field: string]: unknown };
     readonly awsElasticBlockStore?: { readonly volumeID: string; readonly [field: string]: unknown };
     readonly nodeAffinity?: { readonly required?: { readonly nodeSelectorTerms: readonly NodeSelectorTerm[] } };

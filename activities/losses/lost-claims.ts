@@ -25,6 +25,22 @@ export async function readEbsVolumes(
   return new Map(found.flatMap((one) => ('notFound' in one ? [] : [[one.volumeId, one] as const])));
 }
 
+/** PVCs whose EBS volume fails its status check. */
+export async function findImpairedClaims(
+  objects: ClaimsAndVolumes,
+  region: Ec2Region,
+  signal: AbortSignal,
+): Promise<readonly LostClaim[]> {
+  const volumeIds = ebsVolumes(objects);
+  if (volumeIds.size === 0) return [];
+  const impaired = await region.impairedVolumes(signal);
+  return objects.claims.flatMap(({ metadata: { namespace = '', name }, spec }) => {
+    const volumeId = volumeIds.get(spec.volumeName ?? '') ?? '';
+    const health = impaired.get(volumeId);
+    return health === undefined ? [] : { namespace, name, because: `${volumeId} is impaired (${health.detail})` };
+  });
+}
+
 export function getStates(volumes: ReadonlyMap<string, Ec2Volume>): ReadonlyMap<string, string> {
   return new Map([...volumes].map(([id, { state }]) => [id, state]));
 }

@@ -3,7 +3,7 @@ import type { Ec2Regions } from '../ec2/port.ts';
 import { kinds } from '../kubernetes/kinds.ts';
 import type { KubernetesClusters } from '../kubernetes/port.ts';
 import type { LostClaim } from '../losses/contract.ts';
-import { getStates, lostClaims, readEbsVolumes } from '../losses/lost-claims.ts';
+import { findImpairedClaims, getStates, lostClaims, readEbsVolumes } from '../losses/lost-claims.ts';
 import { type Ec2Search, findRecreatedClaims } from '../losses/recreated-claims.ts';
 import { activityPace, endOfWait, type Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
@@ -68,7 +68,7 @@ export function createOutcomeActivities({
   };
 }
 
-/** A PVC stays Bound when its EBS volume is deleted, so only EC2 can tell. */
+/** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 can tell. */
 async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Search): Promise<readonly LostClaim[]> {
   if (state.forbidden.includes(kinds.volume)) return [];
   const { pvcs } = selectInScope(state, groupWorkloads(state), scope);
@@ -78,7 +78,8 @@ async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Se
   // A scenario assesses the data of its own PVCs. Nothing else assesses the other PVCs of the workload that volume-rebind restarts.
   const others = scope.pvc === undefined ? [] : pvcs.filter(({ metadata }) => metadata.name !== scope.pvc);
   const recreated = await findRecreatedClaims({ ...objects, claims: others }, ebsVolumes, search);
-  return [...recreated, ...lostClaims(objects, getStates(ebsVolumes))];
+  const impaired = await findImpairedClaims(objects, search.ec2, search.signal);
+  return [...recreated, ...impaired, ...lostClaims(objects, getStates(ebsVolumes))];
 }
 
 function expiresAt({ progress, since, type }: Symptom, wait: OutcomeCheckInput['wait'], began: number): number {

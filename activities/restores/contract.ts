@@ -1,3 +1,4 @@
+import type { VolumeAttributes } from '../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
@@ -259,6 +260,10 @@ export interface SnapshotVolume {
   /** Of the former volume: `gp3`. */
   readonly type: string;
   readonly iops: number | null;
+  /** What the PVC requests beyond them. */
+  readonly attributes?: VolumeAttributes;
+  /** The target cluster's name in tags; default: its inventory name. */
+  readonly awsClusterName?: string;
   readonly fromZone: string;
   /** Where the new one is made. */
   readonly zone: string;

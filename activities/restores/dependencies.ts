@@ -21,6 +21,8 @@ export interface RestoreDependencies {
   readonly stores: (cluster: string, bucket?: string) => BackupStore | null;
   /** API groups and kinds that the inventory exempts from being held back in a cluster; default none. */
   readonly allowedCustomResources?: (cluster: string) => readonly string[];
+  /** The EKS name of a cluster, if the inventory has it. */
+  readonly awsClusterName?: (cluster: string) => string | undefined;
   readonly regions: S3Regions;
   /** Shows whether an EBS volume exists and what it was created from. Absent: both are unknown. */
   readonly ec2?: Ec2Regions;

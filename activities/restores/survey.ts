@@ -47,13 +47,18 @@ export async function surveyRestore(deps: RestoreDependencies, input: SurveyInpu
 }
 
 /** Plans every object of a backup that was read, against the cluster as it is now. `location`: of a backup that is this cluster's own. */
-export async function surveySaved(
+export async function surveySaved(...args: Parameters<typeof planSaved>): Promise<RestoreSurvey> {
+  return (await planSaved(...args)).survey;
+}
+
+/** The survey, and the plan of its PVCs. */
+export async function planSaved(
   deps: RestoreDependencies,
   input: SurveyInput,
   { backup, content, objects: saved, damaged, results, infos }: SavedBackup,
   location: string | null = null,
   given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: input.modifiers, storageClasses: {} },
-): Promise<RestoreSurvey> {
+): Promise<{ readonly survey: RestoreSurvey; readonly claims: ClaimPlan }> {
   const { clusters, regions, pace } = deps;
   const signal = pace.signal();
   const cluster = clusters.cluster(input.cluster);
@@ -84,7 +89,7 @@ export async function surveySaved(
   const selected = [...new Set([...chosen, ...definitions])];
   const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
   const claims = await ClaimPlan.create(deps, input, {
-    ...{ selected, live, methods, storageClasses: given.storageClasses },
+    ...{ saved, selected, live, methods, storageClasses: given.storageClasses },
     snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
     savedAt: backupSummary(backup).startedAt,
     // A cross-cluster restore or a drill makes another cluster's backups known under such a location.
@@ -143,7 +148,7 @@ export async function surveySaved(
     return isVeleroKind && one !== undefined && passedOver(one) === null;
   });
   const createOnlyResources = listCreateOnlyResources(objects, input).filter((one) => !excludedResources.includes(one));
-  return {
+  const survey: RestoreSurvey = {
     ...(heldBack !== undefined && { heldBack: { ...heldBack, ...(!input.holdBack && { isCopy: true }) } }),
     ...(expectations.length > 0 && {
       expectations: await storeList(regions, input.lists, input, 'expected', expectations),
@@ -179,7 +184,7 @@ export async function surveySaved(
     ...(input.listFiles && { files: kopiaCopies(files, backupSummary(backup).storageLocation) }),
     expected: expectedOf(objects),
     ...(share !== undefined && { engines: share }),
-    ...(ownVolumes && volumesToMake(objects, selected, infos, input.backup)),
+    ...(ownVolumes && volumesToMake(objects, selected, claims, infos, input.backup)),
     ...(input.validate === 'server' && {
       dryRuns: await dryRunCreations(objects, {
         cluster,
@@ -190,6 +195,7 @@ export async function surveySaved(
       }),
     }),
   };
+  return { survey, claims };
 }
 
 /** A PVC with a reserved PV exists before Velero starts. */
@@ -223,6 +229,7 @@ function dryRunContext(
 function volumesToMake(
   planned: readonly PlannedObject[],
   selected: readonly SavedObject[],
+  claims: ClaimPlan,
   infos: string | null,
   backup: string,
 ): Pick<RestoreSurvey, 'volumes' | 'volumeCount'> {
@@ -232,7 +239,9 @@ function volumesToMake(
     ),
   );
   const snapshots = parseNativeSnapshots(infos, `BackupVolumeInfos of ${backup}`);
-  const all = snapshotVolumes(selected, snapshots).filter(({ volume }) => created.has(volume.metadata.name));
+  const all = claims
+    .completeVolumes(snapshotVolumes(selected, snapshots))
+    .filter(({ volume }) => created.has(volume.metadata.name));
   return { volumes: all.slice(0, mostFindings), volumeCount: all.length };
 }
 

@@ -59,6 +59,7 @@ export interface Staging {
     readonly storage: string;
     readonly accessModes: readonly string[];
     readonly storageClassName?: string;
+    readonly volumeAttributesClassName?: string;
   } | null;
   /** The volume is placed where the pods of this workload can run; null: anywhere. */
   readonly like: WorkloadRef | null;

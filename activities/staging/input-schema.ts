@@ -29,7 +29,14 @@ const staging = place.extend({
     z.strictObject({ kind: z.literal('kasten'), content: objectName, digest: sha256, profile: claimName.nullable() }),
     z.strictObject({ kind: z.literal('snapshot'), driver: text, snapshotHandle: text }),
   ]),
-  volume: z.strictObject({ storage: text, accessModes: texts, storageClassName: z.exactOptional(text) }).nullable(),
+  volume: z
+    .strictObject({
+      storage: text,
+      accessModes: texts,
+      storageClassName: z.exactOptional(text),
+      volumeAttributesClassName: z.exactOptional(text),
+    })
+    .nullable(),
   like: claimName.extend({ kind: objectName, uid: text }).nullable(),
   zones: texts,
 });

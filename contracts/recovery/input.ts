@@ -49,6 +49,8 @@ export interface RunSettings {
   readonly snapshotCopies?: { readonly regions: readonly string[]; readonly accounts: readonly string[] };
   /** Namespaces for which the inventory names consistency checks. Absent in runs that were admitted before they were run. */
   readonly checkedNamespaces?: readonly string[];
-  /** The rest of the inventory's clusters: what their tags name is not of this one. Absent in runs that were admitted before it was asked. */
+  /** The inventory names and EKS names of the other clusters: what their tags name is not of this one. Absent in runs that were admitted before it was asked. */
   readonly otherClusters?: readonly string[];
+  /** The name of the cluster in EKS; absent if the inventory has none. */
+  readonly awsClusterName?: string;
 }

@@ -65,7 +65,7 @@ rules:
     resources: [helmreleases]
     verbs: [get, list, patch]
   - apiGroups: [storage.k8s.io]
-    resources: [storageclasses, csidrivers, volumeattachments]
+    resources: [storageclasses, csidrivers, volumeattachments, volumeattributesclasses]
     verbs: [list]
   # Volumes of other CSI drivers come back through snapshots.
   - apiGroups: [snapshot.storage.k8s.io]

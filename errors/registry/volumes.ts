@@ -24,6 +24,9 @@ export const volumeCodes = {
   'workload-still-held': refusal(
     'Put the named workload back as the message says, once the recovery that held it is over.',
   ),
+  'volume-impaired': refusal(
+    'Enable I/O with `aws ec2 enable-volume-io` and check the data, or start again with `force` to restore a snapshot and keep the old volume.',
+  ),
   'volume-state-unknown': refusal('Look at the volume by hand. If it is lost, start again with `force`.'),
   'driver-unsupported': refusal('Recover the volume with the means of its own driver.'),
   // Choice of the volume

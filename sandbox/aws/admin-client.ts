@@ -112,6 +112,11 @@ export class FrontAdmin {
     return this.call('DELETE', `/volumes/${volumeId}`);
   }
 
+  /** Makes the volume fail its status check. EnableVolumeIO ends `io-disabled`. */
+  impairVolume(volumeId: string, impairment: 'io-disabled' | 'stalled' = 'io-disabled'): Promise<void> {
+    return this.call('PUT', `/volumes/${volumeId}`, { impairment });
+  }
+
   markSnapshot(snapshotId: string, marks: ServiceMarks): Promise<void> {
     return this.call('PUT', `/snapshots/${snapshotId}`, marks);
   }

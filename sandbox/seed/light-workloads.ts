@@ -2,7 +2,12 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { V1Deployment, V1Namespace } from '@kubernetes/client-node';
+import type {
+  V1Deployment,
+  V1Namespace,
+  V1PersistentVolumeClaim,
+  V1PersistentVolumeClaimSpec,
+} from '@kubernetes/client-node';
 import { startupSecondsAnnotation } from '../cluster/kwok-stages.ts';
 import type { SandboxContext } from '../context.ts';
 import { resources } from '../controllers/kubernetes/resource.ts';
@@ -63,21 +68,30 @@ export async function deployLightWorkloads(
   access: ClusterAccess,
   namespace: string,
   count: number,
+  claimSpec: V1PersistentVolumeClaimSpec = {},
 ): Promise<LightWorkload[]> {
   await access.api.create<V1Namespace>(resources.namespaces, { metadata: { name: namespace } });
   const names = Array.from({ length: count }, (_, index) => `light-${String(index).padStart(3, '0')}`);
   const made: LightWorkload[] = [];
   // In groups, so that the scheduler and EC2 are busy but nothing times out.
   for (let start = 0; start < names.length; start += 20) {
-    made.push(...(await Promise.all(names.slice(start, start + 20).map((name) => one(access, namespace, name)))));
+    made.push(
+      ...(await Promise.all(names.slice(start, start + 20).map((name) => one(access, namespace, name, claimSpec)))),
+    );
   }
   return made;
 }
 
-async function one(access: ClusterAccess, namespace: string, name: string): Promise<LightWorkload> {
+async function one(
+  access: ClusterAccess,
+  namespace: string,
+  name: string,
+  claimSpec: V1PersistentVolumeClaimSpec,
+): Promise<LightWorkload> {
   const { api, context } = access;
   const spec = { namespace, name, storageClass: storageClassNames.gp3, size: '1Gi' };
-  await api.create(resources.claims, claim(spec, name));
+  const usual = claim(spec, name);
+  await api.create<V1PersistentVolumeClaim>(resources.claims, { ...usual, spec: { ...usual.spec, ...claimSpec } });
   await api.create(resources.deployments, deployment(namespace, name));
   const { claim: object, volume, handle } = await whenBound(api, namespace, name);
   const mark = randomUUID();

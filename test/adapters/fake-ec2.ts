@@ -1,4 +1,4 @@
-import type { SnapshotFetch, VolumeInitialization, VolumeState } from '../../activities/ec2/contract.ts';
+import type { SnapshotFetch, VolumeHealth, VolumeInitialization, VolumeState } from '../../activities/ec2/contract.ts';
 import type {
   Ec2Region,
   Ec2Regions,
@@ -28,6 +28,7 @@ export class FakeEc2Region implements Ec2Region {
   readonly zones: readonly string[] = ['us-east-1a', 'us-east-1b', 'us-east-1c'];
   readonly volumes = new Map<string, Ec2Volume>();
   readonly known = new Map<string, Ec2Snapshot>();
+  readonly impaired = new Map<string, VolumeHealth>();
   readonly tiering = new Map<string, string>();
   /** Effects in order: `create vol-...`, `delete vol-...`. */
   readonly effects: string[] = [];
@@ -60,10 +61,15 @@ export class FakeEc2Region implements Ec2Region {
     return this.#shown().filter((volume) => Object.entries(tags).every(([key, value]) => volume.tags[key] === value));
   }
 
-  async initialization(): Promise<VolumeInitialization> {
+  async impairedVolumes(): Promise<ReadonlyMap<string, VolumeHealth>> {
+    return this.impaired;
+  }
+
+  async volumeStatus(volumeId: string): ReturnType<Ec2Region['volumeStatus']> {
     const answer = this.behaviour.initialization ?? { state: 'unknown', progressPercent: null };
     if (answer instanceof RekindleError) throw answer;
-    return answer;
+    const health = this.impaired.get(volumeId);
+    return { initialization: answer, ...(health !== undefined && { health }) };
   }
 
   async snapshots(query: SnapshotQuery): Promise<readonly Ec2Snapshot[]> {

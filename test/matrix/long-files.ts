@@ -8,6 +8,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
   'test/sandbox/cross-cluster-restore/second-account.faults.test.ts': 'test/unit/snapshot-sharing',
+  'test/sandbox/cross-cluster-restore/attributes.velero.test.ts': 'test/unit/restores/claim-data.unit.test.ts',
   'test/sandbox/etcd-restore/fallback.velero.test.ts': 'test/workflow/etcd-restore/velero-fallback.workflow.test.ts',
   'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/cluster-backup',
   'test/sandbox/faults/cluster-recovery.faults.test.ts': 'test/sandbox/cluster-recovery/volumes.sandbox.test.ts',

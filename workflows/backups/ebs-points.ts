@@ -38,7 +38,7 @@ export function ebsPoints(
 }
 
 function ownersOf(
-  { cluster, otherClusters, standing, ebs, saved }: PointFacts,
+  { cluster, ownNames = [cluster], otherClusters, standing, ebs, saved }: PointFacts,
   objects: readonly HeldSnapshot[],
 ): Owners {
   const claims = new Map<string, string>();
@@ -51,7 +51,7 @@ function ownersOf(
   for (const { handle, claim } of objects) if (handle !== null && claim !== null) claims.set(handle, pathOf(claim));
   const volumes = Object.values(saved).flatMap((one) => one ?? []);
   const backedUp = new Map(volumes.map(({ namespace, claim, handle }) => [handle ?? '', `${namespace}/${claim}`]));
-  return { claims, backedUp, names: new Set([cluster, ...agreedName(ofVolumes, otherClusters)]) };
+  return { claims, backedUp, names: new Set([...ownNames, ...agreedName(ofVolumes, otherClusters)]) };
 }
 
 interface Seen {

@@ -19,6 +19,8 @@ export interface VeleroFacts {
 export interface CopyFacts {
   readonly cluster: string;
   readonly region: string;
+  /** The names of the cluster in tags; default: `cluster`. */
+  readonly ownNames?: readonly string[];
   /** Of the inventory: what their names are on is not of this one. */
   readonly otherClusters: readonly string[];
   readonly files: Asked<FileCopies>;

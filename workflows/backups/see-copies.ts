@@ -1,6 +1,7 @@
 import type { ScopeClaim } from '../../activities/backups/contract.ts';
 import type { SnapshotSurvey, SnapshotSurveyInput } from '../../activities/ec2/contract.ts';
 import type { VeleroPlace } from '../../activities/velero/contract.ts';
+import { listOwnNames } from '../../contracts/cluster-tags.ts';
 import { ebsSnapshots, parseVolumeHandle } from '../../contracts/ebs-handle.ts';
 import type { RunSettings } from '../../contracts/recovery/input.ts';
 import { asked } from '../recovery/asked.ts';
@@ -23,7 +24,7 @@ export interface Looked {
   readonly place: VeleroPlace;
   /** Whether there is a Velero. */
   readonly velero: boolean;
-  readonly settings: Pick<RunSettings, 'region' | 'snapshotCopies' | 'otherClusters'>;
+  readonly settings: Pick<RunSettings, 'region' | 'snapshotCopies' | 'otherClusters' | 'awsClusterName'>;
   readonly claims: readonly ScopeClaim[];
   /** How backups saved their volumes: they name snapshots that nothing else connects with a claim. */
   readonly saved: CoverageSources['saved'];
@@ -54,7 +55,8 @@ export async function seeCopies(looked: Looked): Promise<CopyFacts> {
       survey: await asked(() => surveyEbs(other, { volumeIds: [], snapshotIds: [], namespaces })),
     });
   }
-  return { cluster: place.cluster, region, otherClusters, files, held, ebs, copies, kasten, tools };
+  const ownNames = listOwnNames(place.cluster, settings);
+  return { cluster: place.cluster, region, ownNames, otherClusters, files, held, ebs, copies, kasten, tools };
 }
 
 /** One call after another, each with an answer that fits into a message of Temporal. */

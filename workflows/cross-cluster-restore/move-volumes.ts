@@ -29,7 +29,14 @@ function moveOf(cluster: string, moved: SnapshotVolume, snapshot: SnapshotCandid
   return {
     namespace: moved.namespace,
     claim: claimToCreate(claim, { volumeName: name }),
-    object: planVolumeObject(volume, { name, namespace, claim: claimName, zone, sizeGiB: made.sizeGiB }),
+    object: planVolumeObject(volume, {
+      name,
+      namespace,
+      claim: claimName,
+      zone,
+      sizeGiB: made.sizeGiB,
+      attributesClassName: claim.spec.volumeAttributesClassName,
+    }),
     formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain',
     volume: made,
   };

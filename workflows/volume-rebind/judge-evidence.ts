@@ -1,7 +1,9 @@
 import type { ClaimBinding, WorkloadReadiness } from '../../activities/claims/contract.ts';
 import type { VolumeFacts } from '../../activities/ec2/contract.ts';
 import { isStillLost } from '../../contracts/ebs-handle.ts';
+import { checkAttributes, takesThroughput, type VolumeAttributes } from '../../contracts/ebs-volume-types.ts';
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
+import { describeHealth } from './ebs/impaired.ts';
 import { parseLineage } from './lineage/record.ts';
 import { formatCommand } from './options.ts';
 import type { DataSource, EbsWork, RebindMemory, RebindWork } from './work.ts';
@@ -11,11 +13,20 @@ type Found = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 
 const notCompared = 'what is on it was not compared';
 
-/** EC2 knows the volume, it was made from the chosen snapshot, and it is what the plan said. Pure. */
-export function restoredByEc2(from: EbsWork['source'], volume: VolumeFacts, fetchedId?: string): Found {
-  const { state, shape, zone, sourceSnapshotId, initialization } = volume;
+/** EC2 knows the volume, it was made from the chosen snapshot, and it is what the plan said and the PVC requests. Pure. */
+export function restoredByEc2(
+  from: EbsWork['source'],
+  volume: VolumeFacts,
+  fetchedId?: string,
+  attributes?: VolumeAttributes,
+): Found {
+  const { volumeId, vantage, health, state, shape, zone, sourceSnapshotId, initialization } = volume;
   const there = state === 'available' || state === 'in-use';
   const seen = `${state}, ${shape?.type ?? '?'}, ${shape?.sizeGiB ?? '?'} GiB in ${zone}`;
+  if (health?.status === 'impaired') {
+    const next = 'Start volume-rebind for this PVC again: it lists the commands for an impaired volume.';
+    return { outcome: 'disproved', detail: `${seen}; ${describeHealth(volume)}`, next };
+  }
   if (from.kind === 'ebs-volume') {
     return { outcome: there ? 'proved' : 'disproved', detail: `${seen}: the volume itself, never replaced` };
   }
@@ -23,7 +34,9 @@ export function restoredByEc2(from: EbsWork['source'], volume: VolumeFacts, fetc
   const differs = there ? differences(from.volume, volume) : [];
   const right = there && sourceSnapshotId === (fetchedId ?? from.volume.snapshotId) && differs.length === 0;
   const detail = `${seen}, ${origin}${differs.length === 0 ? '' : `; not as planned: ${differs.join(', ')}`}`;
-  return { outcome: right ? 'proved' : 'disproved', detail };
+  if (!right || attributes === undefined || shape === null) return { outcome: right ? 'proved' : 'disproved', detail };
+  const requested = checkAttributes(attributes, shape, { volumeId, region: vantage.region });
+  return { ...requested, detail: `${detail}; ${requested.detail}` };
 }
 
 /** What EC2 made otherwise than it was asked to. What it was not asked for is its own choice. */
@@ -39,8 +52,8 @@ function differences(
     ['IOPS', planned.iops ?? shape.iops, shape.iops],
     [
       'throughput',
-      shape.type === 'gp3' ? (planned.throughputMiBps ?? shape.throughputMiBps) : null,
-      shape.type === 'gp3' ? shape.throughputMiBps : null,
+      takesThroughput(shape.type) ? (planned.throughputMiBps ?? shape.throughputMiBps) : null,
+      takesThroughput(shape.type) ? shape.throughputMiBps : null,
     ],
     ['encrypted', planned.encrypted || shape.encrypted, shape.encrypted],
     ['multi-attach', planned.multiAttach ?? false, shape.multiAttach ?? planned.multiAttach ?? false],

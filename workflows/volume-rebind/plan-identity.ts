@@ -11,12 +11,13 @@ export function identifyPlan(work: RebindWork, facts: RebindFacts, { force = fal
   const { cluster, ec2Volume, unread = [] } = facts;
   const disruptions = findDisruptions(work.workloads, cluster.consumers, force).flatMap(({ key }) => key || []);
   // These change when the recovery of a sibling PVC finishes first, and with the time of planning.
-  const { lineage: _lineage, lostSiblings: _lostSiblings, ...stable } = work;
+  const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, ...stable } = work;
   return {
     ...stable,
     ...(disruptions.length > 0 && { disruptions }),
     source: identifySource(work.source, facts),
     force,
+    ...(attributes?.problems.length && { unknownAttributes: attributes.problems.length }),
     oldVolumeState: judgeLoss(ec2Volume, cluster.volume?.zone ?? null).kind,
     // Each of them may hold newer data than the source.
     otherVolumes: otherVolumes(facts, ec2Volume?.volumeId ?? null).map(({ volumeId }) => volumeId),

@@ -49,7 +49,7 @@ function oneLook(work: RebindWork, { recoveryId }: ScenarioContext): Look {
 }
 
 /** The volume that the claim is bound to is the one that was made from the snapshot. */
-function restored({ source, region }: RebindWork, memory: RebindMemory, look: Look): Check {
+function restored({ source, region, attributes }: RebindWork, memory: RebindMemory, look: Look): Check {
   const volumeId = memory.volumeId ?? '';
   const about = { claim: 'restored', target: `volume ${volumeId}` } as const;
   return {
@@ -58,7 +58,7 @@ function restored({ source, region }: RebindWork, memory: RebindMemory, look: Lo
       if (source.kind === 'tool-copy')
         return { ...about, ...restoredByTool(source.label, memory, (await look()).binding), source: objects };
       if (source.kind !== 'csi-snapshot') {
-        const found = restoredByEc2(source, await readVolume({ region, volumeId }), memory.fetchedId);
+        const found = restoredByEc2(source, await readVolume({ region, volumeId }), memory.fetchedId, attributes);
         return { ...about, ...found, source: 'EC2 DescribeVolumes' };
       }
       return { ...about, ...restoredByDriver(source, memory, (await look()).binding), source: objects };

@@ -4,6 +4,7 @@ import type { KubernetesDefinition } from '../../activities/s3/contract.ts';
 import type { ImportSnapshotInput } from '../../activities/snapshots/contract.ts';
 import type { Staging, StagingState } from '../../activities/staging/contract.ts';
 import type { PodHold, Reconciler, WorkloadRef } from '../../activities/workloads/contract.ts';
+import type { VolumeAttributes } from '../../contracts/ebs-volume-types.ts';
 import type { VolumeObjectPlan } from '../volumes/volume-object.ts';
 import type { Lineage } from './lineage/record.ts';
 
@@ -63,6 +64,8 @@ interface CommonWork {
   readonly database: DatabasePlan | null;
   /** When the snapshot was begun; `now` where the volume itself is bound again. */
   readonly dataFrom: string | 'now' | 'unknown';
+  /** The type and performance that the PVC requests for a new EBS volume; absent if it requests none. */
+  readonly attributes?: VolumeAttributes;
   /** Written on the new PV or PVC; absent if there is nothing to record. */
   readonly lineage?: Lineage;
   /** Other PVCs of the pod that still need a recovery, each with its lost volume and the snapshot that matches this one. */

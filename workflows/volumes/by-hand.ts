@@ -1,10 +1,11 @@
-import { clusterTags } from '../../contracts/cluster-tags.ts';
+import { clusterTags, getRequiredTags } from '../../contracts/cluster-tags.ts';
 import type { NamedCluster } from '../runbook/by-hand/named-cluster.ts';
 import type { Step } from '../runbook/by-hand/procedure.ts';
 
 /** Commands that `volume-rebind` and a restore into another cluster share. They read the variables NAMESPACE, CLAIM, SNAPSHOT, ZONE, SIZE. */
-export function makeVolume({ aws, name }: Pick<NamedCluster, 'aws' | 'name'>): Step {
-  const ofCluster = Object.entries(clusterTags(name)).map(([key, value]) => `{Key=${key},Value=${value}}`);
+export function makeVolume({ aws, name, facts }: Pick<NamedCluster, 'aws' | 'name' | 'facts'>): Step {
+  const tags = getRequiredTags(clusterTags((facts.kind === 'eks' && facts.eks?.name) || name));
+  const ofCluster = Object.entries(tags).map(([key, value]) => `{Key=${key},Value=${value}}`);
   return {
     what: 'Make the new volume. Once: each run of these lines makes another one.',
     commands: `
@@ -13,7 +14,7 @@ NEW=$(${aws} ec2 create-volume --availability-zone "\${ZONE:?}" --snapshot-id "\
   --query VolumeId --output text)
 ${aws} ec2 wait volume-available --volume-ids "\${NEW:?}" && echo "$NEW is available"`,
     note:
-      'The tag `ebs.csi.aws.com/cluster` is what lets the EBS driver attach it; in a cluster of kOps it is `KubernetesCluster`, with the name that kOps ' +
+      'The `ebs.csi.aws.com` tags let the EBS driver attach it. EKS Auto Mode also needs `eks:eks-cluster-name`; in a cluster of kOps it is `KubernetesCluster`, with the name that kOps ' +
       'has for the cluster. A volume that ends in `error` could not use the KMS key of its ' +
       'snapshot. If the lost volume had more than 3000 IOPS or 125 MiB/s, raise them with `aws ec2 modify-volume`.',
   };

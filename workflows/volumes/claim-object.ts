@@ -48,12 +48,19 @@ export function claimToCreate(definition: PersistentVolumeClaim, binding: ClaimB
 
 /** A claim that would take this PersistentVolume, where no definition of the claim is left. Pure. */
 export function claimFromVolume(volume: PersistentVolume, namespace: string, name: string): PersistentVolumeClaim {
-  const { accessModes = ['ReadWriteOnce'], storageClassName, volumeMode, capacity } = volume.spec;
+  const {
+    accessModes = ['ReadWriteOnce'],
+    storageClassName,
+    volumeMode,
+    capacity,
+    volumeAttributesClassName,
+  } = volume.spec;
   return claimFromNothing(namespace, name, {
     accessModes,
     storage: capacity?.storage ?? '1Gi',
     ...(storageClassName !== undefined && { storageClassName }),
     ...(volumeMode !== undefined && { volumeMode }),
+    ...(volumeAttributesClassName && { volumeAttributesClassName }),
   });
 }
 
@@ -65,9 +72,10 @@ export function claimFromNothing(
     readonly storage: string;
     readonly storageClassName?: string;
     readonly volumeMode?: string;
+    readonly volumeAttributesClassName?: string;
   },
 ): PersistentVolumeClaim {
-  const { accessModes, storage, storageClassName, volumeMode } = known;
+  const { accessModes, storage, ...optional } = known;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
@@ -75,8 +83,7 @@ export function claimFromNothing(
     spec: {
       accessModes,
       resources: { requests: { storage } },
-      ...(storageClassName !== undefined && { storageClassName }),
-      ...(volumeMode !== undefined && { volumeMode }),
+      ...optional,
     },
   };
 }

@@ -53,8 +53,10 @@ const tagPrefix = 'tagspecification';
 const ratioTag = 'ebs.csi.aws.com/IOPSPerGb';
 const keepRatioTag = 'ebs.csi.aws.com/AllowAutoIOPSIncreaseOnModify';
 
+type WithParameters = Pick<StorageClassState, 'parameters'>;
+
 /** The driver takes the names of its parameters in any case. */
-export function parameterOf(storageClass: StorageClassState | null, name: string): string | null {
+export function parameterOf(storageClass: WithParameters | null, name: string): string | null {
   const wanted = name.toLowerCase();
   const found = Object.entries(storageClass?.parameters ?? {}).find(([key]) => key.toLowerCase() === wanted);
   return found === undefined || found[1] === '' ? null : found[1];
@@ -85,7 +87,7 @@ interface CreatedFor {
 }
 
 /** The tags that the class asks for. Of the templates in their values the plain names are known; any other leaves its tag out. */
-export function classTags(storageClass: StorageClassState | null, made: CreatedFor): Readonly<Record<string, string>> {
+export function classTags(storageClass: WithParameters | null, made: CreatedFor): Readonly<Record<string, string>> {
   const tags: Record<string, string> = {};
   const perGiB = parameterOf(storageClass, 'iopsPerGB');
   if (perGiB !== null) tags[ratioTag] = perGiB;
@@ -122,7 +124,7 @@ function treatmentOf(key: string): Treatment | null {
 }
 
 /** Null for a value whose template is more than a plain name. */
-function tagSpecifications(storageClass: StorageClassState | null, made: CreatedFor): [string, string | null][] {
+function tagSpecifications(storageClass: WithParameters | null, made: CreatedFor): [string, string | null][] {
   const names: Readonly<Record<string, string>> = {
     PVCNamespace: made.namespace,
     PVCName: made.claim,

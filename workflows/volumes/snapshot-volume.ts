@@ -1,6 +1,7 @@
 import type { CreateVolumeInput, SnapshotCandidate, SnapshotSearchResult } from '../../activities/ec2/contract.ts';
 import type { SnapshotVolume } from '../../activities/restores/contract.ts';
-import { clusterTags } from '../../contracts/cluster-tags.ts';
+import { clusterTags, withoutCluster } from '../../contracts/cluster-tags.ts';
+import { autoModeClusterTag, autoModeDriver } from '../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../contracts/quantity.ts';
 import type { Precondition } from '../../contracts/recovery/plan.ts';
 import { wantedShape } from './volume-shape.ts';
@@ -41,9 +42,9 @@ export function judgeSnapshots(
   return { met: false, detail };
 }
 
-/** Like the former volume, as large as its claim asks for, with the tags of the EBS driver of `cluster`, wherever the snapshot is from. Pure. */
+/** Like the former volume, with the size and performance that its PVC requests, with the tags of the EBS driver of `cluster`, wherever the snapshot is from. Pure. */
 export function volumeToMake(cluster: string, one: SnapshotVolume, snapshot: SnapshotCandidate): VolumeToMake {
-  const { volume, claim, zone, type, iops } = one;
+  const { volume, claim, zone, type, iops, attributes, awsClusterName = cluster } = one;
   const { name } = volume.metadata;
   const { name: claimName, namespace = '' } = claim.metadata;
   const shape = wantedShape({
@@ -53,6 +54,7 @@ export function volumeToMake(cluster: string, one: SnapshotVolume, snapshot: Sna
       ...{ sizeGiB: snapshot.sizeGiB, encrypted: snapshot.encrypted, kmsKeyId: snapshot.kmsKeyId },
     },
     storageClass: null,
+    attributes,
     requestBytes: quantityBytes(claim.spec.resources?.requests?.storage),
     capacityBytes: quantityBytes(volume.spec.capacity?.storage),
     claim: {
@@ -68,7 +70,9 @@ export function volumeToMake(cluster: string, one: SnapshotVolume, snapshot: Sna
     zone,
     name: `${cluster}-${name}`,
     tags: {
-      ...clusterTags(cluster),
+      ...withoutCluster({ ...snapshot.tags }),
+      ...clusterTags(awsClusterName),
+      ...(volume.spec.csi?.driver === autoModeDriver && { [autoModeClusterTag]: awsClusterName }),
       'kubernetes.io/created-for/pvc/namespace': namespace,
       'kubernetes.io/created-for/pvc/name': claimName,
       'kubernetes.io/created-for/pv/name': name,

@@ -20,6 +20,8 @@ interface NewVolume {
   readonly claim: string;
   readonly zone: string;
   readonly sizeGiB: number;
+  /** The VolumeAttributesClass of the PVC: Kubernetes matches a PVC only with a PV of the same class. */
+  readonly attributesClassName?: string | undefined;
 }
 
 /**
@@ -45,6 +47,7 @@ export function planVolumeObject(old: PersistentVolume, wanted: NewVolume): Volu
       metadata: { name: wanted.name, annotations, ...(old.metadata.labels && { labels }) },
       spec: {
         ...old.spec,
+        ...(csi && wanted.attributesClassName && { volumeAttributesClassName: wanted.attributesClassName }),
         ...(csi && { csi: { ...csi, volumeHandle: '' } }),
         ...(awsElasticBlockStore && { awsElasticBlockStore: { ...awsElasticBlockStore, volumeID: '' } }),
         capacity: { ...old.spec.capacity, storage: `${wanted.sizeGiB}Gi` },
@@ -76,6 +79,7 @@ export function newVolumeObject(
         capacity: { storage: `${wanted.sizeGiB}Gi` },
         accessModes: claim.accessModes.length > 0 ? claim.accessModes : ['ReadWriteOnce'],
         ...(claim.storageClassName !== null && { storageClassName: claim.storageClassName }),
+        ...(wanted.attributesClassName && { volumeAttributesClassName: wanted.attributesClassName }),
         ...(mountOptions.length > 0 && { mountOptions }),
         volumeMode: claim.volumeMode,
         persistentVolumeReclaimPolicy: 'Retain',

@@ -1,6 +1,16 @@
 import type { ClaimState, StorageClassState } from '../../activities/claims/contract.ts';
 import type { SnapshotCandidate, VolumeShape } from '../../activities/ec2/contract.ts';
-import { acceptedIops, leastSizeOf, takesIops } from '../../contracts/ebs-volume-types.ts';
+import {
+  acceptedIops,
+  acceptedThroughput,
+  describePerformance,
+  getRequestedIops,
+  leastSizeOf,
+  requiresIops,
+  takesIops,
+  takesThroughput,
+  type VolumeAttributes,
+} from '../../contracts/ebs-volume-types.ts';
 import { gibibytes } from '../../contracts/quantity.ts';
 import { parameterOf } from './class-parameters.ts';
 
@@ -15,19 +25,22 @@ export interface ShapeFacts {
   readonly snapshot: SnapshotCandidate;
   readonly old: VolumeShape | null;
   readonly storageClass: StorageClassState | null;
+  /** What the PVC requests with a VolumeAttributesClass or annotations. */
+  readonly attributes?: VolumeAttributes | undefined;
   readonly requestBytes: number | null;
   readonly capacityBytes: number | null;
   readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
 }
 
 /**
- * Type and performance, which no snapshot holds: those of the old volume where EC2 still describes it, else what the EBS driver makes
- * of the storage class, else gp3. As large as the largest of snapshot, request and former capacity. Never less encrypted than
- * before. Pure.
+ * Type and performance, which no snapshot holds: what the PVC requests, else those of the old volume where EC2 still describes it, else what the
+ * EBS driver makes of the storage class, else gp3. Never slower than an old volume of the same type. As large as the largest of snapshot, request
+ * and former capacity. Never less encrypted than before. Pure.
  */
 export function wantedShape(facts: ShapeFacts): WantedShape {
-  const { snapshot, old, storageClass, requestBytes, capacityBytes } = facts;
-  const type = old?.type ?? parameterOf(storageClass, 'type')?.toLowerCase() ?? 'gp3';
+  const { snapshot, old, storageClass, attributes, requestBytes, capacityBytes } = facts;
+  const baseType = old?.type ?? parameterOf(storageClass, 'type')?.toLowerCase() ?? 'gp3';
+  const type = attributes?.type ?? baseType;
   const sizeGiB = Math.max(
     snapshot.sizeGiB,
     gibibytes(requestBytes ?? 0),
@@ -41,35 +54,38 @@ export function wantedShape(facts: ShapeFacts): WantedShape {
   const encrypted = snapshot.encrypted || (old?.encrypted ?? classEncrypts);
   const kmsKeyId = encrypted ? (old?.kmsKeyId ?? classKey ?? snapshot.kmsKeyId) : null;
   const shared = multiAttach(facts, type);
-  const common = { type, sizeGiB, encrypted, kmsKeyId, multiAttach: shared.enabled };
-  if (old !== null) {
-    // EC2 shows IOPS for types that do not take any: they follow from the size.
-    const iops = takesIops(type) ? old.iops : null;
-    const { throughputMiBps } = old;
-    return { ...common, iops, throughputMiBps, basis: 'the old volume', warnings: shared.warnings };
-  }
-  const iops = classIops(storageClass, type, sizeGiB);
+  const iops = chooseIops(facts, type, sizeGiB);
+  const throughput = chooseThroughput(facts, type, baseType, iops.value);
+  const classBasis = storageClass === null ? 'gp3, no storage class found' : `storage class ${storageClass.name}`;
+  const basis = attributes?.sources.at(-1) ?? (old === null ? classBasis : 'the old volume');
+  const performance = { type, iops: iops.value, throughputMiBps: throughput.value };
+  const unknown = (attributes?.problems ?? []).map(
+    (problem) => `${problem}: the new volume (${describePerformance(performance)}) may be slower than the PVC requests`,
+  );
   return {
-    ...common,
-    iops: iops.value,
-    throughputMiBps: number(parameterOf(storageClass, 'throughput')),
-    basis: storageClass === null ? 'gp3, no storage class found' : `storage class ${storageClass.name}`,
-    warnings: [...iops.warnings, ...shared.warnings],
+    ...{ type, sizeGiB, encrypted, kmsKeyId, multiAttach: shared.enabled },
+    ...{ iops: iops.value, throughputMiBps: throughput.value, basis },
+    warnings: [...unknown, ...iops.warnings, ...throughput.warnings, ...shared.warnings],
   };
 }
 
-interface Iops {
+/** A null value leaves the choice to EC2. */
+interface Chosen {
   readonly value: number | null;
   readonly warnings: readonly string[];
 }
 
-/** `iops`, or `iopsPerGB` times the size, moved to the nearest that EC2 accepts; null where the type has none or a default. */
-function classIops(storageClass: StorageClassState | null, type: string, sizeGiB: number): Iops {
-  const perGiB = number(parameterOf(storageClass, 'iopsPerGB'));
-  const wanted = number(parameterOf(storageClass, 'iops')) ?? (perGiB === null ? null : perGiB * sizeGiB);
+function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string, sizeGiB: number): Chosen {
   if (!takesIops(type)) return { value: null, warnings: [] };
+  const requested = attributes === undefined ? null : getRequestedIops(attributes, sizeGiB);
+  // EC2 also shows IOPS for types that take none: they follow from the size.
+  const previous = old !== null && takesIops(old.type) ? old.iops : null;
+  if (old?.type === type && previous !== null && previous >= (requested ?? 0)) return { value: previous, warnings: [] };
+  const perGiB = number(parameterOf(storageClass, 'iopsPerGB'));
+  const ofClass = number(parameterOf(storageClass, 'iops')) ?? (perGiB === null ? null : perGiB * sizeGiB);
+  const wanted = requested ?? (old === null ? ofClass : previous);
   if (wanted === null) {
-    if (type === 'gp3') return { value: null, warnings: [] };
+    if (!requiresIops(type)) return { value: null, warnings: [] };
     const least = acceptedIops(type, sizeGiB, 0);
     return {
       value: least,
@@ -78,15 +94,30 @@ function classIops(storageClass: StorageClassState | null, type: string, sizeGiB
   }
   const value = acceptedIops(type, sizeGiB, wanted);
   if (value === wanted) return { value, warnings: [] };
-  const size = `${type} volumes of ${sizeGiB} GiB`;
-  return { value, warnings: [`the storage class asks for ${wanted} IOPS; the nearest that ${size} take is ${value}`] };
+  const [source, size] = [
+    requested === null && old === null ? 'storage class' : 'PVC',
+    `${type} volumes of ${sizeGiB} GiB`,
+  ];
+  return { value, warnings: [`the ${source} asks for ${wanted} IOPS; the nearest that ${size} take is ${value}`] };
 }
 
-/** The driver lets several nodes attach a volume where the claim is a block device for many writers; of io2 alone. */
+function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iops: number | null): Chosen {
+  const { old, storageClass, attributes } = facts;
+  const base = old === null ? number(parameterOf(storageClass, 'throughput')) : old.throughputMiBps;
+  const inherited = type === baseType ? base : null;
+  const wanted = attributes?.throughputMiBps;
+  if (wanted === undefined || !takesThroughput(type) || (old !== null && (inherited ?? 0) >= wanted))
+    return { value: inherited, warnings: [] };
+  const value = acceptedThroughput(type, iops, wanted);
+  const warning = `the PVC requests ${wanted} MiB/s; the nearest that this ${type} volume supports is ${value}`;
+  return { value, warnings: value === wanted ? [] : [warning] };
+}
+
+/** The driver lets several nodes attach a volume where the claim is a block device for many writers; of the io2 types alone. */
 function multiAttach({ old, claim }: ShapeFacts, type: string): { enabled: boolean; warnings: readonly string[] } {
   if (old?.multiAttach !== undefined) return { enabled: old.multiAttach, warnings: [] };
   const asked = claim.volumeMode === 'Block' && claim.accessModes.includes('ReadWriteMany');
-  if (!asked || type === 'io2') return { enabled: asked, warnings: [] };
+  if (!asked || type === 'io2' || type === 'io2a') return { enabled: asked, warnings: [] };
   return {
     enabled: false,
     warnings: [`the claim is for several nodes at once, which a ${type} volume does not allow`],

@@ -1,4 +1,5 @@
 /** Compares the volume of each PVC with the data that the plan promised. */
+import { type AttributesCheck, checkAttributes } from '../../../contracts/ebs-volume-types.ts';
 import { kinds } from '../../kubernetes/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/objects.ts';
 import { limitConcurrency } from '../../limit-concurrency.ts';
@@ -32,12 +33,21 @@ export async function checkClaimData(
   const volumes = new Map(liveVolumes.map((one) => [one.metadata.name, one]));
   const ebs = new EbsVolumes(deps.ec2?.region(input.lists.region), signal);
   const limited = limitConcurrency(claimsAtOnce);
+  const performance: AttributesCheck[] = [];
   const findings = await Promise.all(
     promised.map(async ({ path, data }): Promise<Finding> => {
       const claim = claims.get(path);
       const volume = claim?.status?.phase === 'Bound' ? volumes.get(claim.spec.volumeName ?? '') : undefined;
       if (claim === undefined || volume === undefined) return { outcome: 'wrong', text: `PVC ${path} has no volume` };
-      return limited('claim', () => checkVolume(`PVC ${path}`, claim, volume, data, ebs));
+      return limited('claim', async () => {
+        // A volume that cannot be read is inconclusive for its snapshot already.
+        const actual = data.attributes && (await ebs.get(volume));
+        if (data.attributes && actual && typeof actual !== 'string') {
+          const check = checkAttributes(data.attributes, actual.shape, { ...actual, region: input.lists.region });
+          if (check.outcome !== 'proved') performance.push({ ...check, detail: `PVC ${path}: ${check.detail}` });
+        }
+        return checkVolume(`PVC ${path}`, claim, volume, data, ebs);
+      });
     }),
   );
   const list = (outcome: 'wrong' | 'inconclusive') => {
@@ -45,7 +55,12 @@ export async function checkClaimData(
     return texts.length <= maxNamed ? texts : [...texts.slice(0, maxNamed), `${texts.length - maxNamed} more`];
   };
   const verified = findings.filter(({ outcome }) => outcome === 'verified').length;
-  return { verified, wrong: list('wrong'), inconclusive: list('inconclusive') };
+  return {
+    verified,
+    wrong: list('wrong'),
+    inconclusive: list('inconclusive'),
+    ...(performance.length > 0 && { performance: performance.slice(0, maxNamed) }),
+  };
 }
 
 async function checkVolume(

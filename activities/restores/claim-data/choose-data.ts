@@ -196,7 +196,7 @@ function reserveRetained(volume: PersistentVolume): DataChoice {
 }
 
 /** Uses the PV that an earlier restore created from the snapshot and never bound, or else a new one under a free name. */
-async function reserveSnapshot(
+export async function reserveSnapshot(
   { claim, saved, isCopy }: WantedClaim,
   snapshotId: string,
   { volumes, volumesByClaim, ebs }: LiveStorage,

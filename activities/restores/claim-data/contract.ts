@@ -1,3 +1,5 @@
+import type { AttributesCheck, VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+
 /**
  * The data that a PVC has after the restore.
  *
@@ -17,6 +19,8 @@ export interface ClaimData {
   /** The volume, if it exists when the plan is made: an EBS volume id, a CSI handle, or else the PV's name. */
   readonly handle?: string;
   readonly snapshotId?: string;
+  /** The type and performance that the PVC requests for a volume from a snapshot, beyond what the backup records. */
+  readonly attributes?: VolumeAttributes;
   /** The PV that this recovery reserves for the PVC before either engine starts. */
   readonly volumeName?: string;
   /** The live PVC that is deleted and recreated for that PV. */
@@ -74,4 +78,6 @@ export interface ClaimDataCheck {
   readonly verified: number;
   readonly wrong: readonly string[];
   readonly inconclusive: readonly string[];
+  /** Volumes that are not verified to have the type and performance that their PVCs request; absent: none. */
+  readonly performance?: readonly AttributesCheck[];
 }

@@ -2,6 +2,7 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ebsVolumeOf } from '../../claims/volume-state.ts';
 import type { Ec2Region, Ec2Volume } from '../../ec2/port.ts';
+import { chunks } from '../../ec2/snapshot-search.ts';
 import { workflowAnnotation } from '../../kubernetes/marks.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/objects.ts';
 import type { VolumeData } from '../velero/volume-infos.ts';
@@ -46,6 +47,16 @@ export class EbsVolumes {
   async getSourceSnapshot(volume: PersistentVolume): Promise<string | null | undefined> {
     const found = await this.get(volume);
     return found === null || typeof found === 'string' ? undefined : found.sourceSnapshotId;
+  }
+
+  /** The tags of the snapshots that EC2 returns, by id. */
+  async listSnapshotTags(ids: readonly string[]): Promise<ReadonlyMap<string, Readonly<Record<string, string>>>> {
+    const pages = await Promise.all(
+      chunks(ids).map((some) =>
+        this.#call((ec2) => ec2.snapshots({ owner: 'anyone', filters: { 'snapshot-id': some } }, this.#signal)),
+      ),
+    );
+    return new Map(pages.flatMap((page) => page ?? []).map(({ snapshotId, tags }) => [snapshotId, tags]));
   }
 
   /** Ids of the snapshots and volumes that the volume was restored from, and the names of their PVs. */

@@ -5,7 +5,7 @@ import { ownValue } from '../../../contracts/own-value.ts';
 import { kinds } from '../../kubernetes/kinds.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/port.ts';
-import { missingRights } from '../../kubernetes/rights.ts';
+import { missingRights, type Right } from '../../kubernetes/rights.ts';
 import { limitConcurrency } from '../../limit-concurrency.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../contract.ts';
 import type { RestoreDependencies } from '../dependencies.ts';
@@ -14,10 +14,17 @@ import { changedTo } from '../objects/planned-as.ts';
 import type { SavedObject } from '../objects/saved-objects.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import type { NativeSnapshot, VolumeData } from '../velero/volume-infos.ts';
-import { chooseData, type DataChoice, type WantedClaim } from './choose-data.ts';
+import { chooseData, type DataChoice, reserveSnapshot, type WantedClaim } from './choose-data.ts';
 import type { ClaimReplacement } from './contract.ts';
-import { EbsVolumes, getHandle, originalNameAnnotation } from './lineage.ts';
+import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
+import {
+  findRestoredAttributes,
+  findTaggedName,
+  listForeignTags,
+  listPluginShortfalls,
+  readVolumeClasses,
+} from './volume-settings.ts';
 
 const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
@@ -26,6 +33,7 @@ const maxListed = 50;
 const claimsAtOnce = 8;
 
 export interface ClaimSources {
+  readonly saved: readonly SavedObject[];
   readonly selected: readonly SavedObject[];
   readonly live: LiveKinds;
   readonly methods: ReadonlyMap<string, VolumeData>;
@@ -37,6 +45,8 @@ export interface ClaimSources {
 
 interface PlannedClaim extends WantedClaim, DataChoice {
   readonly savedVolumeName: string;
+  /** What a volume from its snapshot needs. */
+  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName'>;
 }
 
 export class ClaimPlan {
@@ -71,7 +81,17 @@ export class ClaimPlan {
         return entry === null ? [] : [[`${metadata.namespace}/${metadata.name}`, entry] as const];
       }),
     );
-    return new ClaimPlan(new Map(planned.flat()), live.volumes, input, sources);
+    const completed = await planVolumeSettings(deps, input, sources, planned.flat(), live);
+    return new ClaimPlan(new Map(completed), live.volumes, input, sources);
+  }
+
+  /** Adds to each volume what its PVC requests, and leaves out those that have a reserved PV. */
+  completeVolumes(found: readonly SnapshotVolume[]): readonly SnapshotVolume[] {
+    return found.flatMap((one) => {
+      const { namespace, name } = one.claim.metadata;
+      const { data, settings } = this.#claims.get(`${namespace}/${name}`) ?? {};
+      return data?.volumeName === undefined ? { ...one, ...settings } : [];
+    });
   }
 
   /** How each PV is restored, without those whose PVC must not get the backup's data from an engine. */
@@ -175,7 +195,7 @@ export class ClaimPlan {
     });
   }
 
-  #planVolume({ claim, saved, data, savedVolumeName }: PlannedClaim): SnapshotVolume | undefined {
+  #planVolume({ claim, saved, data, savedVolumeName, settings }: PlannedClaim): SnapshotVolume | undefined {
     const { snapshots, storageClasses } = this.#sources;
     const [namespace = ''] = claim.split('/');
     const objects = [
@@ -188,6 +208,7 @@ export class ClaimPlan {
     const annotations = { ...metadata.annotations, [originalNameAnnotation]: savedVolumeName };
     return {
       ...found,
+      ...settings,
       zone: ownValue(this.#input.zones, found.zone) ?? found.zone,
       volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
       claim: { ...found.claim, metadata: { namespace, name: found.claim.metadata.name } },
@@ -202,6 +223,78 @@ export class ClaimPlan {
     const { storageClassName = '', capacity } = volume?.spec ?? {};
     return { namespace, name, uid, volumeName, storageClassName, capacity: capacity?.storage ?? null };
   }
+}
+
+type PlannedEntry = readonly [savedPath: string, PlannedClaim];
+
+/**
+ * Adds the requested type and performance to each PVC that gets a volume from a snapshot. If Velero would create one of these volumes wrongly, all of
+ * them get a reserved PV, because Velero can skip only all PVs. Where that is not possible the plan warns, and the verification compares the volumes.
+ */
+async function planVolumeSettings(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  sources: ClaimSources,
+  planned: readonly PlannedEntry[],
+  storage: LiveStorage,
+): Promise<readonly PlannedEntry[]> {
+  const restored = planned.flatMap(([, one]) => {
+    const snapshot = one.data.source === 'snapshot' ? sources.snapshots.get(one.savedVolumeName) : undefined;
+    return snapshot === undefined ? [] : { one, snapshot };
+  });
+  if (restored.length === 0) return planned;
+  const port = deps.clusters.cluster(input.cluster);
+  const savedClaims = restored.map(({ one }) => one.saved);
+  const classes = await readVolumeClasses(
+    { port, live: sources.live, signal: deps.pace.signal() },
+    sources.saved,
+    savedClaims,
+  );
+  const tags = await storage.ebs.listSnapshotTags(restored.map(({ snapshot }) => snapshot.snapshotId));
+  const eksName = deps.awsClusterName?.(input.cluster);
+  const assessed = restored.map(({ one, snapshot }) => {
+    const attributes = findRestoredAttributes(one.saved, snapshot, classes, sources.storageClasses);
+    const inherited = tags.get(snapshot.snapshotId) ?? {};
+    const awsClusterName = eksName ?? (sources.isOwnBackup ? findTaggedName(inherited) : undefined);
+    const isMoved = (ownValue(input.zones, snapshot.zone ?? '') ?? snapshot.zone) !== snapshot.zone;
+    const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
+    const defects = [
+      ...listPluginShortfalls(one.saved, snapshot, attributes),
+      ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
+    ];
+    const settings = { ...(attributes && { attributes }), ...(awsClusterName && { awsClusterName }) };
+    return { one, snapshot, settings, defects: isByVelero ? defects : [] };
+  });
+  const hasDefects = assessed.some(({ defects }) => defects.length > 0);
+  const obstacle = hasDefects ? await findReservationObstacle(port, input, savedClaims) : undefined;
+  const completed = new Map<PlannedClaim, PlannedClaim>();
+  for (const { one, snapshot, settings, defects } of assessed) {
+    const { attributes } = settings;
+    const isReserved = hasDefects && obstacle === undefined && one.data.volumeName === undefined;
+    const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
+    const defect = `Velero would create its volume with ${defects.join(', ')}`;
+    const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;
+    completed.set(one, {
+      ...one,
+      description,
+      settings,
+      data: { ...data, ...(attributes !== undefined && { attributes }) },
+      warnings: [
+        ...(one.warnings ?? []),
+        ...(defects.length === 0 ? [] : [`${defect}, ${remedy}`]),
+        ...(attributes?.problems ?? []).map((problem) => `${problem}, so its volume may be slower than it requests`),
+      ],
+    });
+  }
+  return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
+}
+
+async function findReservationObstacle(port: KubernetesPort, { engine }: SurveyInput, saved: readonly SavedClaim[]) {
+  if (engine === undefined || engine === 'velero') return '`engine` is velero';
+  if (saved.some(({ volume }) => volume === undefined)) return 'the selection does not include the PVs';
+  if (saved.length > maxListed) return `more than ${maxListed} volumes are restored; name fewer namespaces`;
+  const [missing] = await listMissingPermissions(port, [{ verb: 'create', group: '', resource: volumes }]);
+  return missing;
 }
 
 /** Whether an engine must not write the backup's data to the PVC. */
@@ -224,8 +317,9 @@ function describeSources(planned: readonly PlannedClaim[]): string[] {
   return rest === 0 ? lines : [...lines, `The stored list of objects has the data source of ${rest} more PVCs`];
 }
 
-async function listMissingPermissions(cluster: KubernetesPort): Promise<string[]> {
+async function listMissingPermissions(cluster: KubernetesPort, further: readonly Right[] = []): Promise<string[]> {
   const missing = await missingRights(cluster, [
+    ...further,
     { verb: 'create', group: '', resource: 'namespaces' },
     { verb: 'create', group: '', resource: claims },
     { verb: 'patch', group: '', resource: volumes },

@@ -92,6 +92,13 @@ const deleteVolume: Action = (world, parameters) => {
   return succeeded;
 };
 
+const enableVolumeIo: Action = (world, parameters) => {
+  const { impairment, ...volume } = requiredVolume(world, parameters.required('VolumeId'));
+  stopDryRun(parameters);
+  if (impairment === 'io-disabled') world.volumes.put(volume.id, volume);
+  return succeeded;
+};
+
 /** Takes a volume away with its data, whatever its state. */
 export function removeVolume(world: World, id: string): void {
   const volume = world.volumes.get(id);
@@ -103,4 +110,5 @@ export function removeVolume(world: World, id: string): void {
 export const volumeActions: Actions = {
   CreateVolume: createVolume,
   DeleteVolume: deleteVolume,
+  EnableVolumeIO: enableVolumeIo,
 };

@@ -83,22 +83,26 @@ function initialization(volume: Volume, now: number): XmlValue {
   };
 }
 
+function getStatus(volume: Volume, now: number): string {
+  const state = volumeState(volume, now);
+  if (state === VolumeState.creating) return 'insufficient-data';
+  return state === VolumeState.error || volume.impairment !== undefined ? 'impaired' : 'ok';
+}
+
 function volumeStatusXml(volume: Volume, now: number): XmlValue {
   const state = volumeState(volume, now);
-  const ready = state === VolumeState.available || state === VolumeState.inUse;
+  const isIoDisabled = volume.impairment === 'io-disabled';
   const details: XmlValue = [
-    { name: 'io-enabled', status: ready ? 'passed' : 'failed' },
-    { name: 'io-performance', status: 'not-applicable' },
+    { name: 'io-enabled', status: isIoDisabled || state === VolumeState.error ? 'failed' : 'passed' },
+    { name: 'io-performance', status: volume.impairment === 'stalled' ? 'stalled' : 'not-applicable' },
   ];
+  const event = { eventId: volume.id.replace('vol-', 'evol-'), eventType: 'potential-data-inconsistency' };
   return {
     volumeId: volume.id,
     availabilityZone: volume.zone,
-    volumeStatus: {
-      status: ready ? 'ok' : state === VolumeState.creating ? 'insufficient-data' : 'impaired',
-      details: ready || state === VolumeState.error ? details : [],
-    },
-    actionsSet: [],
-    eventsSet: [],
+    volumeStatus: { status: getStatus(volume, now), details: state === VolumeState.creating ? [] : details },
+    actionsSet: isIoDisabled ? [{ code: 'enable-volume-io', ...event }] : [],
+    eventsSet: isIoDisabled ? [event] : [],
     initializationStatusDetails: initialization(volume, now),
   };
 }
@@ -111,16 +115,12 @@ const describeVolumeStatus: Action = (world, parameters) => {
   const now = world.now();
   for (const id of ids) if (!world.volumes.get(id)) throw volumeNotFound(id);
   const wanted = new Set(ids);
-  const statusOf = (volume: Volume) => {
-    const state = volumeState(volume, now);
-    return state === VolumeState.creating ? 'insufficient-data' : state === VolumeState.error ? 'impaired' : 'ok';
-  };
   const found = [...world.volumes.values()].filter(
     (volume) =>
       (wanted.size === 0 || wanted.has(volume.id)) &&
       test({
         tags: volume.tags,
-        values: { 'availability-zone': () => [volume.zone], 'volume-status.status': () => [statusOf(volume)] },
+        values: { 'availability-zone': () => [volume.zone], 'volume-status.status': () => [getStatus(volume, now)] },
       }),
   );
   const shown = page(found, (volume) => ({ order: volume.createTime, key: volume.id }), asked);

@@ -17,8 +17,10 @@ interface TypeLimits {
 const limitsByType: Readonly<Record<string, TypeLimits>> = {
   gp2: { size: [1, 16_384] },
   gp3: { size: [1, 65_536], iops: [3_000, 80_000], iopsRatio: 500 },
+  gp3a: { size: [1, 65_536], iops: [1_000, 80_000] },
   io1: { size: [4, 16_384], iops: [100, 64_000], iopsRatio: 50, iopsRequired: true },
   io2: { size: [4, 65_536], iops: [100, 256_000], iopsRatio: 1_000, iopsRequired: true },
+  io2a: { size: [4, 65_536], iops: [100, 256_000], iopsRequired: true },
   st1: { size: [125, 16_384] },
   sc1: { size: [125, 16_384] },
   standard: { size: [1, 1_024] },
@@ -176,7 +178,7 @@ function readIops(parameters: QueryParameters, type: string, limits: TypeLimits,
 
 function readThroughput(parameters: QueryParameters, type: string, iops: number | undefined): number | undefined {
   const asked = parameters.integer('Throughput');
-  if (type !== 'gp3') {
+  if (type !== 'gp3' && type !== 'gp3a') {
     if (asked !== undefined) {
       throw new AwsFailure(
         'InvalidParameterCombination',
@@ -189,7 +191,7 @@ function readThroughput(parameters: QueryParameters, type: string, iops: number 
   const [least, most] = gp3Throughput;
   if (asked < least || asked > most)
     throw wrong(`Volume throughput of ${asked} MiBps is not between ${least} and ${most}.`);
-  if (asked > (iops ?? gp3Base.iops) * gp3ThroughputPerIops) {
+  if (type === 'gp3' && asked > (iops ?? gp3Base.iops) * gp3ThroughputPerIops) {
     throw wrong(
       `Throughput (MiBps) to iops ratio of ${(asked / (iops ?? gp3Base.iops)).toFixed(6)} is too high; maximum is 0.250000 MiBps per iops.`,
     );

@@ -21,7 +21,7 @@ export interface Volume {
   readonly size: number;
   readonly type: string;
   readonly iops?: number;
-  /** MiB/s, gp3 only. */
+  /** MiB/s, gp3 and gp3a only. */
   readonly throughput?: number;
   readonly encrypted: boolean;
   readonly kmsKeyId?: string;
@@ -39,6 +39,8 @@ export interface Volume {
   /** Of a failing volume: it is gone instead of in `error`. */
   readonly vanishing?: boolean;
   readonly attachments: readonly Attachment[];
+  /** Its status check fails. Its state stays `available` or `in-use`. */
+  readonly impairment?: 'io-disabled' | 'stalled';
   /** The latest ModifyVolume. */
   readonly modification?: { readonly originalSize: number; readonly startTime: number };
   readonly tags: Readonly<Record<string, string>>;

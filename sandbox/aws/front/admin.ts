@@ -5,6 +5,7 @@ import { type Instance, InstanceState, type StatusCheck } from '../ec2/instance.
 import { tellMoto } from '../ec2/instance-actions.ts';
 import { beginTermination } from '../ec2/lifetime.ts';
 import type { Snapshot } from '../ec2/snapshot.ts';
+import type { Volume } from '../ec2/volume.ts';
 import { removeVolume } from '../ec2/volume-actions.ts';
 import { reviewToken, type TokenReview } from '../eks/authenticator.ts';
 import {
@@ -111,6 +112,10 @@ const routes: Readonly<Record<string, Route>> = {
     world.snapshots.put(id, marked);
   },
   'DELETE /volumes/:id': ({ world, id }) => removeVolume(world, required(id, world.volumes.get(id)).id),
+  'PUT /volumes/:id': ({ world, id, body }) => {
+    const { impairment } = body as Required<Pick<Volume, 'impairment'>>;
+    world.volumes.put(id, { ...required(id, world.volumes.get(id)), impairment });
+  },
   'POST /foreign-snapshots': ({ world, body }) => seedForeignSnapshot(world, body as ForeignSnapshot),
   'PUT /instances/:id/checks': ({ world, id, body }) => setChecks(world, id, body as Partial<Instance['checks']>),
   'POST /instances/:id/end': ({ world, id, body }) => endInstance(world, id, (body as { state: string }).state),

@@ -1,5 +1,5 @@
 /** The external provisioner: claims become volumes, released volumes of reclaim policy Delete go. */
-import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import type { V1PersistentVolume, V1PersistentVolumeClaim, V1VolumeAttributesClass } from '@kubernetes/client-node';
 import type { ClusterView } from '../cluster-view.ts';
 import { inTreeEbs } from '../drivers/driver-names.ts';
 import { recordEvent } from '../kubernetes/events.ts';
@@ -57,7 +57,7 @@ export function createProvisioner(view: ClusterView): { stop(): void } {
         name: volumeName(claim),
         claim: { name: claim.metadata?.name ?? '', namespace: claim.metadata?.namespace ?? '' },
         sizeBytes: bytesOf(claim.spec?.resources?.requests?.storage ?? ''),
-        parameters: storageClass.parameters ?? {},
+        parameters: { ...storageClass.parameters, ...(await getMutableParameters(claim)) },
         zone,
         snapshotHandle: await dataSource(claim, driver),
         shared: claim.spec?.volumeMode === 'Block' && (claim.spec.accessModes ?? []).includes('ReadWriteMany'),
@@ -76,6 +76,14 @@ export function createProvisioner(view: ClusterView): { stop(): void } {
       }
       throw error;
     }
+  }
+
+  /** As the CSI specification says, they override those of the StorageClass. */
+  async function getMutableParameters({ spec }: V1PersistentVolumeClaim): Promise<Record<string, string>> {
+    const name = spec?.volumeAttributesClassName;
+    return name
+      ? ((await api.get<V1VolumeAttributesClass>(resources.attributesClasses, { name })).parameters ?? {})
+      : {};
   }
 
   async function createOnce(volume: V1PersistentVolume): Promise<void> {

@@ -66,6 +66,7 @@ export function volumeObject({ claim, storageClass, volume, driver, inTree }: Vo
       volumeMode: claim.spec?.volumeMode ?? 'Filesystem',
       persistentVolumeReclaimPolicy: deletes ? 'Delete' : 'Retain',
       storageClassName: storageClass.metadata?.name ?? '',
+      ...(claim.spec?.volumeAttributesClassName && { volumeAttributesClassName: claim.spec.volumeAttributesClassName }),
       ...(storageClass.mountOptions === undefined ? {} : { mountOptions: storageClass.mountOptions }),
       claimRef: {
         apiVersion: 'v1',

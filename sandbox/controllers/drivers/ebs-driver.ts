@@ -172,7 +172,7 @@ export function createEbsDriver({ cloud, cluster, directoryOf }: EbsDriverOption
       Size: Math.max(1, Math.ceil(request.sizeBytes / gib)),
       VolumeType: type as VolumeType,
       ...(iops === undefined ? {} : { Iops: Number(iops) }),
-      ...(throughput === undefined ? {} : { Throughput: Number(throughput) }),
+      ...(throughput === undefined || !type.startsWith('gp3') ? {} : { Throughput: Number(throughput) }),
       ...(encrypted === 'true' ? { Encrypted: true } : {}),
       ...(request.shared ? { MultiAttachEnabled: true } : {}),
       ...(request.snapshotHandle === undefined ? {} : { SnapshotId: request.snapshotHandle }),

@@ -30,6 +30,7 @@ export const resources = {
   budgets: resource('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'),
   priorityClasses: resource('scheduling.k8s.io/v1', 'PriorityClass', 'priorityclasses', false),
   storageClasses: resource('storage.k8s.io/v1', 'StorageClass', 'storageclasses', false),
+  attributesClasses: resource('storage.k8s.io/v1', 'VolumeAttributesClass', 'volumeattributesclasses', false),
   csiDrivers: resource('storage.k8s.io/v1', 'CSIDriver', 'csidrivers', false),
   csiNodes: resource('storage.k8s.io/v1', 'CSINode', 'csinodes', false),
   attachments: resource('storage.k8s.io/v1', 'VolumeAttachment', 'volumeattachments', false),

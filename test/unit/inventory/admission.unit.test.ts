@@ -26,6 +26,19 @@ const admit = (input: Record<string, unknown>) => admitRecovery({ slug: 'volume-
 const claim = { namespace: 'production', pvc: 'data-db-0' };
 
 describe('admission', () => {
+  it('knows the EKS names of the clusters, which may be equal in different regions', async () => {
+    const entry = (name: string) =>
+      `{kind: eks, context: x, eks: {name: ${name}}, region: us-east-1, buckets: {artefacts: some-bucket}}`;
+    const clusters = `{prod: ${entry('Shop')}, dr: ${entry('Shop')}, test: ${entry('Shop_Test')}}`;
+    const named = parseInventory(`{version: 1, clusters: ${clusters}}`, 'rekindle.yaml');
+    const activities = createInventoryActivities({ inventory: named, inputSchemas: { 'volume-rebind': schema } });
+    const { settings } = await activities.admitRecovery({
+      slug: 'volume-rebind',
+      input: { cluster: 'prod', ...claim },
+    });
+    expect(settings).toMatchObject({ awsClusterName: 'Shop', otherClusters: ['dr', 'test', 'Shop_Test'] });
+  });
+
   it('fills in what the inventory decides', async () => {
     expect(await admit({ cluster: 'prod', ...claim })).toEqual({
       input: { cluster: 'prod', ...claim, dryRun: false, approval: 'automatic' },

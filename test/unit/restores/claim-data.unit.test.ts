@@ -1,14 +1,18 @@
 /** Which data each PVC gets, by the identity of its volume. */
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { SnapshotCandidate } from '../../../activities/ec2/contract.ts';
+import { volumeRequest } from '../../../activities/ec2/creation-request.ts';
 import { kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
 import { reserveVolumes } from '../../../activities/restores/claim-data/reserve-volumes.ts';
-import type { PlannedObject, SurveyInput } from '../../../activities/restores/contract.ts';
+import type { PlannedObject, SnapshotVolume, SurveyInput } from '../../../activities/restores/contract.ts';
 import { waitRestoredReady } from '../../../activities/restores/readiness.ts';
 import { openSaved } from '../../../activities/restores/saved/open-saved.ts';
 import { readList } from '../../../activities/restores/stored-list.ts';
 import { surveyRestore, surveySaved } from '../../../activities/restores/survey.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { judgeClaimData } from '../../../workflows/namespace-restore/claim-data/verify.ts';
+import { volumeToMake } from '../../../workflows/volumes/snapshot-volume.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
 
@@ -247,6 +251,96 @@ describe('verification', () => {
     bind(savedName, createVolume());
     const { data } = await waitRestoredReady(deps(), { cluster: 'prod', lists, list, limitSeconds: 1 });
     expect(data).toMatchObject(expected);
+  });
+});
+
+describe('a volume from a snapshot', () => {
+  const tuned = { iops: '8000', throughput: '500' };
+
+  function saveTuned(spec: object, recorded: object = {}, driver = 'ebs.csi.aws.com'): void {
+    world = new SavedBackup();
+    for (const kind of [kinds.claim, kinds.volume, kinds.namespace])
+      world.cluster.add(kind, {
+        metadata: { name: 'other', ...(kind.namespaced && { namespace: 'other' }) },
+        spec: {},
+      });
+    world.save(kinds.claim, { metadata: ref, spec: { volumeName: savedName, ...spec }, status: { phase: 'Bound' } });
+    const csi = { driver, volumeHandle: savedId };
+    world.save(kinds.volume, volumeOf(savedName, savedId, 'Bound', { csi, capacity: { storage: '20Gi' } }));
+    const nativeSnapshotInfo = { snapshotHandle: snapshotId, ...recorded };
+    world.volumes = JSON.stringify([{ pvName: savedName, backupMethod: 'NativeSnapshot', nativeSnapshotInfo }]);
+  }
+  const classOf = (parameters: object) => ({ metadata: { name: 'fast' }, parameters });
+  const toRequest = (wanted: SnapshotVolume | undefined, tags = {}) => {
+    const snapshot = { snapshotId, sizeGiB: 20, encrypted: false, kmsKeyId: null, tags } as SnapshotCandidate;
+    const volume = volumeToMake('prod', wanted ?? expect.unreachable('no volume is planned'), snapshot);
+    return volumeRequest({ ...volume, region: 'us-east-1', recoveryId: 'r', workflowId: 'w', attempt: 1 });
+  };
+
+  it.each<[string, object, () => unknown]>([
+    [
+      'the cluster',
+      { volumeAttributesClassName: 'fast' },
+      () => world.cluster.add(kinds.attributesClass, classOf(tuned)),
+    ],
+    ['the backup', { volumeAttributesClassName: 'fast' }, () => world.save(kinds.attributesClass, classOf(tuned))],
+    ['its StorageClass', { storageClassName: 'fast' }, () => world.cluster.add(kinds.storageClass, classOf(tuned))],
+  ])('gets the performance of a class in %s, which Velero would drop', async (_where, spec, addClass) => {
+    saveTuned(spec);
+    addClass();
+    const expected = { type: 'gp3', iops: 8000, throughputMiBps: 500 };
+    const { newVolumes = [], warnings } = await plan();
+    expect(toRequest(newVolumes[0])).toMatchObject(expected);
+    expect(warnings).toEqual([expect.stringContaining('3000 IOPS instead of 8000, 125 MiB/s instead of 500')]);
+    const direct = await plan({ engine: 'direct', ownVolumes: true });
+    expect([direct.newVolumes, toRequest(direct.survey.volumes?.[0])]).toMatchObject([[], expected]);
+  });
+
+  it('is left to Velero if the backup records all that its class requests', async () => {
+    saveTuned({ volumeAttributesClassName: 'fast' }, { volumeType: 'io2', iops: '8000' });
+    world.cluster.add(kinds.attributesClass, classOf({ type: 'io2', iops: '8000' }));
+    expect(await plan()).toMatchObject({ newVolumes: [], warnings: [] });
+  });
+
+  it('is not left to Velero if its type requires IOPS that the backup does not record', async () => {
+    saveTuned({}, { volumeType: 'io2a' });
+    const { newVolumes = [], warnings = [] } = await plan();
+    expect(toRequest(newVolumes[0])).toMatchObject({ type: 'io2a', iops: 100 });
+    expect(warnings.join()).toContain('the backup does not record the IOPS of the io2a volume');
+  });
+
+  it("gets the target's EKS name in every cluster tag, and keeps its other tags", async () => {
+    const tags = { 'ebs.csi.aws.com/cluster-name': 'old', 'kubernetes.io/cluster/old': 'owned', team: 'shop' };
+    snapshotId = ec2.addSnapshot({ volumeId: savedId, tags }).snapshotId;
+    saveTuned({}, {}, 'ebs.csi.eks.amazonaws.com');
+    expect((await plan()).newVolumes).toEqual([]);
+    const { claimData } = await surveyRestore({ ...deps(), awsClusterName: () => 'Shop_DR' }, inputOf({}));
+    const created = toRequest(claimData?.newVolumes[0], tags).tags;
+    expect(created).toMatchObject({
+      'ebs.csi.aws.com/cluster-name': 'Shop_DR',
+      'eks:eks-cluster-name': 'Shop_DR',
+      'kubernetes.io/cluster/Shop_DR': 'owned',
+      team: 'shop',
+    });
+    expect(JSON.stringify(created)).not.toContain('old');
+  });
+
+  it.each([
+    ['fast', 'disproved', '3000 IOPS instead of 8000'],
+    ['deleted', 'unknown', 'VolumeAttributesClass deleted does not exist'],
+  ])('that Velero creates for class %s is reported, and its check is %s', async (name, outcome, text) => {
+    saveTuned({ volumeAttributesClassName: name });
+    world.cluster.add(kinds.attributesClass, classOf(tuned));
+    const { survey, newVolumes, warnings = [] } = await plan({ engine: 'velero' });
+    expect([newVolumes, warnings]).toEqual([[], [expect.stringContaining(text)]]);
+    const shape = { type: 'gp3', iops: 3000, throughputMiBps: 125, sizeGiB: 20, encrypted: false, kmsKeyId: null };
+    bind(savedName, ec2.addVolume({ sourceSnapshotId: snapshotId, shape }).volumeId);
+    const { data } = await waitRestoredReady(deps(), { cluster: 'prod', lists, list: survey.list, limitSeconds: 1 });
+    expect(judgeClaimData({ outcome: 'proved', detail: 'bound' }, data)).toMatchObject({
+      outcome,
+      detail: expect.stringContaining(text),
+      next: expect.stringContaining('aws ec2 modify-volume'),
+    });
   });
 });
 

@@ -82,7 +82,14 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
   const { namespace = '', name } = claim.metadata;
   return {
     volume,
-    object: planVolumeObject(saved, { name: volume.pvName, namespace, claim: name, zone, sizeGiB: volume.sizeGiB }),
+    object: planVolumeObject(saved, {
+      name: volume.pvName,
+      namespace,
+      claim: name,
+      zone,
+      sizeGiB: volume.sizeGiB,
+      attributesClassName: claim.spec.volumeAttributesClassName,
+    }),
     formerPolicy: saved.spec.persistentVolumeReclaimPolicy ?? 'Retain',
   };
 }

@@ -6,12 +6,17 @@ import type { MismatchProblem } from './work.ts';
 /** A PVC passes only if it is bound to the volume that the plan promised. Pure. */
 export function judgeClaimData(bound: Judgement, data: ClaimDataCheck | undefined): Judgement {
   if (data === undefined) return bound;
-  const { verified, wrong, inconclusive } = data;
-  const detail = [bound.detail, `${verified} have the planned volume`, ...wrong, ...inconclusive].join('; ');
+  const { verified, wrong, inconclusive, performance = [] } = data;
+  const findings = [...wrong, ...inconclusive, ...performance.map((one) => one.detail)];
+  const detail = [bound.detail, `${verified} have the planned volume`, ...findings].join('; ');
   if (wrong.length > 0) {
     const next =
       'Run `kubectl describe pvc` for each named PVC, then start the restore again: it reports where the data is.';
     return { outcome: 'disproved', detail, next };
+  }
+  if (performance.length > 0 && bound.outcome === 'proved') {
+    const outcome = performance.some((one) => one.outcome === 'disproved') ? 'disproved' : 'unknown';
+    return { outcome, detail, next: performance.map(({ next }) => next).join('\n') };
   }
   if (inconclusive.length === 0 || bound.outcome !== 'proved') return { ...bound, detail };
   const next =

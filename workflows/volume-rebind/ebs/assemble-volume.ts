@@ -1,5 +1,11 @@
 import type { SnapshotCandidate } from '../../../activities/ec2/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../activities/kubernetes/objects.ts';
+import {
+  findVolumeAttributes,
+  getAttributesClassName,
+  getClassParameters,
+  type VolumeAttributes,
+} from '../../../contracts/ebs-volume-types.ts';
 import { gibibytes, quantityBytes } from '../../../contracts/quantity.ts';
 import { newVolumeObject, planVolumeObject, type VolumeObjectPlan } from '../../volumes/volume-object.ts';
 import type { RebindFacts } from '../facts.ts';
@@ -11,6 +17,7 @@ export interface VolumeParts {
   readonly cluster: string;
   /** What it is called in tags, the name for new ones first. */
   readonly clusterNames: readonly string[];
+  readonly awsClusterName: string | undefined;
   readonly namespace: string;
   readonly claimName: string;
   /** Name of the PersistentVolume. */
@@ -32,6 +39,8 @@ export interface AssembledVolume {
   readonly smallerRequest: string | null;
   /** Where type and performance come from; null where no volume is made. */
   readonly basis: string | null;
+  /** What the verification compares the new volume with. */
+  readonly attributes: VolumeAttributes | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -39,7 +48,7 @@ export interface AssembledVolume {
 export function assembleVolume(parts: VolumeParts, facts: RebindFacts): AssembledVolume {
   const { namespace, claimName, name, zone, driver, snapshot, definition } = parts;
   const { cluster: seen, saved, ec2Volume } = facts;
-  const { volume, claim, storageClass } = seen;
+  const { volume, claim, storageClass, attributesClasses } = seen;
   const { spec } = definition;
   const wantedClaim = {
     accessModes: spec.accessModes ?? [],
@@ -47,6 +56,11 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
     storageClassName: spec.storageClassName ?? null,
   };
   const requestBytes = claim?.requestBytes ?? quantityBytes(spec.resources?.requests?.storage);
+  const pattern = (volume?.definition as unknown as PersistentVolume | undefined) ?? savedVolume(saved);
+  const className = getAttributesClassName(definition) ?? getAttributesClassName(pattern);
+  // Release 0.1.0 did not read the classes, and a run that it planned continues without them.
+  const classes = attributesClasses ?? { parameters: {} };
+  const attributes = seen.siblings && findVolumeAttributes(definition, pattern, classes);
   const made =
     snapshot === null
       ? null
@@ -57,13 +71,21 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
           old: ec2Volume,
           fastRestore: facts.fastZones?.includes(zone) ?? false,
           storageClass,
+          attributes,
+          attributesClass: getClassParameters(classes, className),
           claim: wantedClaim,
           requestBytes,
           capacityBytes: volume?.capacityBytes ?? quantityBytes(savedVolume(saved)?.spec.capacity?.storage),
         });
   const sizeGiB = made?.volume.sizeGiB ?? ec2Volume?.shape?.sizeGiB ?? 1;
-  const pattern = (volume?.definition as unknown as PersistentVolume | undefined) ?? savedVolume(saved);
-  const wanted = { name, namespace, claim: claimName, zone, sizeGiB };
+  const wanted = {
+    name,
+    namespace,
+    claim: claimName,
+    zone,
+    sizeGiB,
+    attributesClassName: getAttributesClassName(definition),
+  };
   const volumeObject =
     pattern === null ? newVolumeObject(wanted, wantedClaim, storageClass, driver) : planVolumeObject(pattern, wanted);
   const tooSmall = gibibytes(requestBytes ?? 0) > sizeGiB;
@@ -75,6 +97,7 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
     volumeObject,
     smallerRequest: tooSmall ? `${sizeGiB}Gi` : null,
     basis: made?.basis ?? null,
+    attributes: made === null ? undefined : attributes,
     warnings: made?.warnings ?? [],
   };
 }

@@ -21,6 +21,7 @@ import { assembleVolume } from './assemble-volume.ts';
 import { chooseSource } from './choose-source.ts';
 import { pvNamesOf } from './choose-volume.ts';
 import { chooseZone, zoneOfVolume } from './choose-zone.ts';
+import { describeHealth } from './impaired.ts';
 import { namesInTags } from './names-in-tags.ts';
 import { newestCondition } from './passed-over.ts';
 import type { FoundSource } from './source-choice.ts';
@@ -63,6 +64,7 @@ export function decideEbs(
     {
       cluster: input.cluster,
       clusterNames: namesInTags(admitted, facts),
+      awsClusterName: settings.awsClusterName,
       namespace,
       claimName: pvc,
       name,
@@ -74,7 +76,7 @@ export function decideEbs(
     },
     { ...facts, ec2Volume: own },
   );
-  const { source, volumeObject, smallerRequest } = assembled;
+  const { source, volumeObject, smallerRequest, attributes } = assembled;
   const keeps = standing === 'bound' || standing === 'never-bound';
   const work: EbsWork = {
     cluster: input.cluster,
@@ -96,6 +98,7 @@ export function decideEbs(
     oldVolume: oldVolumeOf(seen),
     volumeObject,
     source,
+    ...(attributes !== undefined && { attributes }),
     workloads: stop.workloads,
     save: definitionsToSave(facts),
     database: databaseOf(facts),
@@ -129,6 +132,7 @@ export function decideEbs(
         : force
           ? `the operator declared the data lost; ${loss.basis}, and is left as it is`
           : null,
+      own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
       ...assembled.warnings,
       ...unreadWarnings(facts),
     ],

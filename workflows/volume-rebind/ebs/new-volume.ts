@@ -2,6 +2,7 @@ import type { ClaimState, StorageClassState } from '../../../activities/claims/c
 import type { SnapshotCandidate, VolumeFacts } from '../../../activities/ec2/contract.ts';
 import { clusterTags, withoutCluster } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, autoModeDriver } from '../../../contracts/ebs-driver.ts';
+import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import { classTags, classWarnings, parameterOf } from '../../volumes/class-parameters.ts';
 import { wantedShape } from '../../volumes/volume-shape.ts';
 import type { DataSource } from '../work.ts';
@@ -10,6 +11,8 @@ export interface NewVolumeFacts {
   readonly cluster: string;
   /** What it is called in tags, the name for new ones first. */
   readonly clusterNames: readonly string[];
+  /** Its EKS name, if the inventory has it. */
+  readonly awsClusterName?: string | undefined;
   readonly namespace: string;
   readonly claimName: string;
   /** Name of the PersistentVolume that will stand for it. */
@@ -21,6 +24,9 @@ export interface NewVolumeFacts {
   /** What EC2 still says of the lost volume. */
   readonly old: VolumeFacts | null;
   readonly storageClass: StorageClassState | null;
+  readonly attributes?: VolumeAttributes | undefined;
+  /** The parameters of the PVC's VolumeAttributesClass. */
+  readonly attributesClass?: Readonly<Record<string, string>> | undefined;
   readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
   readonly requestBytes: number | null;
   readonly capacityBytes: number | null;
@@ -54,6 +60,7 @@ export function newVolume(facts: NewVolumeFacts): NewVolume {
       name: `${cluster}-${volumeName}`,
       tags: {
         ...classTags(storageClass, made),
+        ...classTags({ parameters: facts.attributesClass ?? {} }, made),
         // Of whichever cluster the snapshot is: the volume is of ours.
         ...withoutCluster(inherited),
         ...clusterTags(clusterNames[0] ?? cluster),
@@ -76,16 +83,16 @@ export function newVolume(facts: NewVolumeFacts): NewVolume {
 }
 
 /** Auto Mode attaches only volumes that carry the name of its cluster. */
-function tagOfDriver({ driver, cluster, clusterNames, old, snapshot }: NewVolumeFacts): {
+function tagOfDriver({ driver, cluster, clusterNames, awsClusterName, old, snapshot }: NewVolumeFacts): {
   readonly tags: Readonly<Record<string, string>>;
   readonly warnings: readonly string[];
 } {
   if (driver !== autoModeDriver) return { tags: {}, warnings: [] };
-  const known = old?.tags[autoModeClusterTag] ?? snapshot.tags[autoModeClusterTag];
+  const known = awsClusterName ?? old?.tags[autoModeClusterTag] ?? snapshot.tags[autoModeClusterTag];
   if (known !== undefined && clusterNames.includes(known))
     return { tags: { [autoModeClusterTag]: known }, warnings: [] };
   const warning =
     `EKS Auto Mode attaches only volumes whose tag ${autoModeClusterTag} names its cluster. Neither the old volume nor a ` +
-    `snapshot of it has one, so it becomes ${cluster}: correct it if EKS calls the cluster otherwise`;
+    `snapshot of it has one, so it becomes ${cluster}: set \`eks.name\` in the inventory if EKS has another name for the cluster`;
   return { tags: { [autoModeClusterTag]: cluster }, warnings: [warning] };
 }

@@ -1,4 +1,5 @@
 import type { VolumeFacts } from '../../../activities/ec2/contract.ts';
+import { listOwnNames } from '../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { dataTime, quiesceFailed, unrelatedVolume } from '../../../contracts/snapshot-maker.ts';
 import type { VolumeRebindInput } from '../contract.ts';
@@ -33,7 +34,8 @@ export function fromSnapshot(
   }
   const { snapshot, doubt, warning } = choice;
   // Without any object, and a snapshot that names no cluster, the tags of another cluster may be ours under another name.
-  const unsure = volume === null && !facts.cluster.claim?.volumeName && !snapshot.clusters.includes(input.cluster);
+  const isTagged = listOwnNames(input.cluster, admitted.settings).some((name) => snapshot.clusters.includes(name));
+  const unsure = volume === null && !facts.cluster.claim?.volumeName && !isTagged;
   // What another recovery made of the same snapshot has nothing more than the snapshot.
   const newer = others.filter(
     ({ createdAt, sourceSnapshotId }) =>

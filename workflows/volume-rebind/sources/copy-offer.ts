@@ -1,5 +1,6 @@
 /** The plan by the copy that Velero or Kasten K10 holds of the claim. Pure. */
 import type { ClaimCopy } from '../../../activities/staging/contract.ts';
+import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
 import { fieldsOf } from '../../../contracts/plain-objects.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
@@ -74,9 +75,15 @@ export function copyOffer(
   if (zones.length === 0 && seen.zones.length > 0) return refuse('no-schedulable-zone', 'no node takes its pods');
 
   const { workloads } = stop;
+  const volumeAttributesClassName = getAttributesClassName(found.definition);
   const staging = {
     ...{ claim: pvc, from, zones, like: workloads[0]?.workload ?? null },
-    volume: { storage, accessModes, ...(storageClassName !== undefined && { storageClassName }) },
+    volume: {
+      storage,
+      accessModes,
+      ...(storageClassName !== undefined && { storageClassName }),
+      ...(volumeAttributesClassName !== undefined && { volumeAttributesClassName }),
+    },
   };
   const work: CopyWork = {
     ...{ cluster, region: settings.region, bucket: settings.artefactBucket, namespace, claim: pvc, claimUid: null },
