@@ -1,6 +1,7 @@
 import type { KubernetesClusters } from '../kubernetes/port.ts';
 import { activityPace, type Pace } from '../pace.ts';
 import { holdWorkload, releaseWorkload } from '../workloads/hold-workload.ts';
+import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
 import type { ClaimActivities } from './contract.ts';
 import { dryRunChanges } from './dry-run.ts';
 import { readClaimFacts } from './read-claim-facts.ts';
@@ -38,6 +39,18 @@ export function createClaimActivities({ clusters, pace = activityPace }: ClaimDe
 
     /** Safe to retry: who does not hold changes nothing. */
     releaseWorkload: async (input) => releaseWorkload(open(input), input, pace),
+
+    /** Safe to retry, as `holdWorkload`. @throws RekindleError `hold-reverted` */
+    pauseReconcilers: async (input) => pauseReconcilers(open(input), input, pace),
+
+    /** Safe to retry: reads only. */
+    findRevertedPauses: async (input) => {
+      const resumed = await findResumed(open(input), input.reconcilers, pace.signal());
+      return describeResumed(resumed.filter(({ isExpected }) => !isExpected)) || null;
+    },
+
+    /** Safe to retry, as `releaseWorkload`. */
+    resumeReconcilers: async (input) => resumeReconcilers(open(input), input, pace),
 
     /** Safe to retry: reads only. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
     waitWorkloadQuiet: async (input) => waitWorkloadQuiet(open(input), input, pace),

@@ -8,8 +8,11 @@ import type {
   Consumer,
   HeldWorkload,
   HoldWorkloadInput,
+  PauseInput,
   Reconciler,
   ReleasedWorkload,
+  ReleaseWorkloadInput,
+  ResumedReconcilers,
   WorkloadRef,
 } from '../workloads/contract.ts';
 
@@ -105,7 +108,12 @@ export interface ClaimActivities {
   /** What the API server says to the changes that a plan would make, and to those of its undos. */
   dryRunChanges(input: DryRunInput): Promise<DryRunOutcome>;
   holdWorkload(input: HoldWorkloadInput): Promise<HeldWorkload>;
-  releaseWorkload(input: HoldWorkloadInput): Promise<ReleasedWorkload>;
+  releaseWorkload(input: ReleaseWorkloadInput): Promise<ReleasedWorkload>;
+  /** Returns those that exist. */
+  pauseReconcilers(input: PauseInput): Promise<readonly string[]>;
+  /** Which of them are no longer paused, and by which field manager; null if all are paused. */
+  findRevertedPauses(input: PauseInput): Promise<string | null>;
+  resumeReconcilers(input: PauseInput): Promise<ResumedReconcilers>;
   waitWorkloadQuiet(input: WaitQuietInput): Promise<string>;
   retainVolume(input: RetainVolumeInput): Promise<{ readonly former: string }>;
   restoreReclaimPolicy(input: RestoreReclaimPolicyInput): Promise<string>;

@@ -30,6 +30,7 @@ const pod = z.exactOptional(z.strictObject({ name: objectName, overridesBudget: 
 const heldPod = z.exactOptional(objectName);
 const held = { workload: z.object(workload), reconcilers, pod } as const;
 const holdWorkload = z.strictObject({ ...ofCluster, ...identity, ...held });
+const pause = z.strictObject({ ...ofCluster, ...identity, reconcilers });
 const retainVolume = z.strictObject({ ...ofCluster, ...identity, name: objectName, uid: text });
 const swapVolume = z.strictObject({
   ...ofCluster,
@@ -78,7 +79,10 @@ export const claimInputs = inputsOf<ClaimActivities>()({
     restoreVolume: restoreVolume.nullable(),
   }),
   holdWorkload,
-  releaseWorkload: holdWorkload,
+  releaseWorkload: holdWorkload.extend({ unlessReverted: z.exactOptional(z.literal(true)) }),
+  pauseReconcilers: pause,
+  findRevertedPauses: pause,
+  resumeReconcilers: pause,
   waitWorkloadQuiet: z.strictObject({
     ...ofClaim,
     volumeName: objectName.nullable(),

@@ -48,7 +48,7 @@ export async function readClaimFacts(
   ]);
   const claim = claims.find(({ metadata }) => metadata.name === name) ?? null;
   const volume = volumeOf(claim, namespace, name, volumes);
-  const consumers = consumersOf(name, contents);
+  const consumers = consumersOf(name, { ...contents, claim });
   const className = claim?.spec.storageClassName ?? volume?.spec.storageClassName ?? templateClass(consumers);
   const storageClass =
     classes.find(({ metadata }) => metadata.name === className) ??

@@ -32,19 +32,25 @@ export async function readNamespaceContents(
     const controllers = await each(podControllers);
     return { pods, workloads: [...controllers, ...(await each(topControllers))] };
   };
-  const [workloads, autoscalers, scaledObjects, applications, kustomizations, helmReleases, budgets] =
+  const [workloads, autoscalers, scaledObjects, applications, applicationSets, kustomizations, helmReleases, budgets] =
     await Promise.all([
       bottomUp(),
       inNamespace(kinds.autoscaler),
       inNamespace(kinds.scaledObject),
       port.list(kinds.argoApplication, {}, signal),
+      // The plan names an ApplicationSet that it cannot pause.
+      port.list(kinds.argoApplicationSet, {}, signal).catch(ignoreForbidden),
       port.list(kinds.fluxKustomization, {}, signal),
       port.list(kinds.fluxHelmRelease, {}, signal),
-      // The role of release 0.1.0 may not list budgets. The API server still enforces them on eviction.
-      inNamespace(kinds.disruptionBudget).catch((error: unknown) => {
-        if (error instanceof RekindleError && error.code === 'forbidden') return [];
-        throw error;
-      }),
+      // The API server still enforces them on eviction.
+      inNamespace(kinds.disruptionBudget).catch(ignoreForbidden),
     ]);
-  return { ...workloads, autoscalers, scaledObjects, applications, kustomizations, helmReleases, budgets };
+  const gitOps = { applications, applicationSets, kustomizations, helmReleases };
+  return { ...workloads, ...gitOps, autoscalers, scaledObjects, budgets };
+}
+
+/** For kinds that the role of release 0.1.0 may not list. */
+function ignoreForbidden(error: unknown): never[] {
+  if (error instanceof RekindleError && error.code === 'forbidden') return [];
+  throw error;
 }

@@ -51,6 +51,7 @@ export const kinds = {
   definition: kind('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'customresourcedefinitions', 'cluster'),
   scaledObject: kind('keda.sh/v1alpha1', 'ScaledObject', 'scaledobjects'),
   argoApplication: kind('argoproj.io/v1alpha1', 'Application', 'applications'),
+  argoApplicationSet: kind('argoproj.io/v1alpha1', 'ApplicationSet', 'applicationsets'),
   fluxKustomization: kind('kustomize.toolkit.fluxcd.io/v1', 'Kustomization', 'kustomizations'),
   fluxHelmRelease: kind('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'helmreleases'),
 } as const satisfies Record<string, Kind>;

@@ -3,6 +3,7 @@ import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Code } from '../../errors/codes.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
 import type { BackupStore, BackupSummary, KopiaCopy, RestoreSummary, VeleroPlace } from '../velero/contract.ts';
+import type { Reconciler } from '../workloads/contract.ts';
 import type { ClaimData, ClaimDataCheck, ClaimDataOptions, ClaimDataSurvey } from './claim-data/contract.ts';
 import type { LabelSelector } from './objects/label-selector.ts';
 
@@ -280,6 +281,16 @@ export interface NodePortFindings {
   readonly taken: readonly string[];
 }
 
+/** The GitOps controllers that manage the objects or namespaces of a restore. */
+export interface GitOpsSurvey {
+  /** Those to pause, in that order. */
+  readonly reconcilers: readonly Reconciler[];
+  /** Those that cannot be paused, each with the reason; at most 20. */
+  readonly unpaused: readonly string[];
+  /** Those that saved objects name and that are not in this cluster; at most 20. */
+  readonly externalManagers: readonly string[];
+}
+
 /** Everything of a restore that can be known before it: bounded in size, with the objects themselves in `list`. */
 export interface RestoreSurvey {
   readonly backup: BackupSummary;
@@ -340,6 +351,8 @@ export interface RestoreSurvey {
   /** Only if the plan changes nothing: controllers that lack the pods which the backup shows. */
   readonly missingPods?: { readonly missing: readonly string[]; readonly next: string };
   readonly sideEffects?: SideEffects;
+  /** Absent if no GitOps controller is involved. */
+  readonly gitOps?: GitOpsSurvey;
   /** Modifiers that keep single objects out of Velero's Restores; absent if none are needed. */
   readonly veleroExclusions?: readonly ModifierRule[];
 }

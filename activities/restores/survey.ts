@@ -12,6 +12,7 @@ import { listCreateOnlyResources } from './objects/against-live.ts';
 import { isCustomResource } from './objects/api-groups.ts';
 import { lostDefinitions } from './objects/definitions.ts';
 import { listExpectations } from './objects/expectations.ts';
+import { surveyGitOps } from './objects/gitops.ts';
 import { findDependents, isHeldBack, isHeldBackInCopy, summarizeHeldBack } from './objects/held-back.ts';
 import { parseSelector } from './objects/label-selector.ts';
 import { passedOver } from './objects/left-alone.ts';
@@ -148,7 +149,9 @@ export async function planSaved(
     return isVeleroKind && one !== undefined && passedOver(one) === null;
   });
   const createOnlyResources = listCreateOnlyResources(objects, input).filter((one) => !excludedResources.includes(one));
+  const gitOps = await surveyGitOps({ cluster, live, savedOf }, objects, input.existing);
   const survey: RestoreSurvey = {
+    ...(gitOps !== undefined && { gitOps }),
     ...(heldBack !== undefined && { heldBack: { ...heldBack, ...(!input.holdBack && { isCopy: true }) } }),
     ...(expectations.length > 0 && {
       expectations: await storeList(regions, input.lists, input, 'expected', expectations),

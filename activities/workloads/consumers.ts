@@ -6,7 +6,7 @@ import type { OwnerReference } from '../kubernetes/port.ts';
 import type { Consumer, HoldMeans, PodUse } from './contract.ts';
 import { type HoldRecord, holdRecordOf } from './hold-record.ts';
 import { type DisruptionBudget, findBlockingBudgets, findMember } from './members.ts';
-import { findManagedApplications, idleAutoscalersOf, reconcilersOf, type Watchers } from './reconcilers.ts';
+import { findWorkloadChain, idleAutoscalersOf, type Watchers } from './reconcilers.ts';
 import { claimFromTemplate, podUsesClaim, workloadUsesClaim } from './workload-reference.ts';
 
 /** What a namespace holds that may use a claim. */
@@ -70,7 +70,7 @@ function consumer(
   const member = findMember(workload, claim, contents.pods);
   const podHolders = pods.flatMap((pod) => recordOf(pod)?.holders ?? []).map(({ workflowId }) => workflowId);
   const blockingBudgets = findBlockingBudgets(pods, contents.budgets ?? []);
-  const managedApplications = findManagedApplications(workload, contents);
+  const { reconcilers, managedApplications, externalManagers } = findWorkloadChain(workload, contents);
   return {
     kind: object.kind ?? '',
     namespace,
@@ -79,7 +79,7 @@ function consumer(
     object,
     means: meansOf(object, foreign),
     replicas: typeof replicas === 'number' ? replicas : null,
-    reconcilers: reconcilersOf(workload, contents),
+    reconcilers,
     idleAutoscalers: idleAutoscalersOf(workload, contents),
     retentionWhenScaled: workload.spec.persistentVolumeClaimRetentionPolicy?.whenScaled ?? null,
     heldBy: record?.holders.map(({ workflowId }) => workflowId) ?? [],
@@ -88,6 +88,7 @@ function consumer(
     ...(member !== null && { member: { ...member, heldBy: podHolders } }),
     ...(blockingBudgets.length > 0 && { blockingBudgets }),
     ...(managedApplications.length > 0 && { managedApplications }),
+    ...(externalManagers.length > 0 && { externalManagers }),
   };
 }
 

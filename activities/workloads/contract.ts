@@ -6,6 +6,7 @@ export const reconcilerKinds = [
   'HorizontalPodAutoscaler',
   'ScaledObject',
   'Application',
+  'ApplicationSet',
   'Kustomization',
   'HelmRelease',
 ] as const;
@@ -54,6 +55,8 @@ export interface Consumer extends WorkloadRef {
   /** PodDisruptionBudgets that do not allow stopping the pods that use the PVC. */
   readonly blockingBudgets?: readonly string[];
   readonly managedApplications?: readonly ManagedApplication[];
+  /** GitOps objects that its metadata names and that are not in this cluster: `Argo CD Application shop`. */
+  readonly externalManagers?: readonly string[];
 }
 
 export interface Member {
@@ -68,7 +71,7 @@ export interface Member {
   readonly refusal?: string;
 }
 
-/** An Argo CD Application whose owner reverts a pause. */
+/** An Argo CD Application whose owner cannot be paused, and reverts a pause of the Application. */
 export interface ManagedApplication {
   /** `namespace/name` */
   readonly application: string;
@@ -100,6 +103,24 @@ export interface HoldWorkloadInput extends RecoveryIdentity {
   readonly pod?: PodHold;
 }
 
+export interface ReleaseWorkloadInput extends HoldWorkloadInput {
+  /** Release nothing if the stop or a pause was reverted, and return the cause. */
+  readonly unlessReverted?: true;
+}
+
+export interface PauseInput extends RecoveryIdentity {
+  readonly cluster: string;
+  /** In the order of pausing. */
+  readonly reconcilers: readonly Reconciler[];
+}
+
+export interface ResumedReconcilers {
+  /** One line for each. */
+  readonly states: readonly string[];
+  /** Recoveries that keep one of them paused. */
+  readonly otherHolders: readonly RecoveryIdentity[];
+}
+
 export interface HeldWorkload {
   /** The pod to stop does not exist, so nothing keeps the controller from creating it. */
   readonly isPodAbsent?: true;
@@ -112,9 +133,12 @@ export interface HeldWorkload {
 }
 
 export interface ReleasedWorkload {
+  /** With `unlessReverted`: what was reverted, and by which field manager. */
+  readonly reverted?: string;
   readonly restored: boolean;
   /** Workflow ids of recoveries that keep the workload from starting. */
   readonly stillHeldBy: readonly string[];
+  /** Of the workload and of its reconcilers. */
   readonly otherHolders: readonly RecoveryIdentity[];
   readonly summary: string;
 }

@@ -1,4 +1,5 @@
 import { marks } from '../../contracts/marks.ts';
+import { fieldsOf } from '../../contracts/plain-objects.ts';
 import { type Kind, kinds } from '../kubernetes/kinds.ts';
 import { mergePatches } from '../kubernetes/merge-patches.ts';
 import type { Workload } from '../kubernetes/objects.ts';
@@ -17,7 +18,9 @@ export interface HoldMethod {
   prepare(object: KubernetesObject): MergePatch | null;
   /** Whether `before` says that there was something to prepare: then its controller must have seen it. */
   prepared(before: Before): boolean;
-  readonly hold: MergePatch;
+  hold(object: KubernetesObject): MergePatch;
+  /** The field that `hold` sets, to look up its field manager. */
+  readonly field: readonly string[];
   /** Whether the hold is in effect as far as the object's own fields show. */
   holds(object: KubernetesObject): boolean;
   putBack(before: Before, object: KubernetesObject): MergePatch;
@@ -30,7 +33,8 @@ const scaled = (kind: Kind): HoldMethod => ({
   kind,
   capture: (object) => ({ replicas: (object as Workload).spec.replicas ?? 1 }),
   ...unprepared,
-  hold: { spec: { replicas: 0 } },
+  hold: () => ({ spec: { replicas: 0 } }),
+  field: ['spec', 'replicas'],
   holds: (object) => (object as Workload).spec.replicas === 0,
   putBack: ({ replicas }, object) => ((object as Workload).spec.replicas === 0 ? { spec: { replicas } } : {}),
 });
@@ -64,20 +68,38 @@ const suspended = (kind: Kind): HoldMethod => ({
   kind,
   capture: (object) => ({ suspend: (object as Workload).spec.suspend ?? null }),
   ...unprepared,
-  hold: { spec: { suspend: true } },
+  hold: () => ({ spec: { suspend: true } }),
+  field: ['spec', 'suspend'],
   holds: (object) => (object as Workload).spec.suspend === true,
   putBack: ({ suspend = null }, object) => ((object as Workload).spec.suspend === true ? { spec: { suspend } } : {}),
 });
 
 const kedaPaused = 'autoscaling.keda.sh/paused';
 
+/** KEDA scales the workload to this number whenever it handles a pause. */
+const kedaReplicas = 'autoscaling.keda.sh/paused-replicas';
+
 const scaledObject: HoldMethod = {
   kind: kinds.scaledObject,
-  capture: ({ metadata }) => ({ paused: metadata.annotations?.[kedaPaused] ?? null }),
+  capture: ({ metadata: { annotations = {} } }) => ({
+    paused: annotations[kedaPaused] ?? null,
+    ...(kedaReplicas in annotations && { pausedReplicas: annotations[kedaReplicas] ?? null }),
+  }),
   ...unprepared,
-  hold: { metadata: { annotations: { [kedaPaused]: 'true' } } },
-  holds: ({ metadata }) => metadata.annotations?.[kedaPaused] === 'true',
-  putBack: ({ paused = null }) => ({ metadata: { annotations: { [kedaPaused]: paused } } }),
+  hold: ({ metadata: { annotations = {} } }) => ({
+    metadata: { annotations: { [kedaPaused]: 'true', ...(kedaReplicas in annotations && { [kedaReplicas]: '0' }) } },
+  }),
+  field: ['metadata', 'annotations', kedaPaused],
+  holds: ({ metadata: { annotations = {} } }) =>
+    annotations[kedaPaused] === 'true' && (annotations[kedaReplicas] ?? '0') === '0',
+  putBack: ({ paused = null, pausedReplicas = null }, { metadata: { annotations = {} } }) => ({
+    metadata: {
+      annotations: {
+        ...(annotations[kedaPaused] === 'true' && { [kedaPaused]: paused }),
+        ...(pausedReplicas !== null && annotations[kedaReplicas] === '0' && { [kedaReplicas]: pausedReplicas }),
+      },
+    },
+  }),
 };
 
 interface Autoscaler extends KubernetesObject {
@@ -90,23 +112,79 @@ const autoscaler: HoldMethod = {
   // The whole behaviour, because the API server fills in its defaults as soon as a part of it is set.
   capture: (object) => ({ behavior: (object as Autoscaler).spec.behavior ?? null }),
   ...unprepared,
-  hold: { spec: { behavior: { scaleUp: { selectPolicy: 'Disabled' } } } },
+  hold: () => ({ spec: { behavior: { scaleUp: { selectPolicy: 'Disabled' } } } }),
+  field: ['spec', 'behavior'],
   holds: (object) => (object as Autoscaler).spec.behavior?.scaleUp?.selectPolicy === 'Disabled',
   putBack: ({ behavior = null }) => ({ spec: { behavior } }),
 };
 
-interface ArgoApplication extends KubernetesObject {
-  readonly spec: { readonly syncPolicy?: { readonly automated?: object } };
+function getAutomatedSync({ spec }: KubernetesObject): { readonly enabled?: boolean } | null {
+  return fieldsOf(fieldsOf(spec).syncPolicy).automated ?? null;
 }
 
 const argoApplication: HoldMethod = {
   kind: kinds.argoApplication,
-  capture: (object) => ({ automated: (object as ArgoApplication).spec.syncPolicy?.automated ?? null }),
+  capture: (object) => ({ automated: getAutomatedSync(object) }),
   ...unprepared,
-  hold: { spec: { syncPolicy: { automated: null } } },
-  holds: (object) => (object as ArgoApplication).spec.syncPolicy?.automated === undefined,
+  hold: () => ({ spec: { syncPolicy: { automated: null } } }),
+  field: ['spec', 'syncPolicy', 'automated'],
+  holds: (object) => getAutomatedSync(object) === null || getAutomatedSync(object)?.enabled === false,
   putBack: ({ automated = null }, object) =>
-    argoApplication.holds(object) ? { spec: { syncPolicy: { automated } } } : {},
+    automated !== null && getAutomatedSync(object) === null ? { spec: { syncPolicy: { automated } } } : {},
+};
+
+interface ApplicationSetSpec {
+  readonly ignoreApplicationDifferences?: readonly object[];
+  readonly preservedFields?: { readonly annotations?: readonly string[]; readonly labels?: readonly string[] };
+}
+
+const ignoreAutomatedSync = { jsonPointers: ['/spec/syncPolicy/automated'] };
+const isIgnoreRule = (rule: object) => JSON.stringify(rule) === JSON.stringify(ignoreAutomatedSync);
+
+function readApplicationSet({ spec }: KubernetesObject) {
+  const { ignoreApplicationDifferences: rules = [], preservedFields = {} } = fieldsOf(spec) as ApplicationSetSpec;
+  const { annotations = [] } = preservedFields;
+  const [hasRule, preservesRecord] = [rules.some(isIgnoreRule), annotations.includes(marks.hold)];
+  return { rules, preservedFields, annotations, hasRule, preservesRecord };
+}
+
+/**
+ * An ApplicationSet cannot be suspended, and its controller overwrites the spec and the annotations of its Applications. The pause exempts their
+ * automated sync and the hold record from that. `applicationsSync: create-only` would work only if the controller allowed policy overrides.
+ */
+const argoApplicationSet: HoldMethod = {
+  kind: kinds.argoApplicationSet,
+  capture: (object) => {
+    const { hasRule, preservesRecord } = readApplicationSet(object);
+    return { hasRule, preservesRecord };
+  },
+  ...unprepared,
+  hold: (object) => {
+    const { rules, annotations, hasRule, preservesRecord } = readApplicationSet(object);
+    return {
+      spec: {
+        ...(!hasRule && { ignoreApplicationDifferences: [...rules, ignoreAutomatedSync] }),
+        ...(!preservesRecord && { preservedFields: { annotations: [...annotations, marks.hold] } }),
+      },
+    };
+  },
+  field: ['spec', 'ignoreApplicationDifferences'],
+  holds: (object) => {
+    const { hasRule, preservesRecord } = readApplicationSet(object);
+    return hasRule && preservesRecord;
+  },
+  putBack: (before, object) => {
+    const { rules, preservedFields, annotations } = readApplicationSet(object);
+    const orNull = <T>(list: readonly T[]) => (list.length === 0 ? null : list);
+    const others = orNull(annotations.filter((key) => key !== marks.hold));
+    const isEmpty = others === null && preservedFields.labels === undefined;
+    return {
+      spec: {
+        ...(!before.hasRule && { ignoreApplicationDifferences: orNull(rules.filter((rule) => !isIgnoreRule(rule))) }),
+        ...(!before.preservesRecord && { preservedFields: isEmpty ? null : { annotations: others } }),
+      },
+    };
+  },
 };
 
 const hasFinalizer = ({ metadata }: KubernetesObject) => metadata.finalizers?.includes(marks.hold) ?? false;
@@ -118,7 +196,8 @@ const pod: HoldMethod = {
   prepare: (object) =>
     hasFinalizer(object) ? null : { metadata: { finalizers: [...(object.metadata.finalizers ?? []), marks.hold] } },
   prepared: () => false,
-  hold: {},
+  hold: () => ({}),
+  field: ['metadata', 'finalizers'],
   holds: hasFinalizer,
   putBack: (_before, { metadata }) => ({
     metadata: { finalizers: (metadata.finalizers ?? []).filter((finalizer) => finalizer !== marks.hold) },
@@ -136,6 +215,7 @@ const methods: Readonly<Record<string, HoldMethod>> = {
     HorizontalPodAutoscaler: autoscaler,
     ScaledObject: scaledObject,
     Application: argoApplication,
+    ApplicationSet: argoApplicationSet,
     Kustomization: suspended(kinds.fluxKustomization),
     HelmRelease: suspended(kinds.fluxHelmRelease),
   } satisfies Record<ReconcilerKind, HoldMethod>),

@@ -55,7 +55,7 @@ export async function holdObject(
         continue;
       }
       if (!method.holds(object) && method.prepared(record.before)) await observed(port, ref, object, pace);
-      if (!method.holds(object)) await write(port, ref, object, mergePatches(recordPatch(record), method.hold));
+      if (!method.holds(object)) await write(port, ref, object, mergePatches(recordPatch(record), method.hold(object)));
       else if (record !== known) await write(port, ref, object, recordPatch(record));
       return record;
     } catch (error) {
@@ -69,7 +69,7 @@ export function holdPatch(ref: HeldObjectRef, object: KubernetesObject, holder: 
   const method = holdMethodOf(ref.kind);
   const known = holdRecordOf(object);
   const record = withHolder(known, holder, known?.before ?? method.capture(object));
-  return mergePatches(mergePatches(recordPatch(record), method.prepare(object) ?? {}), method.hold);
+  return mergePatches(mergePatches(recordPatch(record), method.prepare(object) ?? {}), method.hold(object));
 }
 
 export interface Released {

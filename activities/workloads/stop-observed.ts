@@ -1,17 +1,17 @@
-import { fieldsOf, objectsOf } from '../../contracts/plain-objects.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/kinds.ts';
 import type { Workload } from '../kubernetes/objects.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
+import type { KubernetesPort } from '../kubernetes/port.ts';
 import { controllerOf } from '../nodes/pods-of-nodes.ts';
 import type { Reconciler, WorkloadRef } from './contract.ts';
 import { holdMethodOf } from './hold-methods.ts';
+import { describeObject, describeResumed, describeWriter, findResumed } from './pause-reconcilers.ts';
 
 /**
  * What is left to wait for until no controller makes a further pod of the workload, or null. A controller that has not yet seen that
  * its workload was stopped may still create pods from the old spec; `status.observedGeneration` shows whether it has. A CronJob's controller reports
  * nothing of the kind: for one, the pods are all that can be looked at.
- * @throws RekindleError `hold-reverted` if the workload was scaled up or resumed
+ * @throws RekindleError `hold-reverted` if the workload was scaled up, or it or a reconciler was resumed
  */
 export async function missingStop(
   port: KubernetesPort,
@@ -20,11 +20,8 @@ export async function missingStop(
 ): Promise<string | null> {
   const workload = await port.read<Workload>(holdMethodOf(kind).kind, { namespace, name }, signal);
   if (workload === null) return null;
-  if (!holdMethodOf(kind).holds(workload)) {
-    const change = kind === 'CronJob' ? 'resumed' : `scaled back up to ${workload.spec.replicas}`;
-    const reverted = `${kind} ${namespace}/${name} was ${change} by ${describeWriter(workload, kind === 'CronJob' ? 'suspend' : 'replicas')}`;
-    throw new RekindleError('hold-reverted', [reverted, ...(await findResumed(port, reconcilers, signal))].join('; '));
-  }
+  const reverted = await findReverted(port, { kind, namespace, name }, workload, reconcilers, signal);
+  if (reverted !== null) throw new RekindleError('hold-reverted', reverted);
   if (kind === 'CronJob') return null;
   if (!isObserved(workload))
     return `the controller of ${kind} ${namespace}/${name} has not seen yet that it was stopped`;
@@ -36,30 +33,20 @@ export async function missingStop(
   return late === undefined ? null : `ReplicaSet ${namespace}/${late.metadata.name} is not stopped yet`;
 }
 
-/** The API server records in `managedFields` which client last changed a field. */
-function describeWriter({ metadata }: KubernetesObject, specField: string): string {
-  const managers = objectsOf(metadata.managedFields)
-    .filter(({ fieldsV1 }) => `f:${specField}` in fieldsOf(fieldsOf(fieldsV1)['f:spec']))
-    .map(({ manager }) => JSON.stringify(manager));
-  return managers.length === 0 ? 'an unknown client' : `field manager ${[...new Set(managers)].join(' or ')}`;
-}
-
-/** One sentence for each reconciler that is no longer paused. */
-async function findResumed(
+/** Who has restarted the stopped workload or resumed one of its reconcilers; null if all are as they were left. */
+export async function findReverted(
   port: KubernetesPort,
+  ref: Omit<WorkloadRef, 'uid'>,
+  workload: Workload,
   reconcilers: readonly Reconciler[],
   signal: AbortSignal,
-): Promise<string[]> {
-  const resumed: string[] = [];
-  for (const { kind, namespace, name } of reconcilers) {
-    const method = holdMethodOf(kind);
-    const object = await port.read(method.kind, { namespace, name }, signal);
-    if (object === null || method.holds(object)) continue;
-    const owner = object.metadata.ownerReferences?.[0];
-    const owned = owner === undefined ? '' : ` (it is owned by ${owner.kind} ${owner.name})`;
-    resumed.push(`${kind} ${namespace}/${name} is no longer paused${owned}`);
-  }
-  return resumed;
+): Promise<string | null> {
+  const { holds, field } = holdMethodOf(ref.kind);
+  const resumed = await findResumed(port, reconcilers, signal);
+  if (holds(workload)) return describeResumed(resumed.filter(({ isExpected }) => !isExpected)) || null;
+  const change = ref.kind === 'CronJob' ? 'resumed' : `scaled back up to ${workload.spec.replicas}`;
+  const restarted = `${describeObject(ref)} was ${change} by ${describeWriter(workload, field) ?? 'an unknown client'}`;
+  return resumed.length === 0 ? restarted : `${restarted}; ${describeResumed(resumed)}`;
 }
 
 /** Whether the object's controller has seen it as it is now. Pure. */

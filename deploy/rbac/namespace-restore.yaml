@@ -19,6 +19,16 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get]
+  # GitOps controllers are paused during the restore. Without these rules the plan warns that they keep running.
+  - apiGroups: [argoproj.io]
+    resources: [applications, applicationsets]
+    verbs: [get, patch]
+  - apiGroups: [kustomize.toolkit.fluxcd.io]
+    resources: [kustomizations]
+    verbs: [get, patch]
+  - apiGroups: [helm.toolkit.fluxcd.io]
+    resources: [helmreleases]
+    verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

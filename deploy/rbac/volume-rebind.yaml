@@ -56,7 +56,7 @@ rules:
     resources: [scaledobjects]
     verbs: [get, list, patch]
   - apiGroups: [argoproj.io]
-    resources: [applications]
+    resources: [applications, applicationsets]
     verbs: [get, list, patch]
   - apiGroups: [kustomize.toolkit.fluxcd.io]
     resources: [kustomizations]

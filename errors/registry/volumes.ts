@@ -53,7 +53,7 @@ export const volumeCodes = {
   'definition-unknown': refusal('Create the claim and its PersistentVolume by hand, or restore them from a backup.'),
   'workload-not-quiet': transient('Something still uses the claim; the wait is repeated until it is gone.'),
   'hold-reverted': permanent(
-    'Pause the controller that the message names, then decide `retry`: the workload is stopped again.',
+    'Pause the controller that the message names, then decide `retry`: the pause and the scale-down are repeated.',
   ),
   'workload-not-ready': transient('The workload is not ready yet; the wait is repeated.'),
   'volume-creation-failed': permanent(

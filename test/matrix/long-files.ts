@@ -24,6 +24,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/lifecycle/repair.sandbox.test.ts': 'test/sandbox/lifecycle/temporary.sandbox.test.ts',
   'test/sandbox/matrix/velero-sample.velero.test.ts': 'test/sandbox/matrix/sample.sandbox.test.ts',
   'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/namespace-restore',
+  'test/sandbox/namespace-restore/gitops.velero.test.ts': 'test/workflow/namespace-restore/verified.workflow.test.ts',
   'test/sandbox/namespace-restore/gone-velero.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',
   'test/sandbox/namespace-restore/gzip-bomb.faults.test.ts': 'test/unit/restores/tarball.unit.test.ts',
   'test/sandbox/namespace-restore/lost-kinds.velero.test.ts': 'test/unit/restores/planned-from-backup.unit.test.ts',

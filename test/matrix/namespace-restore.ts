@@ -17,6 +17,7 @@ import {
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { restoredDirectly } from './situations/direct-restore.ts';
 import { fileSituations } from './situations/file-restore.ts';
+import { underGitOps } from './situations/gitops-restore.ts';
 import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
 import { retainedVolume } from './situations/retained-volume.ts';
 
@@ -170,6 +171,8 @@ const situations = {
     cancelledIn: 'watchRestore',
   }),
   'retained-volume': retainedVolume,
+  gitops: underGitOps(),
+  'gitops-cancelled': underGitOps('applyObjects'),
   directly: restoredDirectly({ end: 'recovered' }),
   // Once everything is there, all of it is taken back.
   'cancelled-directly': restoredDirectly({ end: 'cancelled', cancelledIn: 'linkOwners' }),
@@ -219,6 +222,12 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     reserveVolumes: [{ situation: 'retained-volume', writes: ['PATCH .*/persistentvolumes/'] }],
     linkOwners: [{ situation: 'directly', writes: ['PATCH .*/secrets/'] }],
     takeBackCreated: [{ situation: 'cancelled-directly', writes: ['DELETE .*/services/', 'DELETE .*/secrets/'] }],
+    pauseReconcilers: [{ situation: 'gitops', writes: ['PATCH .*/applicationsets/'] }],
+    findRevertedPauses: [{ situation: 'gitops', points: ['effect'] }],
+    resumeReconcilers: [
+      { situation: 'gitops', writes: ['PATCH .*/applicationsets/'] },
+      { situation: 'gitops-cancelled', points: ['effect'] },
+    ],
     saveReplaced: immutable,
     removeReplaced: immutable,
     settleRestores: [{ situation: 'cancelled' }],

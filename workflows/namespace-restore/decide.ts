@@ -10,6 +10,7 @@ import { draftOf, extendDraft } from './draft.ts';
 import type { RestoreFacts } from './facts.ts';
 import { adviseAllowing, describeHeldBack } from './held-back.ts';
 import { listIgnoredOptions } from './ignored-options.ts';
+import { listGitOpsWarnings } from './pause-gitops.ts';
 import { shareWaves } from './share-waves.ts';
 import { volumesToMake } from './volumes-to-make.ts';
 import { apartFromVolumes, definitionsFirst, planWaves, separateClusterScoped } from './waves.ts';
@@ -115,6 +116,7 @@ export function decide(
     ...(survey.files !== undefined && { files: survey.files }),
     recreated: counts.recreate,
     webhooks: survey.webhooks,
+    ...(survey.gitOps?.reconcilers.length && { reconcilers: survey.gitOps.reconcilers }),
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),
     ...(survey.content !== undefined && { content: survey.content }),
     claimsWithData: survey.claimsWithData,
@@ -132,6 +134,7 @@ export function decide(
     draft: extendDraft(draftOf(work, survey, facts, now), claimPlan.approvalReasons, [
       ...mismatchedClaims.map(describeMismatch),
       ...claimPlan.warnings,
+      ...listGitOpsWarnings(survey),
       ...listIgnoredOptions(input, survey, work),
     ]),
   };

@@ -37,6 +37,7 @@ export function identifyVeleroRestore(
     ...identity,
     ...identifyMismatches(work),
     ...(survey?.claimData?.doubts.length && { volumeDoubts: survey.claimData.doubts.length }),
+    ...(survey?.gitOps && { unpausedGitOps: [survey.gitOps.unpaused.length, survey.gitOps.externalManagers] }),
     list: identifyObjects(work, survey),
     webhooks: work.webhooks.map(({ why: _why, ...webhook }) => webhook),
     backupErrors: work.backupErrors.length,

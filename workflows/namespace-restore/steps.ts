@@ -18,6 +18,7 @@ import { listClaimDataSteps } from './claim-data/steps.ts';
 import { applyStep, listed, ownersStep } from './direct-steps.ts';
 import { locateList } from './list-location.ts';
 import { volumesStep } from './make-volumes.ts';
+import { withGitOpsPaused } from './pause-gitops.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
 import { runRestore } from './run-restore.ts';
 import { verifyFileSteps } from './verify-files.ts';
@@ -29,6 +30,14 @@ export function steps(work: RestoreWork, memory: RestoreMemory, context: Scenari
     ...verifyFileSteps(work, context),
     ...(work.webhooks.length > 0 ? [holdStep(work, context)] : []),
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
+    ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched)),
+    judgeStep(work, memory, context),
+    ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
+  ];
+}
+
+function listWritingSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  return [
     ...listClaimDataSteps(work, memory, context),
     ...(work.recreated > 0 ? replaceSteps(work, memory, context) : []),
     ...work.waves.map((wave, index) => restoreStep(work, memory, context, index, wave)),
@@ -36,8 +45,6 @@ export function steps(work: RestoreWork, memory: RestoreMemory, context: Scenari
     ...(work.direct === undefined ? [] : [applyStep(work, work.direct, memory, context)]),
     ...laterWaves(work).map((wave, index) => restoreStep(work, memory, context, work.waves.length + index, wave)),
     ...(work.direct === undefined || work.direct.owned === 0 ? [] : [ownersStep(work, work.direct, context)]),
-    judgeStep(work, memory, context),
-    ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
   ];
 }
 

@@ -2,6 +2,7 @@ import type { Evidence } from '../../contracts/recovery/evidence.ts';
 import { checkRecovered } from '../consistency/check-recovered.ts';
 import type { Check, ScenarioContext } from '../recovery/scenario.ts';
 import { limits, waitRestoredReady } from '../velero/proxies.ts';
+import { listRevertChecks } from '../volumes/paused-workloads.ts';
 import { judgeClaimData, listMismatchChecks } from './claim-data/verify.ts';
 import { describeHeldBack, listDependentChecks } from './held-back.ts';
 import { judgeBound, judgeObjects, judgeReady } from './judge-evidence.ts';
@@ -17,6 +18,7 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
     restored(work, memory),
     ...failedObjects(memory),
     ...known(work),
+    ...listRevertChecks(memory),
     ...listDependentChecks(work),
     ...runningChecks(work, memory, context, patience),
   ];

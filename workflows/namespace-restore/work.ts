@@ -7,6 +7,8 @@ import type {
   StoredList,
 } from '../../activities/restores/contract.ts';
 import type { BackupStore } from '../../activities/velero/contract.ts';
+import type { Reconciler } from '../../activities/workloads/contract.ts';
+import type { RevertMemory } from '../volumes/paused-workloads.ts';
 import type { VolumeToMake } from '../volumes/snapshot-volume.ts';
 import type { ClaimDataWork, MismatchProblem } from './claim-data/work.ts';
 
@@ -83,6 +85,8 @@ export interface RestoreWork {
   readonly files?: RestoreSurvey['files'];
   readonly recreated: number;
   readonly webhooks: readonly DeadWebhook[];
+  /** The GitOps controllers that are paused while the restore writes, in that order; absent: none. */
+  readonly reconcilers?: readonly Reconciler[];
   /** Namespaces as they are called in the cluster; null: the whole cluster. */
   readonly targets: readonly string[] | null;
   readonly claimsWithData: number;
@@ -130,7 +134,7 @@ export interface KastenWork extends RestoredWork {
 }
 
 /** What the steps learn. */
-export interface RestoreMemory {
+export interface RestoreMemory extends RevertMemory {
   /** Attempts made by wave, from 1. */
   attempts: number[];
   /** Restores in the order in which they were made. */
@@ -146,6 +150,8 @@ export interface RestoreMemory {
   filledClaims?: readonly string[];
   /** A PVC may be bound to a new PV, so an undo must keep the new PVs. */
   hasReserved?: true;
+  /** Another client restarted a stopped workload, so a retry stops the workloads again. */
+  isStopReverted?: true;
   /** Of K10: how the last action of each point ended, by the name of the action. */
   actions?: Record<string, ActionState>;
 }

@@ -1,5 +1,6 @@
 /** The risks of stopping the workloads, beyond the downtime of the pods that use the PVC. Pure. */
 import type { Consumer } from '../../activities/workloads/contract.ts';
+import { describeExternalManager } from '../volumes/paused-workloads.ts';
 import type { HeldWorkloadPlan } from './work.ts';
 
 export interface Disruption {
@@ -35,16 +36,26 @@ function ofPodRestart({ blockingBudgets = [], member, pods }: Consumer, pod: str
 }
 
 function ofScaleDown(consumer: Consumer, force: boolean): Disruption[] {
-  const { kind, namespace, name, member, blockingBudgets = [], managedApplications = [] } = consumer;
+  const {
+    kind,
+    namespace,
+    name,
+    member,
+    blockingBudgets = [],
+    managedApplications = [],
+    externalManagers = [],
+  } = consumer;
   const target = `${kind} ${namespace}/${name}`;
   const found: Disruption[] = managedApplications.map(({ application, owner, selfHeal }) => ({
     key: `owner/${application}/${selfHeal}`,
     message:
       `${owner} owns Argo CD Application ${application} and re-enables its automated sync, so ` +
-      `${selfHeal ? 'self-heal' : 'a new commit'} can scale ${target} up again during the recovery. To prevent that, add a deny sync ` +
-      `window to the AppProject, or add /spec/syncPolicy to ignoreApplicationDifferences of ${owner} and turn automated sync off`,
+      `${selfHeal ? 'self-heal' : 'a new commit'} can scale ${target} up again during the recovery. The worker cannot pause ${owner}. ` +
+      'For an ApplicationSet, apply deploy/rbac/volume-rebind.yaml and start again; otherwise add a deny sync window to the AppProject',
     needsApproval: selfHeal,
   }));
+  for (const manager of externalManagers)
+    found.push({ key: `external/${manager}`, message: describeExternalManager(manager, target), needsApproval: false });
   if (member?.refusal !== undefined && member.readyPeers > 0) {
     found.push({
       key: `peers/${target}`,

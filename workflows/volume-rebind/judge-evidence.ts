@@ -13,7 +13,7 @@ type Found = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 
 const notCompared = 'what is on it was not compared';
 
-/** EC2 knows the volume, it was made from the chosen snapshot, and it is what the plan said and the PVC requests. Pure. */
+/** EC2 knows the volume, it was created from the chosen snapshot, and it is what the plan said and the PVC requests. Pure. */
 export function restoredByEc2(
   from: EbsWork['source'],
   volume: VolumeFacts,

@@ -1,12 +1,12 @@
 import { patched } from '@temporalio/workflow';
 import { failureFacts } from '../recovery/failure.ts';
 import type { ScenarioContext, Step } from '../recovery/scenario.ts';
+import { omitShared, startWorkload } from '../volumes/paused-workloads.ts';
 import {
   heldLimitSeconds,
   holdWorkload,
   limits,
   putWorkloadBack,
-  releaseWorkload,
   waitWorkloadQuiet,
   waitWorkloadReady,
 } from '../volumes/proxies.ts';
@@ -17,7 +17,7 @@ import type { HeldWorkloadPlan, RebindMemory, RebindWork } from './work.ts';
 
 /** Stops each workload. Taken back at any end: whatever was held or paused is put back exactly. */
 export function holdSteps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
-  return work.workloads.map((held) => {
+  return work.workloads.map((held, index) => {
     const { replicas, pod } = held;
     const input = { ...identityOf(work, context), ...holdInput(held) };
     const title = replicas === null ? 'Suspend the workload' : 'Scale the workload to 0';
@@ -31,7 +31,7 @@ export function holdSteps(work: RebindWork, memory: RebindMemory, context: Scena
       undo: {
         kind: 'put-back' as const,
         title: pod === undefined ? `Put ${nameOf(held)} back` : `Let the StatefulSet recreate ${nameOf(held)}`,
-        run: async () => (await putWorkloadBack(input)).summary,
+        run: async () => (await putWorkloadBack(omitShared(input, work.workloads.slice(0, index)))).summary,
       },
       run: async () => {
         const { replicas: recorded, paused, alsoHeldBy, otherHolders, isPodAbsent } = await holdWorkload(input);
@@ -105,7 +105,7 @@ export function whileStopped(step: Step, work: RebindWork, memory: RebindMemory,
 }
 
 /** The point of no return. Others that hold the same workload keep it stopped until they are done. */
-export function startWorkloads(work: RebindWork, context: ScenarioContext): readonly Step[] {
+export function startWorkloads(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   if (work.workloads.length === 0) return [];
   return [
     {
@@ -119,9 +119,12 @@ export function startWorkloads(work: RebindWork, context: ScenarioContext): read
       pointOfNoReturn: 'the workload writes to the new volume, and those writes exist nowhere else',
       run: async () => {
         const released: string[] = [];
-        for (const held of work.workloads) {
-          const input = { ...identityOf(work, context), ...holdInput(held) };
-          const { summary, otherHolders } = await releaseWorkload(input);
+        for (const [index, held] of [...work.workloads.entries()].toReversed()) {
+          const input = {
+            ...identityOf(work, context),
+            ...holdInput(omitShared(held, work.workloads.slice(0, index))),
+          };
+          const { summary, otherHolders } = await startWorkload(input, memory);
           released.push(summary);
           const ended = await releaseEnded(work, held, otherHolders);
           if (ended.length > 0) released.push(`also let go for ${ended.join(', ')}, which ended without doing so`);

@@ -18,7 +18,7 @@ export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioC
   const before = [...saveObjects({ ...work, save }, memory, context), ...retainOldVolume(work, context)];
   const stop = [...holdSteps(work, memory, context), waitQuiet(work, memory, context)];
   const guard = (step: Step) => whileStopped(step, work, memory, context);
-  const start = startWorkloads(work, context);
+  const start = startWorkloads(work, memory, context);
   const ready = waitReady(work, context);
   const bound = waitBound(work, memory);
   if (isCopyWork(work)) {

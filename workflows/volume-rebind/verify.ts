@@ -1,5 +1,6 @@
 import { checkRecovered } from '../consistency/check-recovered.ts';
 import type { Check, ScenarioContext } from '../recovery/scenario.ts';
+import { listRevertChecks } from '../volumes/paused-workloads.ts';
 import { limits, readClaimUse, readVolume } from '../volumes/proxies.ts';
 import { claimTarget } from './identity.ts';
 import {
@@ -21,7 +22,7 @@ export function checks(work: RebindWork, memory: RebindMemory, context: Scenario
   const list: Check[] = [restored(work, memory, look), bound(work, memory, look), ready(work, look)];
   const { checkedNamespaces = [] } = context.settings;
   if (work.database !== null || checkedNamespaces.includes(work.namespace)) list.push(consistent(work, context));
-  return [...list, ...checkSiblings(work, context)];
+  return [...list, ...checkSiblings(work, context), ...listRevertChecks(memory)];
 }
 
 /** The other lost PVCs of the pod were restored too, from the snapshots that match this one. */

@@ -5,6 +5,7 @@ import type { ImportSnapshotInput } from '../../activities/snapshots/contract.ts
 import type { Staging, StagingState } from '../../activities/staging/contract.ts';
 import type { PodHold, Reconciler, WorkloadRef } from '../../activities/workloads/contract.ts';
 import type { VolumeAttributes } from '../../contracts/ebs-volume-types.ts';
+import type { RevertMemory } from '../volumes/paused-workloads.ts';
 import type { VolumeObjectPlan } from '../volumes/volume-object.ts';
 import type { Lineage } from './lineage/record.ts';
 
@@ -114,7 +115,7 @@ export function isCopyWork(work: RebindWork): work is CopyWork {
 export type RebindWork = EbsWork | SnapshotWork | CopyWork;
 
 /** What the steps learn. */
-export interface RebindMemory {
+export interface RebindMemory extends RevertMemory {
   /** Counts up when EC2 gave a volume up: its client token is burnt. */
   attempt: number;
   /** EBS id or CSI handle of the volume that the claim is bound to in the end; of a local volume, the name of its PersistentVolume. */

@@ -37,7 +37,7 @@ export const heldLimitSeconds = 45;
 const margin = 30;
 const wait = (seconds: number) => waiting(seconds + margin);
 
-export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges } =
+export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, findRevertedPauses } =
   proxyActivities<ClaimActivities>(reading);
 export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
   proxyActivities<Ec2Activities>(reading);
@@ -55,7 +55,7 @@ export const {
   startSnapshotFetch,
   deleteRecoveryVolume: deleteFailedVolume,
 } = proxyActivities<Ec2Activities>(changing);
-export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload } =
+export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload, pauseReconcilers } =
   proxyActivities<ClaimActivities>(changing);
 export const { importClusterSnapshot } = proxyActivities<SnapshotActivities>(changing);
 
@@ -72,6 +72,7 @@ export const {
   restorePersistentVolume,
   restoreClaim,
   releaseWorkload: putWorkloadBack,
+  resumeReconcilers,
 } = proxyActivities<ClaimActivities>(undoing);
 export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec2Activities>(undoing);
 export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);

@@ -6,10 +6,12 @@ import { volumeRequest } from '../../../activities/ec2/creation-request.ts';
 import { findVolumeHealth } from '../../../activities/ec2/translate.ts';
 import type { Kind } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import { findImpairedClaims } from '../../../activities/losses/lost-claims.ts';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { namesInTags } from '../../../workflows/volume-rebind/ebs/names-in-tags.ts';
 import { restoredByEc2 } from '../../../workflows/volume-rebind/judge-evidence.ts';
+import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { alive, claim, proceeding, searched, snapshot, usual, vantage, verdict, volume } from './rebind-facts.ts';
 
 const classes: AttributesClasses = {
@@ -180,6 +182,22 @@ describe('a volume that exists', () => {
     ['volume-state-unknown', unreadable, 'could not be read (denied)'],
   ])('ends as %s', (code, ec2Volume, text) => {
     expect(verdict({ ec2Volume })).toMatchObject({ code, message: expect.stringContaining(text) });
+  });
+
+  it('is a problem of the outcome check while it is impaired', async () => {
+    const ec2 = new FakeEc2Region();
+    const volumeId = 'vol-0123456789abcdef0';
+    const pv = { metadata: { name: 'pv' }, spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: volumeId } } };
+    const objects = {
+      claims: [{ metadata: { namespace: 'shop', name: 'data' }, spec: { volumeName: 'pv' } }],
+      volumes: [pv],
+    };
+    const find = () => findImpairedClaims(objects, ec2, new AbortController().signal);
+    expect(await find()).toEqual([]);
+    ec2.impaired.set(volumeId, disabled.health ?? expect.unreachable('no finding'));
+    expect(await find()).toEqual([
+      { namespace: 'shop', name: 'data', because: `${volumeId} is impaired (io-enabled: failed)` },
+    ]);
   });
 
   it('is not bound again while it is impaired, and fails the verification', () => {

@@ -13,10 +13,13 @@ import type {
   TakeBackInput,
 } from '../../../activities/restores/contract.ts';
 import type { VeleroHealth } from '../../../activities/velero/contract.ts';
+import type { PauseInput } from '../../../activities/workloads/contract.ts';
+import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { health } from '../../unit/cluster-backup/facts.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
+import { progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
 import { surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
@@ -155,6 +158,42 @@ it.each(['namespaceRestore', 'clusterBackup'])('%s in a cluster without Velero i
     message: expect.stringContaining(absent),
     next: expect.stringContaining('velero install'),
   });
+});
+
+it('a GitOps pause that is reverted is shown while Velero restores, and makes the result partial', async () => {
+  const reconcilers = [{ kind: 'Application', namespace: 'argocd', name: 'shop' } as const];
+  const finding = 'Application argocd/shop is no longer paused: it was changed by field manager "appset"';
+  const terminated = { recoveryId: 'terminated', workflowId: 'earlier' };
+  const resumedFor: string[] = [];
+  let run: WorkflowHandle | undefined;
+  const activities = {
+    pauseReconcilers: async () => ['Application argocd/shop'],
+    findRevertedPauses: async () => finding,
+    watchRestore: async () => {
+      const context = Context.current();
+      const beats = setInterval(() => context.heartbeat(), 200);
+      const isShown = ({ steps }: Progress) =>
+        steps.some((step) => step.state === 'running' && step.detail === finding);
+      await progressUntil(run ?? expect.unreachable('no run'), 'the finding', isShown).finally(() =>
+        clearInterval(beats),
+      );
+      return { phase: 'Completed', standing: 'ended', itemsRestored: 2, errors: 0, warnings: 0 };
+    },
+    resumeReconcilers: async ({ recoveryId }: PauseInput) => {
+      resumedFor.push(recoveryId);
+      return { states: [], otherHolders: resumedFor.includes(terminated.recoveryId) ? [] : [terminated] };
+    },
+    endedHolders: async () => [terminated],
+  };
+  const begun = (started: WorkflowHandle) => {
+    run = started;
+  };
+  const survey = { gitOps: { reconcilers, unpaused: [], externalManagers: [] } };
+  expect(await restored({ survey, activities, begun })).toMatchObject({
+    status: 'partial',
+    problems: [{ message: expect.stringContaining(finding) }],
+  });
+  expect(resumedFor).toContain(terminated.recoveryId);
 });
 
 describe('what is restored directly', () => {

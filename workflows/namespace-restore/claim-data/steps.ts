@@ -2,9 +2,12 @@
  * Gives PVCs their volumes before either engine starts, with the activities of volume-rebind. No volume is ever deleted, except a new
  * one that no PVC can have used.
  */
+import { patched } from '@temporalio/workflow';
+import { failureFacts } from '../../recovery/failure.ts';
 import type { ScenarioContext, Step } from '../../recovery/scenario.ts';
 import { reserveVolumes } from '../../velero/proxies.ts';
 import { makeVolume } from '../../volumes/make-volume.ts';
+import { omitShared, startWorkload } from '../../volumes/paused-workloads.ts';
 import {
   deleteRecoveryVolume,
   holdWorkload,
@@ -12,7 +15,6 @@ import {
   putWorkloadBack,
   readClaimUse,
   recreateClaim,
-  releaseWorkload,
   restorePersistentVolume,
   retainVolume,
   swapPersistentVolume,
@@ -94,9 +96,15 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
   };
 }
 
-function stopWorkloadStep({ identity }: Run, held: ClaimDataWork['workloads'][number], index: number): Step {
+/** Without the reconcilers that an earlier workload or the whole restore still needs paused. */
+function getReleaseInput({ work, identity }: Run, held: ClaimDataWork['workloads'][number], index: number) {
+  const earlier = [{ reconcilers: work.reconcilers ?? [] }, ...(work.claimData?.workloads.slice(0, index) ?? [])];
+  return { ...identity, ...omitShared(held, earlier) };
+}
+
+function stopWorkloadStep(run: Run, held: ClaimDataWork['workloads'][number], index: number): Step {
   const { kind, namespace, name } = held.workload;
-  const input = { ...identity, ...held };
+  const input = { ...run.identity, ...held };
   const target = `${kind} ${namespace}/${name}`;
   return {
     id: `stop-workload-${index + 1}`,
@@ -105,7 +113,11 @@ function stopWorkloadStep({ identity }: Run, held: ClaimDataWork['workloads'][nu
     effect: 'change',
     expectedSeconds: 2,
     skippable: false,
-    undo: { kind: 'put-back', title: `Start ${target} again`, run: async () => (await putWorkloadBack(input)).summary },
+    undo: {
+      kind: 'put-back',
+      title: `Start ${target} again`,
+      run: async () => (await putWorkloadBack(getReleaseInput(run, held, index))).summary,
+    },
     run: async () => {
       const { paused } = await holdWorkload(input);
       return `stopped${paused.length === 0 ? '' : `; paused ${paused.join(', ')}`}`;
@@ -113,7 +125,22 @@ function stopWorkloadStep({ identity }: Run, held: ClaimDataWork['workloads'][nu
   };
 }
 
-function waitUnusedStep({ work: { cluster } }: Run, { replacements, workloads }: ClaimDataWork): Step {
+function waitUnusedStep(
+  { work: { cluster }, memory, identity }: Run,
+  { replacements, workloads }: ClaimDataWork,
+): Step {
+  const wait = async () => {
+    if (memory.isStopReverted) for (const held of workloads) await holdWorkload({ ...identity, ...held });
+    for (const { namespace, name, currentVolume } of replacements) {
+      await waitWorkloadQuiet({
+        ...{ cluster, namespace, claim: name, volumeName: currentVolume?.name ?? null },
+        ...{ completedPodsCount: true, limitSeconds: limits.quiet },
+        workloads: workloads
+          .map(({ workload, reconcilers }) => ({ ...workload, reconcilers }))
+          .filter((one) => one.namespace === namespace),
+      });
+    }
+  };
   return {
     id: 'wait-unused',
     title: 'Wait until no pod uses the PVCs',
@@ -123,12 +150,12 @@ function waitUnusedStep({ work: { cluster } }: Run, { replacements, workloads }:
     skippable: false,
     undo: null,
     run: async () => {
-      for (const { namespace, name, currentVolume } of replacements) {
-        await waitWorkloadQuiet({
-          ...{ cluster, namespace, claim: name, volumeName: currentVolume?.name ?? null },
-          ...{ completedPodsCount: true, limitSeconds: limits.quiet },
-          workloads: workloads.map(({ workload }) => workload).filter((one) => one.namespace === namespace),
-        });
+      try {
+        await wait();
+      } catch (error) {
+        if (failureFacts(error).code === 'hold-reverted' && patched('restore-stops-again'))
+          memory.isStopReverted = true;
+        throw error;
       }
       return `${replacements.length} PVCs are unused`;
     },
@@ -188,7 +215,7 @@ function replaceClaimStep({ identity }: Run, replacement: Replacement, index: nu
   };
 }
 
-function startWorkloadsStep({ identity }: Run, { workloads }: ClaimDataWork): Step {
+function startWorkloadsStep(run: Run, { workloads }: ClaimDataWork): Step {
   return {
     id: 'start-workloads',
     title: 'Start the workloads on the new volumes',
@@ -199,7 +226,8 @@ function startWorkloadsStep({ identity }: Run, { workloads }: ClaimDataWork): St
     undo: null,
     run: async () => {
       const summaries: string[] = [];
-      for (const held of workloads) summaries.push((await releaseWorkload({ ...identity, ...held })).summary);
+      for (const [index, held] of [...workloads.entries()].toReversed())
+        summaries.push((await startWorkload(getReleaseInput(run, held, index), run.memory)).summary);
       return summaries.join('; ');
     },
   };

@@ -1,6 +1,6 @@
 /** The plan by the copy that Velero or Kasten K10 holds of the claim. Pure. */
 import type { ClaimCopy } from '../../../activities/staging/contract.ts';
-import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
+import { getAttributesClassName, getClassParameters } from '../../../contracts/ebs-volume-types.ts';
 import { fieldsOf } from '../../../contracts/plain-objects.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
@@ -75,7 +75,12 @@ export function copyOffer(
   if (zones.length === 0 && seen.zones.length > 0) return refuse('no-schedulable-zone', 'no node takes its pods');
 
   const { workloads } = stop;
-  const volumeAttributesClassName = getAttributesClassName(found.definition);
+  const className = getAttributesClassName(found.definition);
+  const classes = seen.attributesClasses;
+  // The scratch PVC would wait for a class that does not exist.
+  const isClassMissing =
+    className !== undefined && classes !== undefined && !classes.unreadable && !getClassParameters(classes, className);
+  const volumeAttributesClassName = isClassMissing ? undefined : className;
   const staging = {
     ...{ claim: pvc, from, zones, like: workloads[0]?.workload ?? null },
     volume: {
@@ -126,6 +131,9 @@ export function copyOffer(
       `the claim is recreated from ${found.basis}; its uid changes, and its new PersistentVolume is Retain`,
       from.kind === 'files'
         ? `if class ${storageClassName} has a free PersistentVolume, the files are written onto that: it must be empty`
+        : null,
+      isClassMissing
+        ? `VolumeAttributesClass ${className} does not exist: the new volume gets the performance of its StorageClass`
         : null,
       ownersLeftOut(found.definition),
       volume === null
