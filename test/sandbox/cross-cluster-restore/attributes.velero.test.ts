@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { type LightWorkload, readMark } from '../../../sandbox/seed/light-workloads.ts';
@@ -39,6 +40,14 @@ afterAll(async () => {
   }
 });
 
+/** The advice for each problem. The workload runs no database, so the check of its data is always inconclusive. */
+function listProblems(result: RecoveryResult): string[] {
+  if (result.status !== 'partial') return [JSON.stringify(result)];
+  return result.problems
+    .filter(({ message }) => !message.includes('runs no database'))
+    .map((one) => `${one.message} ${one.next}`);
+}
+
 async function expectTunedVolume(port: KubernetesPort): Promise<string> {
   const volumes = await listVolumesOf(port, namespace);
   expect(volumes).toHaveLength(1);
@@ -63,22 +72,21 @@ it('a drill creates the volume as its PVC requests, and deletes it', async () =>
   const volumeId = await expectTunedVolume(dr);
 
   const result = await resultOf(handle);
-  expect(result, JSON.stringify(result)).toMatchObject({ status: 'recovered' });
+  expect(listProblems(result)).toEqual([]);
   expect(await access.cloud.volume(volumeId)).toBeUndefined();
 });
 
 it.each([
-  ['velero', 'partial'],
-  ['auto', 'recovered'],
-])('a restore into another cluster with engine %s ends %s', async (engine, status) => {
+  ['velero', ['--volume-type gp3 --iops 8000 --throughput 500']],
+  ['auto', []],
+])('a restore into another cluster with engine %s advises %j', async (engine, problems) => {
   await loseNamespace(dr, namespace);
   const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
   const input = { ...clusters, ...wanted, engine };
   const result = await resultOf(await ground.start(cross.workflowType, cross.workflowId(clusters), input));
 
-  expect(result, JSON.stringify(result)).toMatchObject({ status });
+  expect(listProblems(result)).toEqual(problems.map((text) => expect.stringContaining(text)));
   if (engine === 'auto') await expectTunedVolume(dr);
-  else expect(JSON.stringify(result)).toContain('--volume-type gp3 --iops 8000 --throughput 500');
 });
 
 it('a namespace restore creates the volume as its PVC requests', async () => {
@@ -86,6 +94,6 @@ it('a namespace restore creates the volume as its PVC requests', async () => {
   const input = { cluster: 'prod', ...wanted };
   const result = await resultOf(await ground.start(restore.workflowType, restore.workflowId(input), input));
 
-  expect(result, JSON.stringify(result)).toMatchObject({ status: 'recovered' });
+  expect(listProblems(result)).toEqual([]);
   await expectTunedVolume(prod);
 });
