@@ -5,7 +5,7 @@ import { activityPace, type Pace } from '../pace.ts';
 import type { NotificationActivities, NotificationRequest } from './contract.ts';
 import { MailRefused, type Outbox } from './port.ts';
 import { letterOf } from './render/letter.ts';
-import { pagerDutyEvent } from './render/pagerduty.ts';
+import { createPagerDutyEvents } from './render/pagerduty.ts';
 import { slackMessage } from './render/slack.ts';
 import { signedNotice } from './render/webhook.ts';
 import { written } from './render/words.ts';
@@ -48,7 +48,7 @@ export function createNotificationActivities({
 async function send(
   outbox: Outbox,
   channel: NotificationChannel,
-  { notice, emails }: NotificationRequest,
+  { notice, emails, supersedes = [] }: NotificationRequest,
   { consoleUrl, pace }: { readonly consoleUrl: string | undefined; readonly pace: Pace },
 ): Promise<void> {
   const words = written(notice, consoleUrl);
@@ -61,7 +61,10 @@ async function send(
     case 'slack':
       return post(readSecret(channel.url), JSON.stringify(slackMessage(notice, words)));
     case 'pagerduty':
-      return post(channel.url, JSON.stringify(pagerDutyEvent(readSecret(channel.routingKey), notice, words)));
+      for (const event of createPagerDutyEvents(readSecret(channel.routingKey), notice, words, supersedes)) {
+        await post(channel.url, JSON.stringify(event));
+      }
+      return;
     case 'webhook': {
       const { body, headers } = signedNotice(readSecret(channel.secret), notice, words, pace.now());
       return post(channel.url, body, headers);

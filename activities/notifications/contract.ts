@@ -16,4 +16,6 @@ export interface NotificationRequest {
   readonly notice: Notice;
   /** Whom a channel of mail writes to beside its own addresses. */
   readonly emails: readonly string[];
+  /** Ids of the channel's earlier urgent notices that no longer need attention. PagerDuty resolves their alerts. */
+  readonly supersedes?: readonly string[] | undefined;
 }

@@ -7,14 +7,16 @@ import { name, workflowId } from '../input-fields.ts';
 import type { NotificationActivities } from './contract.ts';
 
 const text = z.string().max(3_000);
+const noticeId = z.string().regex(/^[\w-]{1,200}$/);
 const statuses = Object.keys(exitCodes) as [RecoveryStatus, ...RecoveryStatus[]];
 
 export const notificationInputs = inputsOf<NotificationActivities>()({
   sendNotification: z.strictObject({
     channel: name,
     emails: z.array(line(254)).max(100),
+    supersedes: z.array(noticeId).max(10_000).optional(),
     notice: z.strictObject({
-      id: z.string().regex(/^[\w-]{1,200}$/),
+      id: noticeId,
       kind: z.enum(noticeKinds),
       at: z.iso.datetime(),
       recovery: z.strictObject({

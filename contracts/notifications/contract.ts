@@ -94,3 +94,10 @@ export function wants({ on }: Subscription, { kind, urgent }: Pick<Notice, 'kind
 export function isOfCluster({ kind }: Pick<Notice, 'kind'>): boolean {
   return kind === 'readiness' || kind === 'drill' || kind === 'ready';
 }
+
+/** Whether an earlier urgent notice needs no more attention once `notice` is sent. Pure. */
+export function isSuperseded(earlier: Pick<Notice, 'kind'>, notice: Pick<Notice, 'kind'>): boolean {
+  if (notice.kind === 'readiness' || notice.kind === 'drill') return earlier.kind === notice.kind;
+  // The question of an escalation is still unanswered.
+  return notice.kind !== 'escalation';
+}

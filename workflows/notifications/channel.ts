@@ -1,4 +1,4 @@
-import type { Notice } from '../../contracts/notifications/contract.ts';
+import { isSuperseded, type Notice } from '../../contracts/notifications/contract.ts';
 import { entryOf } from '../../errors/codes.ts';
 import { failureFacts } from '../recovery/failure.ts';
 import { sendOnce, sendPatiently } from './proxies.ts';
@@ -14,6 +14,8 @@ export class Channel {
   readonly #name: string;
   #last: Promise<void> = Promise.resolve();
   #down = false;
+  /** Urgent notices that the channel may have received, and that no delivered notice has superseded. */
+  #open: readonly Notice[] = [];
   /** Notices that it never took, by title. */
   readonly undelivered: string[] = [];
 
@@ -34,10 +36,17 @@ export class Channel {
   }
 
   async #send(notice: Notice, emails: readonly string[], first: Tell, later: Tell): Promise<void> {
-    const request = { channel: this.#name, notice, emails };
+    const supersedes = this.#open.filter((earlier) => isSuperseded(earlier, notice)).map(({ id }) => id);
+    const request = { channel: this.#name, notice, emails, ...(supersedes.length > 0 && { supersedes }) };
+    const closeSuperseded = () => {
+      this.#open = this.#open.filter(({ id }) => !supersedes.includes(id));
+    };
+    // Before it is sent: an attempt that fails may still have arrived.
+    if (notice.urgent) this.#open = [...this.#open, notice];
     const began = Date.now();
     try {
       await sendOnce(request);
+      closeSuperseded();
       first(null);
       return;
     } catch (error) {
@@ -47,6 +56,7 @@ export class Channel {
     }
     try {
       await sendPatiently(request);
+      closeSuperseded();
       later(`Notifications: ${this.#name} took "${notice.title}" after ${Math.round((Date.now() - began) / 1000)} s`);
     } catch (error) {
       if (!this.#givenUp(notice, error, later)) this.#giveUp(notice, 'it was down for a day', later);

@@ -61,7 +61,7 @@ export function wellAgain(cluster: string): Finding {
   return { kind: 'ready', title: `${cluster} can be recovered again`, lines: [], urgent: false };
 }
 
-/** What is wrong with a cluster is one incident, whose id never changes: PagerDuty and mail programs know it by that. Pure. */
+/** The findings of a cluster share one id, which never changes: it names their notifications workflow and their mail thread. Pure. */
 export function incidentOf(cluster: string): NoticedRecovery {
   const digits = hashJson(['watch', cluster]);
   const recoveryId = digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, '$1-$2-5$3-8$4-$5');

@@ -7,6 +7,7 @@ import { type HttpRequest, type Letter, MailRefused, type Outbox } from '../../.
 import { parseInventory } from '../../../config/load.ts';
 import type { Notice } from '../../../contracts/notifications/contract.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
+import { PagerDutyService } from '../../worlds/pagerduty.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rekindle-channels-'));
 const chat = join(folder, 'chat');
@@ -80,18 +81,42 @@ describe('a chat', () => {
 });
 
 describe('PagerDuty', () => {
-  it.each<[Partial<Notice>, string, string | undefined]>([
-    [{}, 'trigger', 'error'],
-    [{ kind: 'escalation' }, 'trigger', 'critical'],
-    [{ kind: 'answered', urgent: false }, 'acknowledge', undefined],
-    [{ kind: 'ended', urgent: false, result: 'recovered' }, 'resolve', undefined],
-    [{ kind: 'ended', urgent: true, result: 'partial' }, 'trigger', 'error'],
-  ])('has one incident a recovery: %o is %s', async (change, action, severity) => {
+  const legacyAlert = {
+    routing_key: 'https://hooks.example.com/T0/secret',
+    dedup_key: `rekindle/${notice.recovery.recoveryId}`,
+    event_action: 'trigger',
+    payload: { summary: 'a plan waits', source: 'prod', severity: 'error', class: 'legacy' },
+  };
+
+  it.each<[Partial<Notice>, string[], string[]]>([
+    [{ kind: 'escalation' }, ['escalation'], ['legacy', 'escalation']],
+    [{ kind: 'operator' }, ['operator'], ['legacy', 'operator']],
+    [{ kind: 'answered', urgent: false }, [], []],
+    [{ kind: 'ended', urgent: false, result: 'recovered' }, [], []],
+    [{ kind: 'ended', urgent: true, result: 'partial' }, ['ended'], ['ended']],
+    [{ kind: 'drill' }, ['drill'], ['legacy', 'drill']],
+    [{ kind: 'ready', urgent: false }, [], []],
+  ])(
+    'with an acknowledged alert of release 0.1.0, %o sent twice pages %j and leaves %j open',
+    async (change, pages, open) => {
+      const { send, posts } = sending();
+      await send('pager', change);
+      await send('pager', change);
+      const service = new PagerDutyService()
+        .enqueue(legacyAlert, { ...legacyAlert, event_action: 'acknowledge' })
+        .enqueue(...posts.map(({ body }) => JSON.parse(body)));
+      expect([service.pages.slice(1), service.open]).toEqual([pages, open]);
+    },
+  );
+
+  it.each([
+    ['approval', 'error'],
+    ['escalation', 'critical'],
+    ['drill', 'warning'],
+  ] as const)('gets %s with the severity %s', async (kind, severity) => {
     const { send, posts } = sending();
-    await send('pager', change);
-    const event = JSON.parse(posts[0]?.body ?? '');
-    expect([event.event_action, event.payload?.severity]).toEqual([action, severity]);
-    expect(event.dedup_key).toBe(`rekindle/${notice.recovery.recoveryId}`);
+    await send('pager', { kind });
+    expect(posts.map(({ body }) => JSON.parse(body))).toMatchObject([{ payload: { severity } }]);
   });
 });
 

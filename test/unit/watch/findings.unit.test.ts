@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pagerDutyEvent } from '../../../activities/notifications/render/pagerduty.ts';
+import { createPagerDutyEvents } from '../../../activities/notifications/render/pagerduty.ts';
 import { written } from '../../../activities/notifications/render/words.ts';
 import { wantedSchedules } from '../../../client/schedules/wanted.ts';
 import { parseInventory } from '../../../config/load.ts';
@@ -46,17 +46,26 @@ it('what cannot be recovered is named, and called the same in whatever order it 
   expect(find(...both.toReversed())).toEqual(find(...both));
 });
 
-it('is one incident of PagerDuty for each cluster, which ends when all is well', () => {
-  const events = [drillFinding('prod', null, now), wellAgain('prod')].map((finding) => {
+it('triggers a PagerDuty alert that links to the readiness page, and resolves it when the cluster is ready', () => {
+  const events = [drillFinding('prod', null, now), wellAgain('prod')].flatMap((finding) => {
     const recovery = incidentOf('prod');
     if (finding === null) throw new Error('a drill is overdue');
     const notice = { id: 'n', at: '2026-12-24T00:00:00Z', recovery, result: null, ...finding };
-    return pagerDutyEvent('k', notice, written(notice, 'https://rekindle.example.com/'));
+    return createPagerDutyEvents(
+      'k',
+      notice,
+      written(notice, 'https://rekindle.example.com/'),
+      finding.urgent ? [] : ['n'],
+    );
   });
-  const incident = { dedup_key: expect.stringMatching(/^rekindle\/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/) };
+  const incident = { dedup_key: 'rekindle/n' };
   expect(events).toMatchObject([
     { ...incident, event_action: 'trigger', client_url: 'https://rekindle.example.com/readiness' },
     { ...incident, event_action: 'resolve' },
+    {
+      dedup_key: expect.stringMatching(/^rekindle\/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/),
+      event_action: 'resolve',
+    },
   ]);
   expect(incidentOf('dr').recoveryId).not.toBe(incidentOf('prod').recoveryId);
 });

@@ -1,7 +1,8 @@
 import { Webhook } from 'standardwebhooks';
-import { afterEach, beforeEach, expect, inject, it } from 'vitest';
+import { afterEach, beforeEach, expect, inject, it, vi } from 'vitest';
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
 import { approveUpdate, decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
+import { PagerDutyService } from '../../worlds/pagerduty.ts';
 import { Mailbox, Receiver } from '../../worlds/receivers.ts';
 import { fail, type LadderHandle, progressUntil, withLadder } from '../engine/ladder-run.ts';
 import { NotifiedLadder } from './notified-ladder.ts';
@@ -24,6 +25,11 @@ afterEach(async () => {
 /** Ends once every notice of the recovery was taken or given up, with what never was. */
 async function afterwards(handle: LadderHandle): Promise<unknown> {
   return handle.client.getHandle(notificationsWorkflowId(await handle.query(progressQuery))).result();
+}
+
+function readService(pager: Receiver): Pick<PagerDutyService, 'pages' | 'open'> {
+  const { pages, open } = new PagerDutyService().enqueue(...pager.told);
+  return { pages, open };
 }
 
 async function approve(handle: LadderHandle): Promise<void> {
@@ -66,10 +72,8 @@ it('tells every channel once that a plan waits, that it was approved, and how it
     expect.stringContaining('answered by jo@example.com'),
     expect.stringContaining(`recovered*\nclimb\n<${page}|`),
   ]);
-  const incident = { routing_key: routingKey, dedup_key: `rekindle/${recoveryId}` };
-  expect(pager.told).toMatchObject(
-    ['trigger', 'acknowledge', 'resolve'].map((event_action) => ({ ...incident, event_action })),
-  );
+  expect(pager.told[0]).toMatchObject({ routing_key: routingKey, dedup_key: expect.stringContaining(recoveryId) });
+  expect(readService(pager)).toMatchObject({ pages: ['approval'], open: [] });
   const checked = tool.taken.map(({ body, headers }) =>
     new Webhook(signingSecret).verify(body, headers as Record<string, string>),
   );
@@ -165,7 +169,57 @@ it('calls one contact after another while a stopped step waits for a decision, a
     expect.stringContaining('answered by kim'),
     expect.stringContaining('recovered'),
   ]);
-  expect(pager.told.map(({ event_action }) => event_action)).toEqual(['trigger', 'acknowledge', 'resolve']);
+  expect(readService(pager)).toEqual({ pages: ['escalation'], open: [] });
+});
+
+it('PagerDuty pages for each question and for an end with problems, and only that end stays open', async () => {
+  const [pager] = receivers as [Receiver];
+  // The first resolve fails, and is retried.
+  pager.answer = (count) => ({ status: count === 2 ? 429 : 202 });
+  world.onClimb = (rung) => {
+    if (rung === 'two') throw fail('forbidden', 'no grip');
+  };
+  world.onDescend = () => {
+    throw fail('forbidden', 'no way down');
+  };
+  world.tell({
+    channels: [{ kind: 'pagerduty', name: 'pager', url: pager.url, routingKey: world.secret('key', routingKey) }],
+  });
+  await withLadder(address, world, async (start) => {
+    const handle = await start({ approval: 'required' });
+    await approve(handle);
+    const pages = ['approval'];
+    for (const decision of ['retry', 'abort'] as const) {
+      pages.push('operator');
+      await expect.poll(() => readService(pager)).toEqual({ pages, open: ['operator'] });
+      await handle.executeUpdate(decideUpdate, { args: [{ actor: 'kim', decision, stepId: 'two' }] });
+    }
+    expect(await handle.result()).toMatchObject({
+      status: 'cancelled',
+      left: [expect.any(String), expect.any(String)],
+    });
+    expect(await afterwards(handle)).toEqual({});
+  });
+  expect(readService(pager)).toEqual({ pages: ['approval', 'operator', 'operator', 'ended'], open: ['ended'] });
+});
+
+it('PagerDuty pages for each escalation, and the answer resolves all of them', async () => {
+  const [pager] = receivers as [Receiver];
+  world.tell(
+    { channels: [{ kind: 'pagerduty', name: 'pager', url: pager.url, routingKey: world.secret('key', routingKey) }] },
+    ['Jo', 'Kim'].map((contact) => ({ afterSeconds: 0, contact, email: null, channels: null })),
+  );
+  const pages = ['approval', 'escalation', 'escalation'];
+  await withLadder(address, world, async (start) => {
+    const handle = await start({ approval: 'required' });
+    await expect.poll(() => readService(pager)).toEqual({ pages, open: pages });
+    // The recovery does not end before the answer has resolved the alerts.
+    world.onClimb = () => vi.waitUntil(() => readService(pager).open.length === 0, 60_000).then(() => {});
+    await approve(handle);
+    expect(await handle.result()).toMatchObject({ status: 'recovered' });
+    await afterwards(handle);
+  });
+  expect(readService(pager)).toEqual({ pages, open: [] });
 });
 
 it('of a dry run, and where no channel is named, nobody is told anything', async () => {

@@ -13,6 +13,7 @@ import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts'
 import { incidentOf } from '../../../workflows/watch/findings.ts';
 import { LookedAt } from '../../unit/readiness/looked-at.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
+import { PagerDutyService } from '../../worlds/pagerduty.ts';
 import { Receiver } from '../../worlds/receivers.ts';
 import { NotifiedLadder } from './notified-ladder.ts';
 
@@ -34,6 +35,7 @@ let stop: () => Promise<void>;
 let slow: Receiver;
 let down: Receiver;
 let failing: Receiver;
+let pager: Receiver;
 
 beforeAll(async () => {
   const address = inject('temporalAddress');
@@ -44,7 +46,13 @@ beforeAll(async () => {
   ];
   const secret = ladder.secret('signing', 's'.repeat(32));
   const channels = Object.entries({ slow, down, failing }).map(([name, { url }]) => ({ name, url }));
-  ladder.tell({ channels: channels.map((channel) => ({ kind: 'webhook', ...channel, secret })) });
+  pager = await new Receiver().start();
+  ladder.tell({
+    channels: [
+      ...channels.map((channel) => ({ kind: 'webhook' as const, ...channel, secret })),
+      { kind: 'pagerduty', name: 'pager', url: pager.url, routingKey: secret },
+    ],
+  });
   [connection, native] = await Promise.all([Connection.connect({ address }), NativeConnection.connect({ address })]);
   client = new Client({ connection });
   const answer = (name: string) => (input: object) => world.answer(name, [input], {});
@@ -98,7 +106,7 @@ afterAll(async () => {
   await stop?.();
   await native?.close();
   await connection?.close();
-  await Promise.all([slow, down, failing].map((receiver) => receiver?.stop()));
+  await Promise.all([slow, down, failing, pager].map((receiver) => receiver?.stop()));
   ladder.remove();
 });
 
@@ -118,6 +126,8 @@ it('people hear once that a cluster could not be recovered, that a drill is over
   removed = true;
   lastDrill = new Date('2026-01-01');
   for (const _day of [1, 2]) expect(await look()).toEqual({ notReady: true, drillOverdue: true });
+  const findings = ['readiness', 'drill'];
+  await expect.poll(() => new PagerDutyService().enqueue(...pager.told).open).toEqual(findings);
   removed = false;
   lastDrill = new Date();
   expect(await look()).toEqual({ notReady: false, drillOverdue: false });
@@ -133,4 +143,6 @@ it('people hear once that a cluster could not be recovered, that a drill is over
     ]);
   }
   expect(slow.requests).toHaveLength(3);
+  const { pages, open } = new PagerDutyService().enqueue(...pager.told);
+  expect([pages, open]).toEqual([findings, []]);
 });
