@@ -70,7 +70,7 @@ alerts:
       scenario: etcd-restore
       input: { cluster: "{{ cluster }}" }
     - name: nodes-not-ready
-      match: { alertname: [NodesNotReady, NodeNotReady] }
+      match: { alertname: [NodesNotReady, NodeNotReady, NodeUnready] } # NodeUnready: the chart's previous name
       scenario: node-replacement
       input: { cluster: "{{ cluster }}" }
     - name: instance-gone

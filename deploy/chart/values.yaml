@@ -17,7 +17,7 @@ credentials:
   secretProviderClass: ""
   codecKeys: codec-keys.json # "" for none: Temporal then stores inputs and results readable
   apiTokens: api-tokens.json
-  kubeconfig: "" # the file with the contexts of other clusters
+  kubeconfig: "" # the file with the contexts of other clusters; not needed for clusters with `eks: {name}`
   clientCa: "" # the authority of client certificates that Alertmanager may show; needs server.tlsSecret
 
 serviceAccount:
@@ -69,13 +69,21 @@ agent:
 
 networkPolicy:
   enabled: true
-  # Who may call the server and read metrics: peers of a NetworkPolicy. Empty: every pod of the namespace.
+  # Who may call the server and read metrics: peers of a NetworkPolicy. Empty: every pod of the namespace, and the monitoring stack.
   from: []
 
+# The defaults fit a kube-prometheus-stack release of that name in the namespace `monitoring`.
 monitoring:
   podMonitor: false
-  rules: false
-  labels: {} # such as release: kube-prometheus-stack
+  rules: false # deploy/monitoring/rules.yaml as a PrometheusRule
+  dashboard: false # a ConfigMap for Grafana's sidecar
+  labels: { release: kube-prometheus-stack } # Prometheus ignores monitors and rules without its release name
+  namespace: monitoring # its Prometheus, Alertmanager and Grafana pass the NetworkPolicy, unless networkPolicy.from is set
+  # The server's metrics need a viewer token. Without one the server is not scraped, and the rules about Rekindle itself are left out.
+  server:
+    tokenSecret: ""
+    tokenKey: token
+    tlsConfig: {} # of the PodMonitor, with server.tlsSecret
 
 nodeSelector: {}
 tolerations: []

@@ -11,6 +11,9 @@ interface Panel {
   readonly queries: Readonly<Record<string, string>>;
 }
 
+/** Every replica of the server reports the same recoveries, so a plain sum would count each of them once per replica. */
+const countRecoveries = (selector = '') => `max by (cluster, scenario, state) (rekindle_recoveries${selector})`;
+
 const rows: readonly { readonly title: string; readonly panels: readonly Panel[] }[] = [
   {
     title: 'Recoveries',
@@ -20,14 +23,14 @@ const rows: readonly { readonly title: string; readonly panels: readonly Panel[]
         type: 'stat',
         width: 6,
         description: 'Plans that wait for an approval, and steps that wait for a decision.',
-        queries: { waiting: 'sum(rekindle_recoveries{state=~"awaiting-approval|needs-operator"}) or vector(0)' },
+        queries: { waiting: `sum(${countRecoveries('{state=~"awaiting-approval|needs-operator"}')}) or vector(0)` },
       },
       {
         title: 'Under way',
         type: 'timeseries',
         width: 18,
         description: 'Recoveries by what they wait for.',
-        queries: { '{{state}}': 'sum by (state) (rekindle_recoveries)' },
+        queries: { '{{state}}': `sum by (state) (${countRecoveries()})` },
       },
       {
         title: 'Recovery time',

@@ -1,46 +1,52 @@
 # Alert rules of Prometheus: the one source. `npm run schema` makes prometheus-rule.yaml from it; rules.test.yaml says when each fires.
 # Those with the label `rekindle: "true"` name in their labels what a recovery needs: see docs/monitoring.md.
-# They need the label `cluster` on every series; Prometheus adds it only where you relabel.
+# The `cluster` label comes from the series, or else from the external labels of Prometheus.
 groups:
   - name: rekindle-lost
     rules:
+      # By default kubeadm serves etcd's metrics on localhost only. So this rule and EtcdMemberDown stay silent if no member could be scraped
+      # for a day while the API server is up.
       - alert: EtcdWithoutQuorum
-        expr: sum by (cluster) (up{job="etcd"}) < (count by (cluster) (up{job="etcd"}) + 1) / 2
+        expr: |-
+          sum by (cluster) (up{job=~"etcd|kube-etcd"}) < (count by (cluster) (up{job=~"etcd|kube-etcd"}) + 1) / 2
+            unless (max by (cluster) (max_over_time(up{job=~"etcd|kube-etcd"}[1d])) == 0 and max by (cluster) (up{job="apiserver"}) == 1)
         for: 3m
         labels: { severity: critical, rekindle: "true" }
         annotations:
-          summary: etcd of {{ $labels.cluster }} has lost its quorum; nothing can be changed in the cluster.
+          summary: etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its quorum; nothing can be changed in the cluster.
           runbook_url: https://rekindle.example.com/runbook
       - alert: EtcdWithoutLeader
-        expr: max by (cluster) (etcd_server_has_leader{job="etcd"}) == 0
+        expr: max by (cluster) (etcd_server_has_leader{job=~"etcd|kube-etcd"}) == 0
         for: 1m
         labels: { severity: critical, rekindle: "true" }
         annotations:
-          summary: No member of etcd of {{ $labels.cluster }} knows a leader.
+          summary: No member of etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} knows a leader.
           runbook_url: https://rekindle.example.com/runbook
       - alert: EtcdMemberDown
-        expr: min by (cluster) (up{job="etcd"}) == 0
+        expr: |-
+          min by (cluster) (up{job=~"etcd|kube-etcd"}) == 0
+            unless (max by (cluster) (max_over_time(up{job=~"etcd|kube-etcd"}[1d])) == 0 and max by (cluster) (up{job="apiserver"}) == 1)
         for: 10m
         labels: { severity: warning, rekindle: "true" }
         annotations:
-          summary: A member of etcd of {{ $labels.cluster }} is down.
+          summary: A member of etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is down.
           runbook_url: https://rekindle.example.com/runbook
       - alert: EtcdLeaderChanges
-        expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job="etcd"}[15m])) >= 4
+        expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job=~"etcd|kube-etcd"}[15m])) >= 4
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: etcd of {{ $labels.cluster }} keeps changing its leader; look at disks and network first.
+          summary: etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} keeps changing its leader; look at disks and network first.
           runbook_url: https://rekindle.example.com/runbook
       - alert: EtcdDatabaseFull
-        expr: max by (cluster) (etcd_mvcc_db_total_size_in_bytes{job="etcd"} / etcd_server_quota_backend_bytes{job="etcd"}) > 0.95
+        expr: max by (cluster) (etcd_mvcc_db_total_size_in_bytes{job=~"etcd|kube-etcd"} / etcd_server_quota_backend_bytes{job=~"etcd|kube-etcd"}) > 0.95
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: The database of etcd of {{ $labels.cluster }} is nearly as large as its quota; then it takes no more writes.
+          summary: The database of etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is nearly as large as its quota; then it takes no more writes.
           runbook_url: https://rekindle.example.com/runbook
       - alert: EtcdDiskSlow
-        expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd"}[5m]))) > 1
+        expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"etcd|kube-etcd"}[5m]))) > 1
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -51,7 +57,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: No API server of {{ $labels.cluster }} answers.
+          summary: No API server of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} answers.
           runbook_url: https://rekindle.example.com/runbook
       - alert: NodesNotReady
         expr: |-
@@ -60,28 +66,28 @@ groups:
         for: 3m
         labels: { severity: critical, rekindle: "true" }
         annotations:
-          summary: More than a third of the nodes of {{ $labels.cluster }} are not ready.
+          summary: More than a third of the nodes of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} are not ready.
           runbook_url: https://rekindle.example.com/runbook
       - alert: NodeNotReady
         expr: min by (cluster) (kube_node_status_condition{condition="Ready", status="true"}) == 0
         for: 5m
         labels: { severity: warning, rekindle: "true" }
         annotations:
-          summary: A node of {{ $labels.cluster }} is not ready.
+          summary: A node of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is not ready.
           runbook_url: https://rekindle.example.com/runbook
       - alert: PersistentVolumeClaimLost
         expr: max by (cluster, namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_status_phase{phase="Lost"}) == 1
         for: 1m
         labels: { severity: critical, rekindle: "true" }
         annotations:
-          summary: The claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} of {{ $labels.cluster }} has lost its volume.
+          summary: The claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its volume.
           runbook_url: https://rekindle.example.com/runbook
       - alert: BackupLate
         expr: time() - max by (cluster, schedule) (velero_backup_last_successful_timestamp{schedule!=""}) > 26 * 3600
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The Velero schedule {{ $labels.schedule }} of {{ $labels.cluster }} has had no successful backup for more than a day.
+          summary: The Velero schedule {{ $labels.schedule }} of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has had no successful backup for more than a day.
           runbook_url: https://rekindle.example.com/runbook
       - alert: BackupNever
         expr: |-
@@ -90,7 +96,7 @@ groups:
         for: 3h
         labels: { severity: warning }
         annotations:
-          summary: The Velero schedule {{ $labels.schedule }} of {{ $labels.cluster }} has never had a successful backup.
+          summary: The Velero schedule {{ $labels.schedule }} of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has never had a successful backup.
           runbook_url: https://rekindle.example.com/runbook
   - name: rekindle-itself
     rules:

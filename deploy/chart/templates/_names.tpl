@@ -23,3 +23,8 @@ helm.sh/chart: {{ printf "%s-%s" (first .).Chart.Name (first .).Chart.Version }}
 {{- define "rekindle.image" -}}
 {{- with .Values.image }}{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}{{ end }}
 {{- end }}
+
+{{/* With the labels that Prometheus selects by. Called with (list $ "component"). */}}
+{{- define "rekindle.monitoringLabels" -}}
+{{- merge (fromYaml (include "rekindle.labels" .)) (first .).Values.monitoring.labels | toYaml }}
+{{- end }}

@@ -14,6 +14,12 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - from: {{- $.Values.networkPolicy.from | default (list (dict "podSelector" dict)) | toYaml | nindent 8 }}
+        {{- if and (not $.Values.networkPolicy.from) (or $.Values.monitoring.podMonitor $.Values.monitoring.rules) }}
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: {{ $.Values.monitoring.namespace | quote }} }
+          podSelector:
+            matchExpressions: [{ key: app.kubernetes.io/name, operator: In, values: [prometheus, alertmanager, grafana] }]
+        {{- end }}
       ports:
         {{- range $ports }}
         - { port: {{ . }}, protocol: TCP }

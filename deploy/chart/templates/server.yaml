@@ -35,9 +35,9 @@ spec:
           {{- end }}
           env: {{- include "rekindle.environment" (list . .Values.server.env) | nindent 12 }}
             - { name: REKINDLE_SERVER_ADDRESS, value: "0.0.0.0:8090" }
-            {{- with .Values.credentials.apiTokens }}
-            - { name: REKINDLE_API_TOKENS, value: /etc/rekindle/credentials/{{ . }} }
-            {{- end }}
+            {{- with .Values.credentials }}{{ if and .apiTokens (or .secret .secretProviderClass) }}
+            - { name: REKINDLE_API_TOKENS, value: /etc/rekindle/credentials/{{ .apiTokens }} }
+            {{- end }}{{ end }}
           ports:
             - { name: api, containerPort: 8090 }
           readinessProbe: { httpGet: { path: /readyz, port: api, scheme: {{ ternary "HTTPS" "HTTP" (not (empty $tls)) }} }, periodSeconds: 5, timeoutSeconds: 5 }

@@ -17,7 +17,8 @@ const features: string[] = schema.properties.rbac.properties.features.items.enum
 const monitored = ['podmonitors', 'prometheusrules'].map((plural) => `${plural}.monitoring.coreos.com`);
 const programs = { helm: '', kubectl: '' };
 
-const least = { inventory: { clusters: { prod: { kind: 'eks', context: 'inClusterContext' } } } };
+const prod = { kind: 'eks', eks: { name: 'acme-prod' }, region: 'us-east-1', buckets: { artefacts: 'artefacts' } };
+const least = { inventory: { clusters: { prod } } };
 /** Everything that a value switches on. */
 const most = {
   ...least,
@@ -29,7 +30,7 @@ const most = {
   server: { enabled: true, tlsSecret: 'tls' },
   agent: { enabled: true, cluster: 'prod', env: { HTTPS_PROXY: 'http://proxy.example.com:3128' } },
   networkPolicy: { from: [{ namespaceSelector: { matchLabels: { team: 'platform' } } }] },
-  monitoring: { podMonitor: true, rules: true, labels: { release: 'kube-prometheus-stack' } },
+  monitoring: { podMonitor: true, rules: true, dashboard: true, server: { tokenSecret: 'viewer' } },
 };
 
 function run(program: string, args: readonly string[], input = '') {
@@ -58,6 +59,12 @@ afterAll(() => {
 });
 
 describe('the chart', () => {
+  it('names no credentials file for an inventory with `eks: {name}`', () => {
+    const { code, printed } = render({ ...least, server: { enabled: true } });
+    expect([code, printed]).toEqual([0, expect.stringContaining('name: acme-prod')]);
+    expect(printed).not.toMatch(/KUBECONFIG|\/etc\/rekindle\/credentials/);
+  });
+
   it('gives workers their clusters', () => {
     expect(render(most).printed).toContain('args: [worker, "--clusters=prod,dr"]');
   });
@@ -127,6 +134,11 @@ describe('the chart', () => {
       'client certificates without TLS',
       { ...least, server: { enabled: true }, credentials: { clientCa: 'ca.crt' } },
       'credentials.clientCa',
+    ],
+    [
+      'a token for a server that is not scraped',
+      { ...least, monitoring: { server: { tokenSecret: 'viewer' } } },
+      'monitoring.podMonitor',
     ],
     ['agents without their cluster', { ...least, agent: { enabled: true } }, 'agent.cluster'],
   ])('refuses %s, and names the field', (_what, values, named) => {
