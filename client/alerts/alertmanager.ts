@@ -1,9 +1,10 @@
 import { z } from 'zod';
-import { type Signal, utc } from './signal.ts';
+import { type IgnoreReason, type Signal, utc } from './signal.ts';
 
 const alertSchema = z.looseObject({
   status: z.enum(['firing', 'resolved']),
   labels: z.record(z.string(), z.string()),
+  annotations: z.unknown().optional(),
   startsAt: z.iso.datetime({ offset: true }),
   fingerprint: z.string().regex(/^[0-9a-f]{1,64}$/, 'the fingerprint of an alert, in hexadecimal digits'),
 });
@@ -19,19 +20,44 @@ export const notificationSchema = z.looseObject({
     .min(0)
     .default(0)
     .describe('Alerts of the group that `max_alerts` of the receiver left out.'),
-  receiver: z.string().min(1, 'the name of a receiver'),
+  receiver: z.string().describe('May be empty in a test notification of Grafana.'),
   groupLabels: z.record(z.string(), z.string()).default({}),
   alerts: z.array(alertSchema).max(10_000, 'at most 10000 alerts'),
 });
 
 export type Notification = z.infer<typeof notificationSchema>;
 
-export function signalsOf({ alerts }: Pick<Notification, 'alerts'>): Signal[] {
-  return alerts.map(({ status, labels, startsAt, fingerprint }) => ({
-    source: 'alertmanager',
-    fingerprint,
-    startsAt: utc(startsAt),
-    resolved: status === 'resolved',
-    labels: new Map(Object.entries(labels)),
-  }));
+export function signalsOf({ alerts, version }: Pick<Notification, 'alerts' | 'version'>): Signal[] {
+  return alerts.map((alert) => {
+    const { status, labels, startsAt, fingerprint } = alert;
+    const ignored = findIgnoreReason(alert, version);
+    return {
+      source: 'alertmanager',
+      fingerprint,
+      startsAt: utc(startsAt),
+      resolved: status === 'resolved',
+      labels: new Map(Object.entries(labels)),
+      ...(ignored !== null && { ignored }),
+    };
+  });
+}
+
+const stateReasonSchema = z.object({ grafana_state_reason: z.string() });
+
+/**
+ * Grafana alerts that say nothing about the cluster, although they carry the labels of a real alert rule. Grafana can also send its NoData and Error
+ * alerts through an external Alertmanager, so those are recognised in both versions.
+ */
+function findIgnoreReason(
+  { status, labels, annotations }: Notification['alerts'][number],
+  version: Notification['version'],
+): IgnoreReason | null {
+  // A custom test can replace either default label.
+  if (version === '1' && (labels.alertname === 'TestAlert' || labels.instance === 'Grafana')) return 'test';
+  // A rule that maps NoData or Error to Alerting keeps its name. The annotation then has a list such as "NoData, KeepLast".
+  const reason = status === 'firing' ? stateReasonSchema.safeParse(annotations).data?.grafana_state_reason : undefined;
+  const reasons = reason?.split(/,\s*/) ?? [];
+  if (labels.alertname === 'DatasourceNoData' || reasons.includes('NoData')) return 'no-data';
+  if (labels.alertname === 'DatasourceError' || reasons.includes('Error')) return 'query-error';
+  return null;
 }

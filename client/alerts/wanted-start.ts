@@ -85,8 +85,9 @@ function wishWhileFiring(
   return { kind: 'start', start: { ...start, signal: { ...signal, labels } } };
 }
 
-function matches({ from, match }: UsableRule, { source, labels }: Signal): boolean {
+function matches({ from, match }: UsableRule, { source, labels, ignored }: Signal): boolean {
   return (
+    ignored === undefined &&
     from === source &&
     Object.entries(match).every(([name, wanted]) => [wanted].flat().some((value) => value === labels.get(name)))
   );

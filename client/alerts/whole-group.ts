@@ -25,7 +25,7 @@ const listedSchema = z.array(
  */
 export async function leftOut(
   { url, tokenFile }: Alertmanager,
-  { receiver, groupLabels, alerts }: Notification,
+  { receiver, groupLabels, alerts, version }: Notification,
 ): Promise<Signal[]> {
   // In a notification the receiver is written as a regular expression already.
   const filter = new URLSearchParams({ active: 'true', silenced: 'false', inhibited: 'false', receiver });
@@ -43,7 +43,7 @@ export async function leftOut(
       ({ labels, fingerprint }) =>
         !came.has(fingerprint) && Object.entries(groupLabels).every(([name, value]) => labels[name] === value),
     );
-    return signalsOf({ alerts: missing.map((alert) => ({ ...alert, status: 'firing' })) });
+    return signalsOf({ version, alerts: missing.map((alert) => ({ ...alert, status: 'firing' })) });
   } catch (cause) {
     const why =
       cause instanceof z.ZodError || cause instanceof SyntaxError ? 'it sent no list of alerts' : wordsOf(cause);

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { unreadableCauses } from '../../contracts/recovery/unreadable.ts';
+import { ignoreReasons } from '../alerts/signal.ts';
 
 /*
  * What the API answers, for its description. Recoveries return more than is listed here: their types are those of `contracts/recovery/`,
@@ -117,6 +118,7 @@ export const takenAlerts = z.object({
       deferred: z
         .boolean()
         .describe('True if this request was stored: a recovery starts after the current run and the cooldown.'),
+      ignored: z.enum(ignoreReasons).optional().describe('Why an alert of Grafana was not matched against the rules.'),
     }),
   ),
 });

@@ -120,7 +120,7 @@ async function take(
   const taken: TakenAlert[] = [];
   const unusable: string[] = [];
   for (const { signal, wish } of wishes) {
-    const { fingerprint, source } = signal;
+    const { fingerprint, source, ignored } = signal;
     if (wish.kind === 'unusable') {
       unusable.push(`${fingerprint}, rule ${wish.rule}: ${wish.why}`);
       metrics.alerted(source, wish.kind);
@@ -130,7 +130,14 @@ async function take(
     const result = start === null ? undefined : results.get(start);
     const outcome = wish.kind === 'start' ? (result?.outcome ?? 'under-way') : wish.kind;
     const deferred = result?.deferred ?? false;
-    taken.push({ fingerprint, outcome, rule: start?.rule ?? null, workflowId: start?.workflowId ?? null, deferred });
+    taken.push({
+      fingerprint,
+      outcome,
+      rule: start?.rule ?? null,
+      workflowId: start?.workflowId ?? null,
+      deferred,
+      ...(ignored !== undefined && { ignored }),
+    });
     metrics.alerted(source, outcome);
   }
   return { taken, unusable };
