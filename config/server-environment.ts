@@ -1,7 +1,9 @@
 import { resolve } from 'node:path';
+import { z } from 'zod';
 import { hostAndPort } from '../contracts/names.ts';
 import { EnvironmentError } from './environment.ts';
 import { expandPath } from './expand-path.ts';
+import { parseStrictJson } from './strict-json.ts';
 
 /** What `rekindle server` alone reads from the environment. */
 export interface ServerEnvironment {
@@ -24,8 +26,14 @@ export interface IdentityProvider {
   readonly keysUrl: URL;
   /** The claim that holds the role: one word or a list. */
   readonly roleClaim: string;
-  /** What the console is registered as; null: people cannot log in there. */
-  readonly login: { readonly clientId: string; readonly secretFile: string | null } | null;
+  /** REKINDLE_OIDC_GROUP_ROLES: roles by group name or id. The server checks the roles when it starts. */
+  readonly groupRoles?: ReadonlyMap<string, readonly string[]>;
+  /** What the console is registered as; null: people cannot log in there. `scopes` replaces the default scopes. */
+  readonly login: {
+    readonly clientId: string;
+    readonly secretFile: string | null;
+    readonly scopes?: readonly string[];
+  } | null;
 }
 
 const required = {
@@ -79,8 +87,36 @@ function identityProvider(
       `${required.issuer}: got ${JSON.stringify(issuer)}, expected an https address, where people can log in.`,
     );
   }
-  const login = clientId === null ? null : { clientId, secretFile: file('REKINDLE_OIDC_CLIENT_SECRET') };
-  return { issuer, audience, keysUrl, roleClaim: value('REKINDLE_OIDC_ROLE_CLAIM') ?? 'roles', login };
+  const scopes = parseScopes(value('REKINDLE_OIDC_SCOPES'));
+  const groupRoles = parseGroupRoles(value('REKINDLE_OIDC_GROUP_ROLES'));
+  const login =
+    clientId === null ? null : { clientId, secretFile: file('REKINDLE_OIDC_CLIENT_SECRET'), ...(scopes && { scopes }) };
+  const roleClaim = value('REKINDLE_OIDC_ROLE_CLAIM') ?? 'roles';
+  return { issuer, audience, keysUrl, roleClaim, ...(groupRoles && { groupRoles }), login };
+}
+
+function parseScopes(text: string | null): string[] | null {
+  if (text === null) return null;
+  const scopes = text.split(/[\s,]+/).filter((scope) => scope !== '');
+  // The characters of RFC 6749, section 3.3.
+  if (scopes.every((scope) => /^[!#-[\]-~]+$/.test(scope))) return [...new Set(['openid', ...scopes])];
+  throw new EnvironmentError(
+    `REKINDLE_OIDC_SCOPES: got ${JSON.stringify(text)}, expected scopes separated by spaces, such as openid email profile groups.`,
+  );
+}
+
+const groupRolesSchema = z.record(z.string().min(1), z.union([z.string(), z.array(z.string()).min(1)]));
+
+function parseGroupRoles(text: string | null): Map<string, string[]> | null {
+  if (text === null) return null;
+  try {
+    const entries = Object.entries(groupRolesSchema.parse(parseStrictJson(text)));
+    return new Map(entries.map(([group, roles]) => [group, [roles].flat()]));
+  } catch {
+    throw new EnvironmentError(
+      `REKINDLE_OIDC_GROUP_ROLES: got ${JSON.stringify(text)}, expected a JSON object that names each group once, such as {"sre": "approver", "dev": ["viewer", "operator@staging"]}.`,
+    );
+  }
 }
 
 /** An address that nobody on the way can answer for. */

@@ -30,6 +30,7 @@ export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given
       ...settingsOf(inventory, cluster, approval.timeoutSeconds),
       ...getClusterNames(inventory, input.cluster, cluster),
       fourEyes: approval.fourEyes,
+      ...(approval.fourEyes && { comparesAccounts: true }),
       ...proofOf(inventory, approval),
     },
   };

@@ -1,3 +1,5 @@
+import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { noteSignal } from '../../contracts/recovery/messages.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ClientError } from '../client-error.ts';
@@ -7,6 +9,11 @@ import type { StartOnce } from '../server/start-once.ts';
 import { digest } from '../server/tokens.ts';
 import type { DeferredStarts } from './deferred-starts.ts';
 import type { Note, WantedStart } from './wanted-start.ts';
+
+/** For four-eyes approval, the requester is the alert and not a person. */
+export function withAlertAccount(input: RecoveryInput): RecoveryInput {
+  return { ...input, requesterAccount: { issuer: serviceIssuer, subject: 'alerts' } };
+}
 
 /**
  * What became of a start that an alert asked for. `repeated`: this very alert has started its recovery before. `under-way`: the target is being
@@ -140,7 +147,7 @@ export class AlertStarts {
 
   async #start({ key, scenario, input }: WantedStart): Promise<StartOutcome> {
     try {
-      const { repeated } = await this.#starts.start(keysOf, key, scenario, input);
+      const { repeated } = await this.#starts.start(keysOf, key, scenario, withAlertAccount(input));
       return repeated ? 'repeated' : 'started';
     } catch (error) {
       if (error instanceof ClientError && error.code === 'already-running') return 'under-way';

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError } from '../client-error.ts';
 import type { Recoveries } from '../recoveries.ts';
 import type { StartOnce } from '../server/start-once.ts';
-import { findLastRun, keysOf, standingOf } from './alert-starts.ts';
+import { findLastRun, keysOf, standingOf, withAlertAccount } from './alert-starts.ts';
 import type { DeferredStart, DeferredStarts } from './deferred-starts.ts';
 import type { WantedStart } from './wanted-start.ts';
 
@@ -87,7 +87,9 @@ export class DeferredStarter {
     try {
       // The signature covers the id, so a copy of a closed record has the same key and starts nothing.
       const key = `${deferred.id} ${start.key}`;
-      const { runId, repeated } = await starts.start(keysOf, key, start.scenario, start.input, { authenticated });
+      const { runId, repeated } = await starts.start(keysOf, key, start.scenario, withAlertAccount(start.input), {
+        authenticated,
+      });
       if (!repeated) onStarted(start, deferred.id);
       // Oldest first: after a crash the newest record remains, and its key prevents a second run.
       for (const one of group) await store.close(one.deferred, `started ${runId}`);

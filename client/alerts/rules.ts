@@ -16,6 +16,7 @@ const notOfAnAlert: Readonly<Record<string, string>> = {
   force: 'that data is lost is the word of a person, not of an alert',
   requestedBy: 'it is whoever posts the alert',
   requestProof: 'the server gives it',
+  requesterAccount: 'the server sets it',
   planHash: 'nobody has seen the plan yet',
 };
 

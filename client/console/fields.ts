@@ -14,7 +14,14 @@ export interface Field {
 }
 
 /** What the console decides itself: it begins with a dry run, and names who asks. */
-const notAsked: readonly string[] = ['dryRun', 'approval', 'planHash', 'requestedBy', 'requestProof'];
+const notAsked: readonly string[] = [
+  'dryRun',
+  'approval',
+  'planHash',
+  'requestedBy',
+  'requestProof',
+  'requesterAccount',
+];
 
 interface JsonSchema {
   readonly type?: string;

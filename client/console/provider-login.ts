@@ -15,7 +15,7 @@ import { readPrivateFile } from '../../config/private-file.ts';
 import type { IdentityProvider } from '../../config/server-environment.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Caller } from '../server/caller.ts';
-import { callerIn } from '../server/identity.ts';
+import { callerIn, usesGroups } from '../server/identity.ts';
 
 /** What the browser brings back from the provider, sealed: without it an answer of the provider counts for nobody. */
 export interface BegunLogin {
@@ -24,6 +24,8 @@ export interface BegunLogin {
   readonly verifier: string;
   /** Path of this server where the way goes on. */
   readonly next: string;
+  /** The `groups` scope was added because the provider lists it. The provider may still deny it to this client. */
+  readonly addedGroups?: true;
 }
 
 export interface BeginningLogin {
@@ -36,6 +38,7 @@ export class ProviderLogin {
   readonly #provider: IdentityProvider;
   readonly #clientId: string;
   readonly #secretFile: string | null;
+  readonly #scopes: readonly string[] | undefined;
   readonly #returnTo: () => string;
   #found: Promise<Configuration> | null = null;
 
@@ -44,6 +47,7 @@ export class ProviderLogin {
     this.#provider = provider;
     this.#clientId = login.clientId;
     this.#secretFile = login.secretFile;
+    this.#scopes = login.scopes;
     this.#returnTo = () => `${consoleUrl().replace(/\/$/, '')}/login/callback`;
   }
 
@@ -53,12 +57,17 @@ export class ProviderLogin {
   }
 
   /** Throws `unavailable` when the provider does not answer. */
-  async begin(next: string): Promise<BeginningLogin> {
+  async begin(next: string, { mayAddGroups = true } = {}): Promise<BeginningLogin> {
     const found = await this.#configuration();
-    const begun = { state: randomState(), nonce: randomNonce(), verifier: randomPKCECodeVerifier(), next };
+    // Dex puts groups into a token only for this scope. Entra and Google do not list it, and reject it.
+    const listed = found.serverMetadata().scopes_supported?.includes('groups') === true;
+    const addedGroups = mayAddGroups && this.#scopes === undefined && listed && usesGroups(this.#provider);
+    const scopes = this.#scopes ?? ['openid', 'email', 'profile', ...(addedGroups ? ['groups'] : [])];
+    const secrets = { state: randomState(), nonce: randomNonce(), verifier: randomPKCECodeVerifier() };
+    const begun: BegunLogin = { ...secrets, next, ...(addedGroups && { addedGroups }) };
     const address = buildAuthorizationUrl(found, {
       redirect_uri: this.#returnTo(),
-      scope: 'openid email profile',
+      scope: scopes.join(' '),
       state: begun.state,
       nonce: begun.nonce,
       code_challenge: await calculatePKCECodeChallenge(begun.verifier),
@@ -67,7 +76,7 @@ export class ProviderLogin {
     return { address: address.href, begun };
   }
 
-  /** Who came back, by the query of the address; null for whoever the provider does not vouch for, or gives no role. */
+  /** The user of the callback's query; null if the login failed or gives no role. Throws as `callerIn` does. */
   async end(query: string, { state, nonce, verifier }: BegunLogin): Promise<Caller | null> {
     const found = await this.#configuration();
     try {
@@ -78,8 +87,9 @@ export class ProviderLogin {
         idTokenExpected: true,
       });
       const claims = tokens.claims();
-      return claims === undefined ? null : callerIn(claims, this.#provider.issuer, this.#provider.roleClaim);
+      return claims === undefined ? null : callerIn(claims, this.#provider);
     } catch (error) {
+      if (error instanceof RekindleError) throw error;
       if (isUnanswered(error)) throw this.#unavailable(error);
       return null;
     }

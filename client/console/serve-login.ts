@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { groupOverage } from '../server/caller.ts';
 import type { ServerParts } from '../server/server-parts.ts';
 import { consoleScript, consoleStyle } from './assets.ts';
 import { frame } from './frame.ts';
@@ -30,7 +31,9 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
     } catch (error) {
       if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
       logins.wait(addressOf(request));
-      return show(parts, reply, next, 'The server does not know this token, or it is over.', 401);
+      const problem =
+        error.message === groupOverage ? groupOverage : 'The server does not know this token, or it is over.';
+      return show(parts, reply, next, problem, 401);
     }
     return reply.header('set-cookie', sessions.begin(token)).redirect(next, 303);
   });
@@ -61,12 +64,24 @@ function serveProvider(
     if (login === null) return show(parts, reply, '/', 'This login was not begun here, or too long ago.', 401);
     const { next } = login;
     if (tooSoon(parts, request, reply)) return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
-    const caller = await provider.end(request.url.split('?')[1] ?? '', login);
-    if (caller === null) {
-      logins.wait(addressOf(request));
-      return show(parts, reply, next, `${provider.name} gives you no role here, or did not log you in.`, 401);
+    const query = request.url.split('?')[1] ?? '';
+    const scopeRejected = new URLSearchParams(query).get('error') === 'invalid_scope';
+    if (scopeRejected && login.addedGroups) {
+      const { address, begun } = await provider.begin(next, { mayAddGroups: false });
+      return reply.header('set-cookie', sessions.leave(begun)).redirect(address, 303);
     }
-    return reply.header('set-cookie', sessions.begin(caller)).redirect(next, 303);
+    let problem = scopeRejected
+      ? `${provider.name} rejected a requested scope. An administrator must correct REKINDLE_OIDC_SCOPES.`
+      : `${provider.name} gives you no role here, or did not log you in.`;
+    try {
+      const caller = await provider.end(query, login);
+      if (caller !== null) return reply.header('set-cookie', sessions.begin(caller)).redirect(next, 303);
+    } catch (error) {
+      if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
+      problem = error.message;
+    }
+    logins.wait(addressOf(request));
+    return show(parts, reply, next, problem, 401);
   });
 }
 

@@ -10,6 +10,8 @@ export interface AuditEntry {
   /** Null for a caller that proved nothing. */
   readonly actor: string | null;
   readonly issuer: string | null;
+  /** The immutable id of the actor's account, if there is one. */
+  readonly subject?: string;
   readonly role: string | null;
   readonly address: string;
   readonly action: string;

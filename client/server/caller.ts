@@ -1,5 +1,6 @@
 import { type Slug, slugs } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
+import type { Account } from '../../contracts/recovery/actor-proof.ts';
 
 /** What a caller may do; each may also do all that those before it may. */
 export const roles = ['viewer', 'operator', 'approver', 'admin'] as const;
@@ -20,6 +21,10 @@ export interface Caller {
   readonly grants: readonly Grant[];
   /** Who vouches for it: `tokens`, or the address of the identity provider. */
   readonly issuer: string;
+  /** Absent for a static token that names neither an account nor a service. */
+  readonly account?: Account;
+  /** The identity provider left the groups out of the token, so roles may be missing. */
+  readonly groupsOmitted?: true;
 }
 
 /** What a call is about. Without a scenario it is about everything in those clusters. */
@@ -27,6 +32,9 @@ export interface Subject {
   readonly scenario: string | null;
   readonly clusters: readonly string[];
 }
+
+export const groupOverage =
+  'The identity provider left the groups out of the token, because the user is in too many (group overage). Assign app roles, or emit only the groups assigned to the application.';
 
 export const grantForm = `${roles.join(', ')}; or bound: approver@staging, operator@prod/volume-rebind, operator@*/etcd-backup`;
 

@@ -1,7 +1,7 @@
 import type { Inventory } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { namedClusters } from '../readiness/named-clusters.ts';
-import { type Caller, hasSomewhere, may, type Role, rolesOf, type Subject } from './caller.ts';
+import { type Caller, groupOverage, hasSomewhere, may, type Role, rolesOf, type Subject } from './caller.ts';
 
 /** Before a body is read: whoever has the role nowhere need not send one. Throws `role-too-low`, as all of these do. */
 export function demandSomewhere(caller: Caller | null, role: Role, id: string): asserts caller is Caller {
@@ -28,6 +28,6 @@ function tooLow(caller: Caller, role: Role, id: string, about?: Subject | null):
   const where = clusters.map((cluster) => `${cluster}${scenario}`).join(' and ');
   return new RekindleError(
     'role-too-low',
-    `${caller.actor} is ${rolesOf(caller) || 'nothing'}, and ${id} needs the role ${role}${where && ` for ${where}`}; nothing was done`,
+    `${caller.actor} is ${rolesOf(caller) || 'nothing'}, and ${id} needs the role ${role}${where && ` for ${where}`}; nothing was done${caller.groupsOmitted ? `. ${groupOverage}` : ''}`,
   );
 }

@@ -118,7 +118,12 @@ function parameter(place: string, name: string, required: boolean, schema: Json,
 
 /** Who asks is who calls. */
 function withoutRequester(schema: Json): Json {
-  const { requestedBy: _, requestProof: _proof, ...properties } = (schema.properties ?? {}) as Json;
+  const {
+    requestedBy: _,
+    requestProof: _proof,
+    requesterAccount: _account,
+    ...properties
+  } = (schema.properties ?? {}) as Json;
   return { ...schema, properties };
 }
 

@@ -121,6 +121,7 @@ export function entriesOf(
     requestId: id,
     actor: served.caller?.actor ?? null,
     issuer: served.caller?.issuer ?? null,
+    ...(served.caller?.account !== undefined && { subject: served.caller.account.subject }),
     role: served.caller === null ? null : rolesOf(served.caller),
     address: ip,
     action,

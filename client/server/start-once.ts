@@ -72,9 +72,12 @@ export class StartOnce {
 
   /** Not part of what a key stands for: a repeat gets a new signature. */
   #signed(workflowId: string, input: RecoveryInput): RecoveryInput {
-    const { requestedBy: actor } = input;
+    const { requestedBy: actor, requesterAccount: account } = input;
     if (this.#signer === null || actor === undefined) return input;
-    return { ...input, requestProof: this.#signer.proofOf({ verb: 'start', workflowId, recoveryId: null, actor }) };
+    return {
+      ...input,
+      requestProof: this.#signer.proofOf({ verb: 'start', workflowId, recoveryId: null, actor, account }),
+    };
   }
 
   /** The run that the key has started; null when there is none yet. Throws `request-key-reused`. */
@@ -133,7 +136,8 @@ function identifyRequest(
   caller: string,
   key: string,
   scenario: StartableScenario,
-  input: RecoveryInput,
+  // The account is not part of the request, so that a key that release 0.1.0 recorded still matches.
+  { requesterAccount: _, ...input }: RecoveryInput,
 ): Record<'name' | 'recordId' | 'workflowId' | 'asked', string> {
   const name = digest(JSON.stringify([caller, key]));
   const asked = digest(canonical([scenario.slug, input]));

@@ -4,6 +4,7 @@ import { checkInput } from '../../config/check-input.ts';
 import { PrivateFileError, readPrivateFile } from '../../config/private-file.ts';
 import { JsonError, locateJsonError, parseStrictJson } from '../../config/strict-json.ts';
 import { line, sha256, subdomain } from '../../contracts/name-schemas.ts';
+import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
 import { checkFormat } from '../../errors/formats.ts';
 import { type Caller, type Grant, grantForm, parseGrant, roles } from './caller.ts';
 
@@ -45,7 +46,10 @@ const hashedSchema = z.strictObject({
           role: grants,
           sha256: sha256.optional(),
           certificate: subdomain('a name in the certificate').optional(),
+          account: z.strictObject({ issuer: line(500), subject: line(255) }).optional(),
+          service: z.boolean().optional(),
         })
+        .refine((one) => one.account === undefined || one.service !== true, '`account` or `service`, not both')
         .refine(
           (one) => (one.sha256 === undefined) !== (one.certificate === undefined),
           'either `sha256` or `certificate`',
@@ -120,9 +124,11 @@ function byRole(file: Record<string, unknown>): [string, Caller][] {
 }
 
 function named(given: Hashed['tokens'], proof: 'sha256' | 'certificate'): [string, Caller][] {
-  return given.flatMap(({ name, role, [proof]: by }): [string, Caller][] =>
-    by === undefined ? [] : [[by.toLowerCase(), { actor: name, grants: role, issuer: 'tokens' }]],
-  );
+  return given.flatMap(({ name, role, service, [proof]: by, ...entry }): [string, Caller][] => {
+    if (by === undefined) return [];
+    const account = service ? { issuer: serviceIssuer, subject: name } : entry.account;
+    return [[by.toLowerCase(), { actor: name, grants: role, issuer: 'tokens', ...(account && { account }) }]];
+  });
 }
 
 export function digest(text: string): string {

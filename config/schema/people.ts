@@ -9,7 +9,10 @@ const mode = z.enum(['automatic', 'required']);
 export const approvalSchema = z.strictObject({
   default: mode.optional().describe('For every scenario that `byScenario` does not name. Built-in: required.'),
   byScenario: z.partialRecord(z.enum(slugs), mode).optional().describe('Approval by scenario.'),
-  fourEyes: z.boolean().optional().describe('Whoever asked for a recovery may not approve its plan. Built-in: false.'),
+  fourEyes: z
+    .boolean()
+    .optional()
+    .describe('The requester of a recovery may not approve its plan: see docs/identity.md. Built-in: false.'),
   requireProof: z
     .boolean()
     .optional()

@@ -14,6 +14,22 @@ export function actorWithProof(actor: string, proof: ActorProof | undefined): st
   return `${actor} (${proof === 'server' ? 'authenticated' : 'claimed'})`;
 }
 
+/** The identity behind a name. It does not change when a person is renamed or uses another client. */
+export interface Account {
+  /** The OIDC issuer, `entra:<tenant id>` for Microsoft Entra ID, or `serviceIssuer`. */
+  readonly issuer: string;
+  /** The `sub` claim, or `oid` for Entra. */
+  readonly subject: string;
+  /** Other names in the token. They are unverified, so they only serve to refuse an approval. */
+  readonly aliases?: readonly string[];
+}
+
+/** The issuer of callers that are not people: alerts, events, and tokens with `service: true`. */
+export const serviceIssuer = 'service';
+
+/** Passed to a child recovery whose parent's requester lacks the proof that the inventory requires. */
+export const unverifiedAccount = { issuer: 'unverified', subject: 'unverified' } as const;
+
 /** What somebody does, as far as a signature must cover it: nothing of it can be exchanged. */
 export interface Act {
   readonly verb: Verb;
@@ -21,6 +37,7 @@ export interface Act {
   /** Null where it is not known when the server signs: then the signature counts for a few minutes only. */
   readonly recoveryId: string | null;
   readonly actor: string;
+  readonly account?: Account | undefined;
   readonly decision?: string | undefined;
   readonly planHash?: string | undefined;
   readonly stepId?: string | undefined;
@@ -48,5 +65,7 @@ export function readProof(text: unknown): Signed | null {
 export function signedText(act: Act, at: string): string {
   const { verb, workflowId, recoveryId, actor, decision, planHash, stepId, comment } = act;
   const fields = [verb, workflowId, recoveryId, actor, decision, planHash, stepId, comment, at];
-  return JSON.stringify(['rekindle/act/v1', ...fields.map((field) => field ?? null)]);
+  // Appended only if present, so that signatures of release 0.1.0 stay valid.
+  const account = act.account ? [act.account.issuer, act.account.subject, act.account.aliases ?? []] : [];
+  return JSON.stringify(['rekindle/act/v1', ...fields.map((field) => field ?? null), ...account]);
 }

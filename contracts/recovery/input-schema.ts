@@ -23,6 +23,10 @@ export const recoveryInputFields = {
   incident: line(200).optional().describe('The incident in your own tooling.'),
   requestedBy: line(200).optional().describe('Who asked; filled in by the command line.'),
   requestProof: line(300).optional().describe('That `rekindle server` knows who asked; filled in by it.'),
+  requesterAccount: z
+    .strictObject({ issuer: line(500), subject: line(255) })
+    .optional()
+    .describe('The account of the requester. Set by `rekindle server`.'),
 };
 
 /** Those of a scenario that saves checkpoints. */

@@ -1,4 +1,5 @@
 import type { NotificationSettings } from '../notifications/contract.ts';
+import type { Account } from './actor-proof.ts';
 
 /** The options that every scenario takes beside its own; all optional except the cluster. */
 export interface RecoveryInput {
@@ -20,6 +21,8 @@ export interface RecoveryInput {
   readonly requestedBy?: string;
   /** By which `rekindle server` shows that it has authenticated the requester; filled in by it. */
   readonly requestProof?: string;
+  /** The requester's account, for four-eyes approval. Set by `rekindle server`, and covered by `requestProof`. */
+  readonly requesterAccount?: Pick<Account, 'issuer' | 'subject'>;
 }
 
 /** What admission resolved: the input with every default of the inventory filled in, and the settings of the run. */
@@ -40,6 +43,8 @@ export interface RunSettings {
   readonly approvalTimeoutSeconds: number;
   /** Whether the requester may not approve. Absent in runs that were admitted before there was such a rule. */
   readonly fourEyes?: boolean;
+  /** Set with `fourEyes`. Absent in runs that were admitted before accounts were recorded: those compare names only. */
+  readonly comparesAccounts?: true;
   readonly region: string;
   /** Bucket of saved definitions and reports. */
   readonly artefactBucket: string;

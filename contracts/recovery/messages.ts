@@ -1,4 +1,5 @@
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
+import type { Account } from './actor-proof.ts';
 import type { Decision, Progress } from './progress.ts';
 import type { Report } from './report.ts';
 
@@ -14,6 +15,8 @@ export interface SingleUse {
 /** Who acts; authenticated by the client that sends the message, and kept in the report. */
 export interface Acted {
   readonly actor: string;
+  /** Set by `rekindle server` for a login. Four-eyes approval compares it with the requester's. */
+  readonly account?: Account;
   readonly comment?: string;
   /** The client fills it in. */
   readonly singleUse?: SingleUse;

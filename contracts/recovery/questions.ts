@@ -1,5 +1,6 @@
 /** What a recovery asks people, as it is handed on to the recovery that started it, and what comes back. */
 import { defineSignal } from '@temporalio/workflow';
+import type { Account } from './actor-proof.ts';
 import type { Approval, OperatorDecision } from './messages.ts';
 import type { Plan } from './plan.ts';
 import type { OperatorRequest } from './progress.ts';
@@ -7,6 +8,8 @@ import type { OperatorRequest } from './progress.ts';
 /** Set where the person who asked for a recovery may not approve it. */
 export interface FourEyes {
   readonly requestedBy: string | null;
+  /** Null for a requester without an account. Absent in runs that were admitted before accounts were recorded. */
+  readonly requesterAccount?: Account | null;
 }
 
 export type Question =

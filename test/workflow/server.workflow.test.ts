@@ -6,8 +6,10 @@ import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { withSession } from '../../client/cli/session.ts';
 import type { Role } from '../../client/server/caller.ts';
 import { startServer } from '../../client/server/run.ts';
+import { digest } from '../../client/server/tokens.ts';
 import { readServerEnvironment } from '../../config/server-environment.ts';
 import { reportQuery } from '../../contracts/recovery/messages.ts';
+import { EntraTenant } from '../worlds/entra.ts';
 import { CliWorld } from './cli/cli-world.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rekindle-server-'));
@@ -36,9 +38,10 @@ function served(
     call: (role: Role, path: string, body?: unknown, key?: string) => Promise<Response>,
     url: string,
   ) => Promise<void>,
+  overrides: object = {},
 ) {
   return withSession(async (session) => {
-    const environment = readServerEnvironment({ ...variables, REKINDLE_ACTOR_KEY: world.actorKeyFile });
+    const environment = readServerEnvironment({ ...variables, REKINDLE_ACTOR_KEY: world.actorKeyFile, ...overrides });
     const server = await startServer(session, environment, { tls: null, behindProxy: false });
     try {
       const call = (role: Role, path: string, body?: unknown, key?: string) =>
@@ -167,4 +170,63 @@ it('tells an approval that was sent straight to Temporal apart, and takes none w
     );
     expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining('role-too-low')]);
   });
+});
+
+it('four-eyes approval follows the signed account across logins, renames and static tokens', async () => {
+  Object.assign(world.ladder, { fourEyes: true, requireProof: true });
+  const tenant = await EntraTenant.start();
+  const tokensFile = join(folder, 'named-tokens.json');
+  const entries = {
+    unlinked: {},
+    'of-jo': { account: { issuer: `entra:${tenant.id}`, subject: 'jo-id' } },
+    bot: { service: true },
+  };
+  const tokens = Object.entries(entries).map(([name, entry]) => ({
+    name,
+    role: 'admin',
+    sha256: digest(name),
+    ...entry,
+  }));
+  writeFileSync(tokensFile, JSON.stringify({ tokens }), { mode: 0o600 });
+  const roles = ['approver'];
+  const jo = await tenant.issue('2.0', { oid: 'jo-id', preferred_username: 'jo@example.com', roles });
+  const renamed = await tenant.issue('1.0', { oid: 'jo-id', upn: 'jo.meyer@example.com', roles });
+  const kim = await tenant.issue('1.0', { oid: 'kim-id', upn: 'kim@example.com', roles });
+  const input = { cluster: world.cluster, ...JSON.parse(world.input), approval: 'required' };
+  const scenario = async (_call: unknown, url: string) => {
+    const post = async (token: string, path: string, body: object) => {
+      const headers = {
+        authorization: `Bearer ${token}`,
+        'content-type': 'application/json',
+        'idempotency-key': randomBytes(8).toString('hex'),
+      };
+      const answer = await fetch(`${url}/v1/recoveries/${path}`, {
+        method: 'POST',
+        headers,
+        body: JSON.stringify(body),
+      });
+      return `${answer.status} ${JSON.stringify(await answer.json())}`;
+    };
+    const approve = async (token: string) =>
+      post(token, `${encodeURIComponent(world.workflowId)}/approve`, {
+        planHash: (await world.untilAsked()).plan?.hash,
+      });
+    const requesterAccount = { issuer: 'service', subject: 'bot' };
+    expect(await post(jo, 'volume-rebind', { ...input, requesterAccount })).toMatch(/^400 .*requesterAccount/);
+    expect(await post(jo, 'volume-rebind', input)).toMatch(/^202 /);
+    for (const token of [jo, renamed, 'of-jo']) expect(await approve(token)).toMatch(/^409 .*another person/);
+    for (const token of ['unlinked', 'bot']) expect(await approve(token)).toMatch(/^409 .*cannot verify/);
+    expect(await approve(kim)).toMatch(/^200 /);
+    await world.handle.result();
+    expect(await world.handle.query(reportQuery)).toMatchObject({
+      requestedBy: 'jo@example.com',
+      decisions: [{ actor: 'kim@example.com', actorProof: 'server' }],
+    });
+    expect(readFileSync(variables.REKINDLE_AUDIT_LOG, 'utf8')).toContain('"subject":"kim-id"');
+
+    expect(await post('bot', 'volume-rebind', input)).toMatch(/^202 /);
+    expect(await approve(jo)).toMatch(/^200 /);
+    await world.handle.result();
+  };
+  await served(scenario, { ...tenant.variables, REKINDLE_API_TOKENS: tokensFile }).finally(() => tenant.stop());
 });

@@ -51,7 +51,14 @@ function findingOf(check: string, found: FoundCheckpoint): Finding {
     return fail(check, found.reason, found.code === undefined ? 'See docs/survival.md.' : entryOf(found.code).next);
   }
   const { input }: Basis = JSON.parse(found.basis);
-  const { requestedBy: _by, requestProof: _proof, planHash: _hash, dryRun: _dry, ...again } = input;
+  const {
+    requestedBy: _by,
+    requestProof: _proof,
+    requesterAccount: _account,
+    planHash: _hash,
+    dryRun: _dry,
+    ...again
+  } = input;
   return fail(
     check,
     `${found.workflowId} was under way at ${found.savedAt}, and this Temporal does not know it`,

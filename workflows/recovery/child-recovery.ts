@@ -32,7 +32,7 @@ export async function runChildRecovery(
   try {
     const child = await startChild<Recovery>(workflowType, {
       workflowId,
-      args: [input],
+      args: [{ ...input, ...context.requester?.() }],
       ...(memo !== undefined && { memo }),
       cancellationType: ChildWorkflowCancellationType.WAIT_CANCELLATION_COMPLETED,
       parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,

@@ -1,11 +1,12 @@
 import { CancellationScope, workflowInfo } from '@temporalio/workflow';
-import type { ActorProof } from '../../contracts/recovery/actor-proof.ts';
+import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import type { Acted } from '../../contracts/recovery/messages.ts';
 import { type PartResult, partReport } from '../../contracts/recovery/part-report.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import type { Progress, Standstill } from '../../contracts/recovery/progress.ts';
+import type { FourEyes } from '../../contracts/recovery/questions.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
@@ -90,9 +91,9 @@ export class RecoveryRun {
 
   /** Who vouches for the requester. A part of another recovery was started by that, which nobody can pretend. */
   requesterProof(): ActorProof {
-    const { requestedBy: actor = '', requestProof } = this.#input;
+    const { requestedBy: actor = '', requesterAccount: account, requestProof } = this.#input;
     if (workflowInfo().parent !== undefined) return 'server';
-    const act = { verb: 'start', workflowId: this.identity.workflowId, recoveryId: null, actor } as const;
+    const act = { verb: 'start', workflowId: this.identity.workflowId, recoveryId: null, actor, account } as const;
     return proofOf(this.settings?.actorKeys ?? [], act, requestProof, this.journal.state.startedAt);
   }
 
@@ -103,6 +104,7 @@ export class RecoveryRun {
       settings,
       bucketOutage: createBucketOutage(this.journal, this.gate),
       requestedBy: this.#input.requestedBy ?? null,
+      requester: () => this.#getRequester(),
       isPart: workflowInfo().parent !== undefined,
       paused: () => this.gate.paused,
       partBegun: (workflowId) => this.#parts.begun(workflowId),
@@ -128,11 +130,8 @@ export class RecoveryRun {
 
   /** Asks a person for a plan, by default for that of the recovery; null once it is approved, else why it may not be carried out. */
   async askFor(plan?: Plan): Promise<{ readonly code: Code; readonly message: string } | null> {
-    const { approvalTimeoutSeconds: seconds = 0, fourEyes } = this.settings ?? {};
-    // Where proof is demanded, a requester whom nobody has authenticated may be the approver under another name.
-    const known = this.settings?.requireProof !== true || this.requesterProof() === 'server';
-    const requester = fourEyes === true ? { requestedBy: known ? (this.#input.requestedBy ?? null) : null } : null;
-    const approval = await this.gate.approval(seconds, requester, plan);
+    const { approvalTimeoutSeconds: seconds = 0 } = this.settings ?? {};
+    const approval = await this.gate.approval(seconds, this.#getFourEyes(), plan);
     if (approval === null) return { code: 'approval-timed-out', message: `nobody approved within ${seconds} s` };
     if (approval.decision === 'approve') return null;
     return { code: 'approval-rejected', message: `rejected by ${approval.actor}` };
@@ -229,6 +228,27 @@ export class RecoveryRun {
     if (workflowInfo().parent === undefined) return result;
     const { startedAt, verifiedAt, plan, timeline } = this.journal.state;
     return { ...result, report: partReport({ startedAt, verifiedAt, plan, timeline }) };
+  }
+
+  /** Where proof is required, an unauthenticated requester may be the approver under another name. */
+  #isRequesterTrusted(): boolean {
+    return this.settings?.requireProof !== true || this.requesterProof() === 'server';
+  }
+
+  #getRequester(): Pick<RecoveryInput, 'requestedBy' | 'requesterAccount'> {
+    const { requestedBy, requesterAccount } = this.#input;
+    const account = this.#isRequesterTrusted() ? requesterAccount : unverifiedAccount;
+    return {
+      ...(requestedBy !== undefined && { requestedBy }),
+      ...(account !== undefined && { requesterAccount: account }),
+    };
+  }
+
+  #getFourEyes(): FourEyes | null {
+    if (this.settings?.fourEyes !== true) return null;
+    if (!this.#isRequesterTrusted()) return { requestedBy: null };
+    const { requestedBy = null, requesterAccount = null } = this.#input;
+    return { requestedBy, ...(this.settings.comparesAccounts && { requesterAccount }) };
   }
 
   #describeCurrentStep(): Pick<Progress, 'currentStep' | 'waits'> {

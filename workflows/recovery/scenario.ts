@@ -15,6 +15,8 @@ export interface ScenarioContext extends RecoveryIdentity {
   readonly bucketOutage: BucketOutage;
   /** Who started the recovery; null where nobody said. */
   readonly requestedBy: string | null;
+  /** Input fields for a child recovery, so that four-eyes approval applies there to the same person. */
+  requester?(): Pick<RecoveryInput, 'requestedBy' | 'requesterAccount'>;
   /** Whether another recovery started this one: what lies beyond this one's own part is looked at there. */
   readonly isPart: boolean;
   /** Whether a person holds the recovery: steps that start recoveries of their own hand it on. */

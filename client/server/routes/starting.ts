@@ -55,7 +55,7 @@ function keyOf(header: string | string[] | undefined): string {
 function inputOf(
   { slug, schema }: StartableScenario,
   given: RecoveryInput,
-  { actor }: Caller,
+  { actor, account }: Caller,
   clusters: readonly string[],
 ): RecoveryInput {
   if (given.requestedBy !== undefined && given.requestedBy !== actor) {
@@ -64,11 +64,13 @@ function inputOf(
       `requestedBy: got ${JSON.stringify(given.requestedBy)}, but it is ${actor} who calls. Remove the field.`,
     );
   }
-  if (given.requestProof !== undefined)
-    throw invalid(slug, 'requestProof: it is this server that gives it. Remove the field.');
+  for (const field of ['requestProof', 'requesterAccount'] as const) {
+    if (given[field] !== undefined) throw invalid(slug, `${field}: the server sets this field. Remove it.`);
+  }
   const unknown = unknownClusters({ ...given }, clusters);
   if (unknown.length > 0) throw new RekindleError('unknown-cluster', unknown.join(' '));
-  const checked = checkInput(schema, { ...given, requestedBy: actor });
+  const requesterAccount = account && { issuer: account.issuer, subject: account.subject };
+  const checked = checkInput(schema, { ...given, requestedBy: actor, ...(requesterAccount && { requesterAccount }) });
   if (!checked.ok) throw invalid(slug, checked.message);
   return checked.input as unknown as RecoveryInput;
 }

@@ -21,8 +21,12 @@ const aboutStep = z.strictObject({
 type Words = z.infer<typeof onlyComment>;
 
 /** Who acts is who called: no body can name anybody else. */
-function acted({ actor }: Caller, words: Words): Acted {
-  return { actor, ...(words.comment !== undefined && { comment: words.comment }) };
+function acted({ actor, account }: Caller, words: Words): Acted {
+  return {
+    actor,
+    ...(account !== undefined && { account }),
+    ...(words.comment !== undefined && { comment: words.comment }),
+  };
 }
 
 function steer<Body extends Words>(

@@ -40,6 +40,7 @@ export class LadderWorld {
   /** Public keys of the servers that may vouch for people. */
   actorKeys: readonly string[] = [];
   requireProof = false;
+  fourEyes = false;
   checkpoints: CheckpointActivities | null = null;
 
   activities() {
@@ -57,6 +58,7 @@ export class LadderWorld {
           ...(this.checkpoints !== null && { checkpoints: true }),
           actorKeys: this.actorKeys,
           requireProof: this.requireProof,
+          ...(this.fourEyes && { fourEyes: true, comparesAccounts: true }),
           ...(this.notifications !== undefined && { notifications: this.notifications }),
         };
         return { input: { ...input, approval, dryRun }, settings };

@@ -3,6 +3,7 @@ import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import type { Carry } from '../../../workflows/recovery/carry.ts';
+import { runChildRecovery } from '../../../workflows/recovery/child-recovery.ts';
 import { changing, reading } from '../../../workflows/recovery/retries.ts';
 import { runRecovery } from '../../../workflows/recovery/run-recovery.ts';
 import type { Scenario, Step } from '../../../workflows/recovery/scenario.ts';
@@ -18,6 +19,8 @@ export interface LadderInput extends RecoveryInput {
   readonly name?: string;
   /** A fault of the scenario's own code. */
   readonly brokenSteps?: true;
+  /** The rung whose step runs a child recovery that needs approval. */
+  readonly childAt?: string;
 }
 
 export interface LadderFacts {
@@ -74,7 +77,7 @@ const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[]
     return { climbed: [] };
   },
   restoredFrom: (_work, { climbed }) => climbed,
-  steps: ({ input }, memory, { recoveryId }) =>
+  steps: ({ input }, memory, context) =>
     input.rungs.map(
       (rung): Step => ({
         id: rung,
@@ -87,10 +90,22 @@ const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[]
         undo: {
           kind: input.suspend === rung ? 'put-back' : 'revert',
           title: `Descend ${rung}`,
-          run: () => descend({ rung, recoveryId }),
+          run: () => descend({ rung, recoveryId: context.recoveryId }),
         },
         run: async () => {
-          const detail = await climb({ rung, recoveryId });
+          if (input.childAt === rung) {
+            const child: LadderInput = {
+              cluster: 'other',
+              rungs: ['one'],
+              approval: 'required',
+              requestedBy: context.workflowId,
+            };
+            await runChildRecovery(
+              { workflowType: 'climbLadder', workflowId: `${context.workflowId}/child`, input: child },
+              context,
+            );
+          }
+          const detail = await climb({ rung, recoveryId: context.recoveryId });
           memory.climbed.push(rung);
           return detail;
         },

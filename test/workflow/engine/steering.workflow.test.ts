@@ -1,5 +1,6 @@
 import { describe, expect, inject, it } from 'vitest';
 import {
+  approveUpdate,
   cancelUpdate,
   decideUpdate,
   pauseUpdate,
@@ -212,5 +213,29 @@ describe('success', () => {
     };
     await withLadder(address, world, async (start) => (await start({ suspend: 'one' })).result());
     expect(seen[0]?.at(-1)).toBe('descend one');
+  });
+});
+
+it('four-eyes approval of a child recovery applies to the requester of its parent', async () => {
+  const world = new LadderWorld();
+  world.fourEyes = true;
+  const account = (subject: string) => ({ issuer: 'https://dex.example.com', subject });
+  await withLadder(address, world, async (start) => {
+    const parent = await start({ childAt: 'two', requestedBy: 'jo', requesterAccount: account('1') });
+    await progressUntil(parent, ({ standstill }) => standstill === 'awaiting-approval');
+    const child: typeof parent = parent.client.getHandle(`${parent.workflowId}/child`);
+    const { plan } = await progressUntil(child, ({ standstill }) => standstill === 'awaiting-approval');
+    const approve = (handle: typeof parent, actor: string, subject: string) =>
+      handle.executeUpdate(approveUpdate, {
+        args: [{ actor, account: account(subject), planHash: plan?.hash ?? '', decision: 'approve' }],
+      });
+    for (const handle of [parent, child]) {
+      await expect(approve(handle, 'renamed', '1')).rejects.toMatchObject({
+        cause: { message: expect.stringContaining('another person') },
+      });
+    }
+    await approve(parent, 'kim', '2');
+    expect(await child.result()).toMatchObject({ status: 'recovered' });
+    expect(await parent.result()).toMatchObject({ status: 'recovered' });
   });
 });

@@ -41,7 +41,7 @@ export function veleroSteps(work: VeleroWork, memory: RestoreMemory, context: Sc
 async function restoreWave(
   { cluster }: VeleroWork,
   { namespaces, backup, resources }: VeleroWave,
-  { workflowId: parent, partBegun, partEnded }: ScenarioContext,
+  { workflowId: parent, requester, partBegun, partEnded }: ScenarioContext,
 ): Promise<{ result: RecoveryResult; detail: string }> {
   const input: NamespaceRestoreInput = {
     cluster,
@@ -52,6 +52,7 @@ async function restoreWave(
     approval: 'automatic',
     reason: `etcd of ${cluster} is out of reach`,
     requestedBy: parent,
+    ...requester?.(),
   };
   const id = workflowId(input);
   partBegun(id);

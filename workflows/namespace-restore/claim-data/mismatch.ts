@@ -15,7 +15,7 @@ export interface Restart {
 /** They belong to one run, and are not repeated. */
 const runFields: ReadonlySet<string> = new Set([
   ...['cluster', 'dryRun', 'approval', 'reason'],
-  ...['planHash', 'discardCheckpoint', 'requestedBy', 'requestProof'],
+  ...['planHash', 'discardCheckpoint', 'requestedBy', 'requestProof', 'requesterAccount'],
 ]);
 
 export function listMismatchProblems(

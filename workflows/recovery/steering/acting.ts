@@ -54,9 +54,9 @@ export class Acting {
   #proofOf(verb: Verb, message: Message): ActorProof {
     if (this.#journal.state.proofs?.includes(message.proof ?? '') === true) return 'claimed';
     const { workflowId, recoveryId } = this.#identity;
-    const { actor, decision, planHash, stepId, comment } = message;
+    const { actor, account, decision, planHash, stepId, comment } = message;
     const act: Act = {
-      ...{ verb, workflowId, actor, decision, planHash, stepId, comment },
+      ...{ verb, workflowId, actor, account, decision, planHash, stepId, comment },
       recoveryId: named.includes(verb) ? recoveryId : null,
     };
     // People may have answered at the recovery that started this one.

@@ -6,6 +6,7 @@ import type { FourEyes, Question } from '../../../contracts/recovery/questions.t
 import { shownLine } from '../../../contracts/shown-text.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
+import { checkFourEyes } from './four-eyes.ts';
 
 /** Where a recovery waits for people: pause, approval, a step out of retries. Deterministic; validators are synchronous. */
 export class Gate {
@@ -129,16 +130,17 @@ export class Gate {
 
 /** Throws a sentence for the sender unless the approval is one of the plan that is asked for, by somebody who may give it. */
 export function requireFitting(
-  { decision, planHash, actor }: Approval,
+  approval: Approval,
   { plan, fourEyes }: Pick<Extract<Question, { kind: 'approval' }>, 'plan' | 'fourEyes'>,
 ): void {
+  const { decision, planHash } = approval;
   if (decision !== 'approve' && decision !== 'reject') {
     throw new Error(`decision: got ${JSON.stringify(decision)}, allowed are "approve" and "reject"`);
   }
   if (planHash !== plan.hash) {
     throw new Error(`planHash: got ${planHash}, the plan now is ${plan.hash}; read it again before you approve`);
   }
-  if (decision === 'approve' && fourEyes !== null) requireAnother(actor, fourEyes);
+  if (decision === 'approve' && fourEyes !== null) checkFourEyes(approval, fourEyes);
 }
 
 /** Throws a sentence for the sender unless the decision is about the parked step, and one that it allows. */
@@ -163,25 +165,6 @@ export function requireWords(acted: unknown): asserts acted is Acted {
   if (comment === undefined || comment === null) return;
   if (typeof comment !== 'string') throw new Error('comment: expected a text');
   if (comment.length > longest.comment) throw new Error(`comment: longer than ${longest.comment} characters`);
-}
-
-function requireAnother(actor: string, { requestedBy }: FourEyes): void {
-  if (requestedBy === null) {
-    throw new Error(
-      'it is not known who asked for this recovery, and a second person must approve; start it again with requestedBy',
-    );
-  }
-  if (nameOf(actor) === nameOf(requestedBy)) {
-    throw new Error(`${shownLine(actor)} asked for this recovery; the inventory wants another person to approve it`);
-  }
-}
-
-/** The same for every way to write it: case, spaces and characters that do not show make nobody another person. */
-function nameOf(actor: string): string {
-  return actor
-    .normalize('NFKC')
-    .replaceAll(/[^\p{L}\p{N}\p{P}]/gu, '')
-    .toLowerCase();
 }
 
 function withComment(comment: string | undefined): string {

@@ -45,6 +45,15 @@ describe('the token file', () => {
     ['a token that can be guessed', '{"viewer": "hunter2"}', 'viewer: expected a token of 20'],
     ['an unknown role', `{"root": "${long('x')}"}`, 'viewer, operator, approver, admin'],
     ['one token for two roles', `{"viewer": "${long('x')}", "admin": "${long('x')}"}`, 'twice'],
+    [
+      'a service with an account',
+      JSON.stringify({
+        tokens: [
+          { name: 'jo', role: 'admin', sha256: digest('a'), service: true, account: { issuer: 'i', subject: 's' } },
+        ],
+      }),
+      'not both',
+    ],
     ['something else than JSON', `hunter2 ${long('x')}`, 'not valid JSON'],
   ])('with %s is refused, and not quoted', (_what, text, expected) => {
     expect(() => parseTokens(text, 'f')).toThrow(expected);
@@ -91,6 +100,7 @@ describe('a token of the identity provider', () => {
       actor: 'jo@example.com',
       grants: ['viewer', 'approver@prod'].map(parseGrant),
       issuer,
+      account: { issuer, subject: 'u-1', aliases: ['u-1', 'jo@example.com'] },
     });
     expect((await identity.callerOf(await signed({ email: 'root@example.com' })))?.actor).toBe('u-1');
   });
@@ -147,10 +157,15 @@ it('the audit log holds the digest of each line in the next, also after a restar
   }
 });
 
+const oidc = { REKINDLE_OIDC_ISSUER: 'a', REKINDLE_OIDC_AUDIENCE: 'b', REKINDLE_OIDC_JWKS: 'https://id.example.com' };
+
 it.each([
   [{ REKINDLE_SERVER_ADDRESS: '8090' }, /REKINDLE_SERVER_ADDRESS/],
   [{ REKINDLE_OIDC_ISSUER: 'https://id.example.com' }, /all three/],
   [{ REKINDLE_OIDC_ISSUER: 'a', REKINDLE_OIDC_AUDIENCE: 'b', REKINDLE_OIDC_JWKS: 'http://id.example.com' }, /https/],
+  [{ ...oidc, REKINDLE_OIDC_SCOPES: '"groups"' }, /REKINDLE_OIDC_SCOPES: got/],
+  [{ ...oidc, REKINDLE_OIDC_GROUP_ROLES: 'sre=admin' }, /REKINDLE_OIDC_GROUP_ROLES: got/],
+  [{ ...oidc, REKINDLE_OIDC_GROUP_ROLES: '{"sre": "viewer", "sre": "admin"}' }, /each group once/],
 ])('the environment %j is refused', (variables, expected) => {
   expect(() => readServerEnvironment(variables)).toThrow(expected);
 });
