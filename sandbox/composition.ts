@@ -6,6 +6,7 @@ import { workerRightsPart } from './cluster/worker-rights.ts';
 import type { SandboxContext } from './context.ts';
 import { controllersPart } from './controllers/controllers-part.ts';
 import { controlPlanePart } from './hosts/control-plane-part.ts';
+import { karpenterPart } from './karpenter/karpenter-part.ts';
 import { kastenPart } from './kasten/kasten-part.ts';
 import type { ManagedPart } from './processes/managed-part.ts';
 import { ledgerPart } from './seed/ledger-part.ts';
@@ -43,6 +44,7 @@ const extras: Readonly<Record<string, readonly string[]>> = {
   velero: ['velero'],
   eks: ['eks'],
   kasten: ['kasten'],
+  karpenter: ['karpenter'],
   databases: ['databases'],
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],
@@ -60,6 +62,7 @@ export function partsOf(context: SandboxContext): readonly ManagedPart[] {
     ...clusters.flatMap(clusterParts),
     ...(extra('velero') ? clusters.map(({ name }) => veleroPart(name)) : []),
     ...(extra('kasten') ? clusters.map(({ name }) => kastenPart(name)) : []),
+    ...(extra('karpenter') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => karpenterPart(name)) : []),
     ...(extra('databases') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => serversPart(name)) : []),
     ...(extra('ledger') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => ledgerPart(name)) : []),
   ];

@@ -11,7 +11,8 @@ function usage(faults: readonly Fault[]): string {
                                 hosts of prod (default 1); --with: from now on, velero: Velero's server too; dr: a second
                                 cluster, both with Velero; databases: a MariaDB, a Redis and a web application;
                                 eks (at the first start): the clusters are EKS-shaped;
-                                accounts (at the first start): dr is in a second AWS account
+                                accounts (at the first start): dr is in a second AWS account;
+                                karpenter: the Karpenter controller and a NodePool
   fleet [--nodes 30]            that many more nodes in three zones, with what runs on a large cluster; up to 500
   down                          end every process; data stays
   reset                         back to the clean seeded state

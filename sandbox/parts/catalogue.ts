@@ -16,6 +16,8 @@ export const partVersions = {
   /** The commands of the runbook read JSON with it; any version on PATH is taken. */
   jq: '1.8',
   kwok: '0.8.0',
+  /** Only `up --with karpenter` builds it. `modules/karpenter` pins the same version. */
+  karpenter: '1.14.1',
   velero: '1.18.3',
   'velero-plugin-for-aws': '1.14.3',
   moto: '5.2.5',

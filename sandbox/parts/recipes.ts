@@ -126,6 +126,22 @@ function velero(): Recipe {
   };
 }
 
+/** The controller, and its CRDs in `crd`. */
+const karpenter: Recipe = {
+  name: 'karpenter',
+  entry: 'karpenter',
+  findInstalled: async () => undefined,
+  async build(dir, report) {
+    await buildFromModule('karpenter', '.', join(dir, 'karpenter'), buildTask('karpenter'), report);
+    const source = await moduleDirectory('sigs.k8s.io/karpenter', partVersions.karpenter);
+    mkdirSync(join(dir, 'crd'), { recursive: true });
+    for (const folder of ['pkg/apis/crds', 'kwok/apis/crds']) {
+      for (const file of readdirSync(join(source, folder)))
+        copyFileSync(join(source, folder, file), join(dir, 'crd', file));
+    }
+  },
+};
+
 const moto: Recipe = {
   name: 'moto',
   entry: 'venv/bin/moto_server',
@@ -407,6 +423,7 @@ export const recipes: Readonly<Record<PartName, Recipe>> = {
   ...realHostRecipes,
   temporal: temporal(),
   'temporal-server': temporalServer,
+  karpenter,
   etcd: etcdProgram('etcd', 'go.etcd.io/etcd/server/v3', ['--version']),
   etcdctl: etcdProgram('etcdctl', 'go.etcd.io/etcd/etcdctl/v3', ['version']),
   etcdutl: etcdProgram('etcdutl', 'go.etcd.io/etcd/etcdutl/v3', ['version']),
