@@ -11,6 +11,7 @@ import { drillInputs } from '../activities/drills/input-schema.ts';
 import { ec2Inputs } from '../activities/ec2/input-schema.ts';
 import { etcdInputs } from '../activities/etcd/input-schema.ts';
 import { inventoryInputs } from '../activities/inventory/input-schema.ts';
+import { karpenterInputs } from '../activities/karpenter/input-schema.ts';
 import { kastenInputs, kastenRestoreInputs } from '../activities/kasten/input-schema.ts';
 import { lossInputs } from '../activities/losses/input-schema.ts';
 import { nodeInputs } from '../activities/nodes/input-schema.ts';
@@ -32,6 +33,7 @@ export const activityInputs = {
   coordination: coordinationInputs,
   claims: claimInputs,
   nodes: nodeInputs,
+  karpenter: karpenterInputs,
   autoscaling: autoscalingInputs,
   losses: lossInputs,
   outcome: outcomeInputs,

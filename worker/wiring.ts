@@ -16,6 +16,7 @@ import { createDrillActivities, defaultProbeImage } from '../activities/drills/a
 import { createEc2Activities } from '../activities/ec2/activities.ts';
 import { createEtcdActivities } from '../activities/etcd/activities.ts';
 import { createInventoryActivities } from '../activities/inventory/activities.ts';
+import { createKarpenterActivities } from '../activities/karpenter/activities.ts';
 import { createKastenActivities, createKastenRestoreActivities } from '../activities/kasten/activities.ts';
 import { connectKubernetes } from '../activities/kubernetes/client.ts';
 import { createLossActivities } from '../activities/losses/activities.ts';
@@ -49,6 +50,7 @@ import { ageIdentities } from './age-identities.ts';
 import { connectAws } from './aws-systems.ts';
 import { backupStoresOf } from './backup-stores-of.ts';
 import { clusterAddresses } from './cluster-addresses.ts';
+import { createNodeGroupLister } from './managed-node-groups.ts';
 import { mergeActivities } from './merge-activities.ts';
 
 /** Every activity of the orchestrator by its Temporal name, on the real systems. The one place where systems meet activities. */
@@ -103,10 +105,12 @@ export function createAllActivities(
     coordination: createCoordinationActivities({ leases }),
     claims: createClaimActivities({ clusters }),
     nodes: createNodeActivities({ clusters, regions: machines }),
+    karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities({
       regions: machines,
       clusters,
       groupsOf: (cluster) => ownValue(inventory.clusters, cluster)?.autoScalingGroups ?? [],
+      listNodeGroups: createNodeGroupLister(inventory),
     }),
     losses: createLossActivities({ clusters, regions: volumes }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),

@@ -1,9 +1,11 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { ManagedNodeGroup } from '../eks/port.ts';
 import type { KubernetesClusters } from '../kubernetes/port.ts';
 import { activityPace, type Pace } from '../pace.ts';
 import type { AutoscalingActivities, GroupFacts } from './contract.ts';
 import { heldBy } from './group-hold.ts';
 import { holdGroups, raiseCapacity } from './hold-groups.ts';
+import { findBusyNodeGroup, requireNoNodeGroupUpdate } from './node-groups.ts';
 import { type AutoScalingRegion, type AutoScalingRegions, isCounted, isEnding, isLeftAlone, isWell } from './port.ts';
 import { releaseGroups } from './release-groups.ts';
 import { waitReplacements } from './replacements.ts';
@@ -16,6 +18,8 @@ export interface AutoscalingDependencies {
   readonly clusters: KubernetesClusters;
   /** Auto Scaling groups that the inventory names for a cluster. */
   groupsOf(cluster: string): readonly string[];
+  /** The cluster's EKS managed node groups; none unless the inventory has `eks.name`. */
+  listNodeGroups?(cluster: string): Promise<readonly ManagedNodeGroup[]>;
   readonly pace?: Pace;
 }
 
@@ -23,7 +27,7 @@ export interface AutoscalingDependencies {
 const freshMs = 3_600_000;
 
 export function createAutoscalingActivities(dependencies: AutoscalingDependencies): AutoscalingActivities {
-  const { regions, clusters, groupsOf, pace = activityPace } = dependencies;
+  const { regions, clusters, groupsOf, listNodeGroups = async () => [], pace = activityPace } = dependencies;
   const freshFailure = async (region: AutoScalingRegion, group: string): Promise<string | null> => {
     const [latest] = await region.failures(group, pace.signal());
     return latest !== undefined && latest.at > pace.now() - freshMs ? latest.message : null;
@@ -32,7 +36,10 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
     /** Safe to retry: reads only. Groups, their hooks, refreshes and activities; the instances of members and of nodes, by pages. */
     async readGroups(input) {
       const region = regions.region(input.region);
-      const names = input.groups ?? groupsOf(input.cluster);
+      const nodeGroups = await listNodeGroups(input.cluster);
+      const named = input.groups ?? groupsOf(input.cluster);
+      const discovered = input.groups === null ? nodeGroups.flatMap(({ autoScalingGroups }) => autoScalingGroups) : [];
+      const names = [...new Set([...named, ...discovered])];
       if (names.length === 0 && input.allowNoGroups !== true) {
         throw new RekindleError('group-unknown', `no Auto Scaling group is named for cluster ${input.cluster}`);
       }
@@ -40,6 +47,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
       const groups = names.length === 0 ? [] : await region.groups(names, pace.signal());
       const facts = groups.map(async (group): Promise<GroupFacts> => {
         const { members, tags: _tags, ...rest } = group;
+        const busyNodeGroup = findBusyNodeGroup(nodeGroups, group.name);
         return {
           ...rest,
           memberIds: members.filter(isCounted).map(({ instanceId }) => instanceId),
@@ -49,6 +57,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
           refresh: await region.refresh(group.name, pace.signal()),
           lastFailure: await freshFailure(region, group.name),
           heldBy: heldBy(group)?.recoveryId ?? null,
+          ...(busyNodeGroup !== undefined && { busyNodeGroup }),
         };
       });
       const ids = new Set([
@@ -58,20 +67,28 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
       const [all, machines] = await Promise.all([Promise.all(facts), region.machines([...ids], pace.signal())]);
       const known = new Set(groups.map(({ name }) => name));
       const memberIds = new Set(all.flatMap((group) => group.memberIds));
-      const told = machines.filter((machine) => !(isWell(machine) && memberIds.has(machine.instanceId)));
+      const told = machines.filter(
+        (machine) => !(isWell(machine) && (machine.group === null || memberIds.has(machine.instanceId))),
+      );
       return {
         groups: all,
-        unknown: names.filter((name) => !known.has(name)),
+        unknown: named.filter((name) => !known.has(name)),
         machines: told,
         well: machines.length - told.length,
       };
     },
 
-    /** Safe to retry: a group that carries this recovery's note is taken as it is. @throws RekindleError `group-held`, `drifted` */
-    holdGroups: async (input) => holdGroups(regions.region(input.region), input, pace.signal()),
+    /** Safe to retry: a group that carries this recovery's note is taken as it is. @throws RekindleError `group-held`, `drifted`, `node-group-updating` */
+    async holdGroups(input) {
+      requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
+      return holdGroups(regions.region(input.region), input, pace.signal());
+    },
 
-    /** Safe to retry: the hold's tag records what was already added. */
-    raiseCapacity: async (input) => raiseCapacity(regions.region(input.region), input, pace.signal()),
+    /** Safe to retry: the hold's tag records what was already added. @throws RekindleError `node-group-updating` */
+    async raiseCapacity(input) {
+      requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
+      return raiseCapacity(regions.region(input.region), input, pace.signal());
+    },
 
     /**
      * Safe to retry: reads only.

@@ -38,12 +38,14 @@ export interface GroupFacts {
   readonly lastFailure: string | null;
   /** Recovery that holds the group, or null. */
   readonly heldBy: string | null;
+  /** The EKS managed node group that owns it, while EKS is creating, updating or deleting that node group; otherwise absent. */
+  readonly busyNodeGroup?: { readonly name: string; readonly status: string };
 }
 
 export interface ReadGroupsInput {
   readonly cluster: string;
   readonly region: string;
-  /** Null: those that the inventory names for the cluster. */
+  /** Null: those that the inventory names for the cluster, and those of its EKS managed node groups. */
   readonly groups: readonly string[] | null;
   /** Describe the instances even when the inventory names no group. Default: fail with `group-unknown`. */
   readonly allowNoGroups?: boolean;
@@ -55,7 +57,7 @@ export interface GroupsView {
   readonly groups: readonly GroupFacts[];
   /** Names that were asked for and that Auto Scaling does not know. */
   readonly unknown: readonly string[];
-  /** Those that do not plainly run well in their group. An instance that was asked for and is not here runs, with passing checks. */
+  /** Those that do not plainly run well in a named group or in no group. An instance that was asked for and is not here runs, with passing checks. */
   readonly machines: readonly Machine[];
   /** How many run well. */
   readonly well: number;

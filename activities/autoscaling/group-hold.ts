@@ -23,6 +23,7 @@ export interface FormerGroup {
   readonly min: number;
   readonly max: number;
   readonly desired: number;
+  /** Processes that the recovery does not resume: they were suspended already, or belong to EKS. */
   readonly suspended: readonly string[];
 }
 

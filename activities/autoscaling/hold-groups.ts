@@ -1,6 +1,7 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { HoldGroupsInput, RaiseCapacityInput } from './contract.ts';
-import { holdTags, ownHold, ownSuspensions, writeFormer } from './group-hold.ts';
+import { type FormerGroup, holdTags, ownHold, ownSuspensions, writeFormer } from './group-hold.ts';
+import { listUntouchedProcesses } from './node-groups.ts';
 import type { AutoScalingRegion, Group } from './port.ts';
 import { HeldGroup } from './surge.ts';
 
@@ -32,7 +33,7 @@ export async function holdGroups(
       fresh.map((group) => ({
         name: group.name,
         tags: {
-          [holdTags.former]: writeFormer(group),
+          [holdTags.former]: writeFormer(toFormer(group)),
           [holdTags.recovery]: recoveryId,
           [holdTags.workflow]: workflowId,
         },
@@ -40,12 +41,16 @@ export async function holdGroups(
     );
   }
   for (const group of groups) {
-    const missing = ownSuspensions(ownHold(group, recoveryId) ?? group).filter(
+    const missing = ownSuspensions(ownHold(group, recoveryId) ?? toFormer(group)).filter(
       (name) => !group.suspended.includes(name),
     );
     if (missing.length > 0) await region.suspend(group.name, missing);
   }
   return groups.map(({ name, min, max, desired }) => `${name} (${sizeOf({ min, max, desired })})`).join(', ');
+}
+
+function toFormer(group: Group): FormerGroup {
+  return { ...group, suspended: listUntouchedProcesses(group) };
 }
 
 /** Raises the desired capacity, and the maximum size if necessary. A retry finds the raise in the hold's tag. */

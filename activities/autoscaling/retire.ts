@@ -61,7 +61,11 @@ export async function retireMachines(
       const member = members.get(instanceId);
       return member === undefined ? state === 'shutting-down' : !isLeftAlone(member);
     });
-    if (open.length > 0) return { missing: `not terminated yet: ${open.map(stateTold).join(', ')}` };
+    if (open.length > 0) {
+      const isHooked = open.some(({ instanceId }) => members.get(instanceId)?.lifecycle === 'Terminating:Wait');
+      const hook = isHooked ? '; waiting for a lifecycle hook (EKS drains a managed node for up to 15 minutes)' : '';
+      return { missing: `not terminated yet: ${open.map(stateTold).join(', ')}${hook}` };
+    }
     return { done: left.flatMap(({ instanceId }) => members.get(instanceId) ?? []) };
   });
   const rest = kept.length === 0 ? '' : `; still there: ${toldOf(kept)}`;
@@ -87,12 +91,13 @@ function stateTold({ instanceId, state }: Machine): string {
   return `${instanceId} (${state})`;
 }
 
-async function requireDead(
+/** Returns the instances as EC2 reports them now. @throws RekindleError `machine-alive`, `instance-state-unknown` */
+export async function requireDead(
   port: KubernetesPort,
   region: AutoScalingRegion,
-  dead: readonly PlannedNode[],
+  dead: readonly Pick<PlannedNode, 'instanceId'>[],
   pace: Pace,
-): Promise<void> {
+): Promise<readonly Machine[]> {
   const [machines, ready] = await Promise.all([
     region.machines(
       dead.map(({ instanceId }) => instanceId),
@@ -101,7 +106,7 @@ async function requireDead(
     readyInstances(port, pace.signal()),
   ]);
   const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayLive(machine));
-  if (alive.length === 0) return;
+  if (alive.length === 0) return machines;
   const told = alive
     .map(
       ({ instanceId, state, checks }) =>

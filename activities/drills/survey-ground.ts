@@ -60,7 +60,8 @@ export function workerOf(node: NodeObject): WorkerNode[] {
   const { name, labels = {} } = node.metadata;
   const [, zone, instanceId] = /^aws:\/\/\/([a-z0-9-]+)\/(i-[0-9a-f]+)$/.exec(node.spec?.providerID ?? '') ?? [];
   if (zone === undefined || instanceId === undefined || controlPlane.some((label) => label in labels)) return [];
-  return [{ name, instanceId, zone }];
+  // EC2 does not let a user stop an instance of EKS Auto Mode.
+  return labels['eks.amazonaws.com/compute-type'] === 'auto' ? [] : [{ name, instanceId, zone }];
 }
 
 /** Temporal adds the time to the id of a run that a schedule starts. */

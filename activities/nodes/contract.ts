@@ -20,6 +20,17 @@ export interface NodeView {
   readonly pods: number;
   readonly statefulPods: number;
   readonly attachments: number;
+  /** Only for nodes that no Auto Scaling group can replace. `karpenter` includes EKS Auto Mode. */
+  readonly computeType?: 'karpenter' | 'fargate' | 'hybrid';
+  /** Matched by provider ID. Absent if the node has none, or if the worker may not list NodeClaims. */
+  readonly nodeClaim?: NodeClaimView;
+}
+
+export interface NodeClaimView {
+  readonly name: string;
+  readonly uid: string;
+  /** `launching`: its node has not been Ready yet. */
+  readonly phase: 'launching' | 'initialized' | 'deleting';
 }
 
 /** Why a pod is not placed, or does not start. */
@@ -36,7 +47,7 @@ export interface PendingPods {
 export type ReadyNode = readonly [instanceId: string | null, zone: string];
 
 export interface NodesView {
-  /** Nodes that are not Ready or report a problem, and those that were asked for by name. */
+  /** Nodes that are not Ready or report a problem, those that were asked for by name, and one Ready Fargate or hybrid node. */
   readonly nodes: readonly NodeView[];
   /** All others. */
   readonly ready: readonly ReadyNode[];
@@ -47,6 +58,10 @@ export interface NodesView {
   /** What else replaces nodes here, by kind and name. */
   readonly repairers: readonly string[];
   readonly pending: readonly PendingPods[];
+  /** Karpenter NodePools, sorted; absent when there are none. */
+  readonly nodePools?: readonly string[];
+  /** Zones that an ARC zonal shift has moved traffic away from; absent when there are none. */
+  readonly shiftedZones?: readonly string[];
 }
 
 /** A node as it was when it was judged: name, object and instance must still belong together. */

@@ -7,7 +7,7 @@ import type { KubernetesPort } from '../kubernetes/port.ts';
 import type { Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
 import type { DrainInput, NodeRef } from './contract.ts';
-import { cordonedByAnnotation, type Node } from './node-objects.ts';
+import { cordonedByAnnotation, isInShiftedZone, type Node } from './node-objects.ts';
 import { patchNode } from './patch-node.ts';
 import { contentsOf, controllerOf, isOfNode, isOver, podsOf, podsTold } from './pods-of-nodes.ts';
 
@@ -71,10 +71,14 @@ export async function undrained(
 export async function uncordonNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
   const ours = (await port.list<Node>(kinds.node, {}, signal)).filter((node) => isCordonedBy(node, recoveryId));
   await inChunks(ours, width, async (node) => {
-    const body = { metadata: { annotations: { [cordonedByAnnotation]: null } }, spec: { unschedulable: null } };
+    // The cordon now belongs to the zonal shift, and EKS removes it when the shift ends.
+    const spec = isInShiftedZone(node) ? {} : { spec: { unschedulable: null } };
+    const body = { metadata: { annotations: { [cordonedByAnnotation]: null } }, ...spec };
     await patchNode(port, node, body);
   });
-  return ours.length === 0 ? 'no node is cordoned by this run' : `${ours.length} nodes take pods again`;
+  if (ours.length === 0) return 'no node is cordoned by this run';
+  const kept = ours.filter(isInShiftedZone).length;
+  return `${ours.length - kept} nodes take pods again${kept === 0 ? '' : `; ${kept} stay cordoned for a zonal shift`}`;
 }
 
 async function cordon(port: KubernetesPort, input: DrainInput, signal: AbortSignal): Promise<void> {

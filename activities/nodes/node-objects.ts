@@ -1,3 +1,4 @@
+import { karpenterKinds } from '../karpenter/objects.ts';
 import { type Kind, kinds } from '../kubernetes/kinds.ts';
 import type { Condition, Taint } from '../kubernetes/objects.ts';
 import type { KubernetesObject } from '../kubernetes/port.ts';
@@ -28,7 +29,7 @@ const clusterKind = (apiVersion: string, kind: string, plural: string): Kind => 
 export const nodeKinds = {
   node: kinds.node,
   lease: { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases', namespaced: true },
-  karpenterPool: clusterKind('karpenter.sh/v1', 'NodePool', 'nodepools'),
+  karpenterPool: karpenterKinds.nodePool,
   machineHealthCheck: {
     ...clusterKind('cluster.x-k8s.io/v1beta1', 'MachineHealthCheck', 'machinehealthchecks'),
     namespaced: true,
@@ -40,6 +41,19 @@ export const leaseNamespace = 'kube-node-lease';
 /** `aws:///us-east-1a/i-0123456789abcdef0`; null for a node of another cloud, or of none. */
 export function instanceIdOf({ spec }: Node): string | null {
   return /^aws:\/\/\/[^/]*\/(i-[0-9a-f]+)$/.exec(spec.providerID ?? '')?.[1] ?? null;
+}
+
+export function zoneOf({ metadata }: Node): string {
+  return metadata.labels?.['topology.kubernetes.io/zone'] ?? '';
+}
+
+/** EKS cordons and taints the nodes of a zone for the duration of a zonal shift. */
+export function isInShiftedZone({ spec }: Node): boolean {
+  return spec.taints?.some(({ key }) => key === 'eks-arc-zonal-shift/impaired-zone') ?? false;
+}
+
+export function listShiftedZones(nodes: readonly Node[]): readonly string[] {
+  return [...new Set(nodes.filter(isInShiftedZone).map(zoneOf))].sort();
 }
 
 export function readyCondition({ status }: Node) {

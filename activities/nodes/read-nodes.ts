@@ -1,18 +1,22 @@
 import { grouped } from '../../contracts/grouped.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { getConditionStatus, karpenterKinds, type NodeClaim, nodePoolLabel } from '../karpenter/objects.ts';
 import { kinds } from '../kubernetes/kinds.ts';
 import type { Pod, VolumeAttachment } from '../kubernetes/objects.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
-import type { NodesView, NodeView } from './contract.ts';
+import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
 import {
   instanceIdOf,
   isReady,
   type Lease,
   leaseNamespace,
+  listShiftedZones,
   type Node,
   nodeKinds,
   readyCondition,
   troublesOf,
+  zoneOf,
 } from './node-objects.ts';
 import { sortPending } from './pending-pods.ts';
 import { controllerOf } from './pods-of-nodes.ts';
@@ -41,7 +45,14 @@ export async function readNodes(
     port.list<VolumeAttachment>(kinds.attachment, {}, signal),
     findRepairers(port, signal),
   ]);
-  const repairers = [...others, ...managedGroups(nodes)];
+  const repairers = [...others.names, ...managedGroups(nodes)];
+  const witness = nodes.find((node) => isReady(node) && ['fargate', 'hybrid'].includes(getComputeType(node) ?? ''));
+  const [told, plain] = partition(
+    nodes,
+    (node) => !isReady(node) || named.includes(node.metadata.name) || troublesOf(node).length > 0 || node === witness,
+  );
+  const nodeClaims = await readNodeClaims(port, told, signal);
+  const shiftedZones = listShiftedZones(nodes);
   const renewed = new Map(leases.map(({ metadata, spec }) => [metadata.name, Date.parse(spec?.renewTime ?? '')]));
   const podsOf = grouped(pods, ({ spec }) => spec.nodeName ?? '');
   const attached = grouped(attachments, ({ spec }) => spec.nodeName);
@@ -52,6 +63,8 @@ export async function readNodes(
     const lease = renewed.get(name);
     const since = Date.parse(condition?.lastTransitionTime ?? node.metadata.creationTimestamp ?? '');
     const troubles = troublesOf(node);
+    const computeType = getComputeType(node);
+    const nodeClaim = nodeClaims.get(node.spec.providerID ?? '');
     return {
       name,
       uid,
@@ -69,13 +82,11 @@ export async function readNodes(
       pods: bound.length,
       statefulPods: bound.filter((pod) => controllerOf(pod)?.kind === 'StatefulSet').length,
       attachments: attached.get(name)?.length ?? 0,
+      ...(computeType !== undefined && { computeType }),
+      ...(nodeClaim !== undefined && { nodeClaim }),
     };
   };
   const names = new Set(nodes.map(({ metadata }) => metadata.name));
-  const [told, plain] = partition(
-    nodes,
-    (node) => !isReady(node) || named.includes(node.metadata.name) || troublesOf(node).length > 0,
-  );
   return {
     nodes: told.map(view),
     ready: plain.map((node) => [instanceIdOf(node), zoneOf(node)]),
@@ -83,7 +94,37 @@ export async function readNodes(
     repairers,
     controlPlane: quorumOf(nodes),
     pending: sortPending(pods),
+    ...(others.nodePools.length > 0 && { nodePools: others.nodePools }),
+    ...(shiftedZones.length > 0 && { shiftedZones }),
   };
+}
+
+function getComputeType({ metadata: { labels = {} }, spec }: Node): NodeView['computeType'] {
+  const type = labels['eks.amazonaws.com/compute-type'];
+  if (type === 'fargate') return type;
+  if (type === 'hybrid' || spec.providerID?.startsWith('eks-hybrid:')) return 'hybrid';
+  return type === 'auto' || nodePoolLabel in labels ? 'karpenter' : undefined;
+}
+
+/** By provider ID. Empty without the permission to list NodeClaims, so that the other nodes can still be recovered. */
+async function readNodeClaims(
+  port: KubernetesPort,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, NodeClaimView>> {
+  const views = new Map<string, NodeClaimView>();
+  if (!nodes.some((node) => getComputeType(node) === 'karpenter')) return views;
+  const claims = await port.list<NodeClaim>(karpenterKinds.nodeClaim, {}, signal).catch((error: unknown) => {
+    if (error instanceof RekindleError && error.code === 'forbidden') return [];
+    throw error;
+  });
+  for (const claim of claims) {
+    const { name, uid = '', deletionTimestamp } = claim.metadata;
+    const phase = getConditionStatus(claim, 'Initialized') === 'True' ? 'initialized' : 'launching';
+    const providerId = claim.status?.providerID;
+    if (providerId) views.set(providerId, { name, uid, phase: deletionTimestamp === undefined ? phase : 'deleting' });
+  }
+  return views;
 }
 
 function isControlPlane({ metadata }: Node): boolean {
@@ -94,10 +135,6 @@ function isControlPlane({ metadata }: Node): boolean {
 function quorumOf(nodes: readonly Node[]): NodesView['controlPlane'] {
   const members = nodes.filter(isControlPlane);
   return { members: members.length, ready: members.filter(isReady).length };
-}
-
-function zoneOf({ metadata }: Node): string {
-  return metadata.labels?.['topology.kubernetes.io/zone'] ?? '';
 }
 
 function partition<T>(items: readonly T[], fits: (item: T) => boolean): readonly [readonly T[], readonly T[]] {

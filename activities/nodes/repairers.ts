@@ -13,7 +13,10 @@ const programs: readonly (readonly [mark: string, what: string])[] = [
 ];
 
 /** What else repairs nodes in the cluster, by kind and name. A program that is scaled to 0 does nothing, and is not named. */
-export async function findRepairers(port: KubernetesPort, signal: AbortSignal): Promise<string[]> {
+export async function findRepairers(
+  port: KubernetesPort,
+  signal: AbortSignal,
+): Promise<{ readonly names: readonly string[]; readonly nodePools: readonly string[] }> {
   const [pools, checks, deployments, daemons] = await Promise.all([
     port.list(nodeKinds.karpenterPool, {}, signal),
     port.list(nodeKinds.machineHealthCheck, {}, signal),
@@ -21,7 +24,7 @@ export async function findRepairers(port: KubernetesPort, signal: AbortSignal): 
     port.list<Workload>(kinds.daemonSet, {}, signal),
   ]);
   const running = [...deployments.filter(({ spec }) => spec.replicas !== 0), ...daemons];
-  return [
+  const names = [
     ...pools.map(({ metadata }) => `Karpenter NodePool ${metadata.name}`),
     ...checks.map(({ metadata }) => `MachineHealthCheck ${metadata.namespace}/${metadata.name}`),
     ...running.flatMap(({ metadata }) => {
@@ -29,6 +32,7 @@ export async function findRepairers(port: KubernetesPort, signal: AbortSignal): 
       return found === undefined ? [] : [`${found[1]} ${metadata.namespace}/${metadata.name}`];
     }),
   ];
+  return { names, nodePools: pools.map(({ metadata }) => metadata.name).sort() };
 }
 
 /** Whether node repair is switched on is not visible in the cluster: the group is named, and a person looks. */

@@ -28,12 +28,16 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, daemonsets]
     verbs: [list]
-  - apiGroups: [karpenter.sh]
-    resources: [nodepools]
-    verbs: [list]
   - apiGroups: [cluster.x-k8s.io]
     resources: [machinehealthchecks]
     verbs: [list]
+  # Karpenter and EKS Auto Mode: pauses consolidation, and deletes the NodeClaims of dead nodes.
+  - apiGroups: [karpenter.sh]
+    resources: [nodepools]
+    verbs: [list, patch]
+  - apiGroups: [karpenter.sh]
+    resources: [nodeclaims]
+    verbs: [list, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

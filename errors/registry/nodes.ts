@@ -45,6 +45,9 @@ export const nodeCodes = {
   'group-hold-damaged': permanent(
     'Put min, max, desired and processes of the group right by hand, take the tags off, then decide `retry`.',
   ),
+  'node-group-updating': permanent(
+    'EKS is resizing the group itself. Decide `abort`, wait until `aws eks describe-nodegroup` shows ACTIVE or DEGRADED, then start again.',
+  ),
   'capacity-missing': permanent(
     'Get capacity (another instance type, another zone for the group, a reservation), then decide `retry`.',
   ),

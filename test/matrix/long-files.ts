@@ -18,6 +18,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/faults/etcd-fence.faults.test.ts': 'test/unit/etcd/fence.unit.test.ts',
   'test/sandbox/faults/etcd-host.faults.test.ts': 'test/unit/etcd/host-model.unit.test.ts',
   'test/sandbox/faults/etcd-member.faults.test.ts': 'test/unit/etcd/member-changes.unit.test.ts',
+  'test/sandbox/faults/karpenter.faults.test.ts': 'test/workflow/node-replacement/karpenter.workflow.test.ts',
   'test/sandbox/faults/node-replacement.faults.test.ts': 'test/unit/node-replacement',
   'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/restores/apply',
   'test/sandbox/faults/secured-temporal.faults.test.ts': 'test/workflow/mutual-tls.workflow.test.ts',

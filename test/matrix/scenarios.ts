@@ -2,6 +2,7 @@ import { slugs } from '../../contracts/catalogue.ts';
 import { matrix as backupPolicies } from './backup-policies.ts';
 import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
+import { matrix as karpenter } from './karpenter.ts';
 import { matrix as movedData } from './moved-data.ts';
 import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
@@ -18,6 +19,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   backupPolicies,
   movedData,
   secondAccount,
+  karpenter,
 ];
 
 async function load(slug: string): Promise<ScenarioMatrix> {

@@ -1,11 +1,39 @@
 import { instanceStates, memberState } from '../../contracts/aws-states.ts';
 import type { NodeFacts } from './facts.ts';
-import { type JudgedNode, namesOf } from './judge.ts';
+import { isKarpenterNode, type JudgedNode, namesOf } from './judge.ts';
+import type { UnreplaceableNode } from './work.ts';
 
 /** What is wrong with a node that is not replaced, and what a person can do. Equal texts are listed once, with all their nodes. */
 interface Remark {
   readonly what: string;
   readonly next: string;
+}
+
+/** For nodes that no Auto Scaling group replaces and that have no NodeClaim to delete. */
+export const unreplaceableRemarks: Readonly<Record<UnreplaceableNode['computeType'], Remark>> = {
+  fargate: {
+    what: 'NotReady Fargate node, which has no EC2 instance to verify or replace',
+    next: 'delete its pod with `kubectl delete pod`, and Fargate starts the replacement on a new node',
+  },
+  hybrid: {
+    what: 'NotReady hybrid node, whose host is outside EC2 and may still be running',
+    next: 'repair the host, or power it off and then apply the `node.kubernetes.io/out-of-service` taint to move its pods',
+  },
+  karpenter: {
+    what: 'dead Karpenter node whose NodeClaim was not found',
+    next: 'apply deploy/rbac/node-replacement.yaml so that the worker can list NodeClaims, or run `kubectl delete node` to have Karpenter remove it',
+  },
+};
+
+/** The nodes in scope that are down and that this scenario cannot replace because of their kind. Pure. */
+export function findUnreplaceable(judged: readonly JudgedNode[], scope: 'cluster' | 'groups'): UnreplaceableNode[] {
+  if (scope === 'groups') return [];
+  return judged.flatMap((one) => {
+    const { name, uid, computeType, ready } = one.node;
+    if (name === undefined || uid === undefined || computeType === undefined || one.group !== null) return [];
+    const isDown = computeType === 'karpenter' ? one.state === 'dead' && !isKarpenterNode(one) : ready !== 'True';
+    return isDown ? [{ node: name, nodeUid: uid, computeType }] : [];
+  });
 }
 
 /**
@@ -38,23 +66,29 @@ export function findLeftAlone(
 ): readonly JudgedNode[] {
   return judged
     .filter(({ machine }) => !replaced.has(machine?.instanceId ?? ''))
-    .filter(({ group, state }) => scope === 'cluster' || group !== null || state === 'foreign')
+    .filter(
+      ({ group, state, node }) => scope === 'cluster' || group !== null || (state === 'foreign' && !node.computeType),
+    )
     .filter((one) => remarkOn(one) !== null);
 }
 
 function remarkOn(one: JudgedNode): Remark | null {
   const { node, machine, lifecycle, group, state } = one;
   const told = node.troubles?.join(', ') || 'without a reason';
+  const replace = isKarpenterNode(one) ? '`kubectl delete node`' : '`drainNodes`';
   switch (state) {
+    case 'changing':
+      return null;
     case 'alive':
       if ((node.troubles ?? []).length === 0) return null;
-      return { what: `Ready, but reports ${told}`, next: 'look at these nodes; `drainNodes` replaces them' };
+      return { what: `Ready, but reports ${told}`, next: `look at these nodes; ${replace} replaces them` };
     case 'dead':
       if (node.controlPlane) return { what: 'dead, but of the control plane', next: 'see etcd-restore' };
+      if (group === null && node.computeType !== undefined) return unreplaceableRemarks[node.computeType];
       if (group === null) return remarkOnUnlisted(machine?.group ?? null);
       return {
-        what: 'dead, in a group that is being refreshed or whose Launch or Terminate is suspended',
-        next: 'start again when the refresh is over or the process resumed',
+        what: 'dead, in a group that is being updated or refreshed or whose Launch or Terminate is suspended',
+        next: 'start again when the update or refresh is over or the process resumed',
       };
     case 'partitioned':
       if (machine?.state === 'missing') {
@@ -68,12 +102,14 @@ function remarkOn(one: JudgedNode): Remark | null {
     case 'ill':
       return {
         what: `NotReady although its kubelet reports (${told})`,
-        next: 'repair what it reports, or have these nodes replaced with `drainNodes`',
+        next: `repair what it reports, or have these nodes replaced with ${replace}`,
       };
     case 'aside':
       return { what: `NotReady, and ${lifecycle} in its group`, next: memberState(lifecycle ?? '').next ?? '' };
     case 'foreign':
       if (node.ready === 'True') return null;
+      if (node.computeType === 'fargate' || node.computeType === 'hybrid')
+        return unreplaceableRemarks[node.computeType];
       return {
         what: 'NotReady, and spec.providerID names no EC2 instance',
         next: 'the cloud controller manager sets it; until then it is unknown which instance to look at',
@@ -116,7 +152,9 @@ function remarkOnSettling({ machine }: JudgedNode): Remark {
 export function missingNodes({ cloud }: NodeFacts, judged: readonly JudgedNode[]): readonly string[] {
   const joined = new Set(judged.flatMap(({ machine }) => machine?.instanceId ?? []));
   const machines = new Map(cloud.machines.map((machine) => [machine.instanceId, machine.state]));
-  return cloud.groups.flatMap(({ name, memberIds, desired, lastFailure }) => {
+  return cloud.groups.flatMap(({ name, memberIds, desired, lastFailure, busyNodeGroup }) => {
+    // EKS is launching and terminating its members.
+    if (busyNodeGroup !== undefined) return [];
     const alone = memberIds.filter((id) => !joined.has(id)).map((id) => `${id} (${machines.get(id) ?? 'running'})`);
     const most = alone.length > 5 ? `${alone.slice(0, 5).join(', ')} and ${alone.length - 5} more` : alone.join(', ');
     return [
@@ -152,6 +190,7 @@ const words: Readonly<Record<JudgedNode['state'], string>> = {
   settling: 'undecided',
   ill: 'not Ready by their own report',
   aside: 'set aside in their group',
+  changing: 'being launched or terminated by Karpenter',
   foreign: 'of no EC2 instance',
 };
 

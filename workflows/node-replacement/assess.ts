@@ -1,17 +1,30 @@
 import { patched, sleep } from '@temporalio/workflow';
+import type { NodesView, NodeWorkloads } from '../../activities/nodes/contract.ts';
 import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { ScenarioContext } from '../recovery/scenario.ts';
 import { missingNodes } from './account.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import type { NodeFacts } from './facts.ts';
 import { findFenceCandidates, isFenceOnly } from './fence-plan.ts';
-import { type Extent, type JudgedNode, judgeExtent, judgeNodes, namesOf, settlingNodes } from './judge.ts';
+import {
+  type Extent,
+  isKarpenterNode,
+  type JudgedNode,
+  judgeExtent,
+  judgeNodes,
+  namesOf,
+  settlingNodes,
+} from './judge.ts';
+import { findDeadKarpenterNodes } from './karpenter-plan.ts';
 import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 
 /** Kubernetes calls a silent node NotReady after 50 s: twice that is enough for both to agree. */
 const looks = 10;
 const pauseMs = 10_000;
 const fenceOnlyPatch = 'fence-unreplaced-nodes';
+const nodeKindsPatch = 'karpenter-and-groupless-clusters';
+/** Keeps the pod names in one activity result well below Temporal's payload limit. */
+const nodesPerRead = 100;
 
 /** Reads everything that `decide` looks at; changes nothing. Looks again while another look may settle something. */
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
@@ -40,7 +53,7 @@ function awaitedOf(
 ): string | null {
   if (kind === 'observer') return null;
   const settling = settlingNodes(judged).filter(
-    (one) => one.group !== null || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
+    (one) => one.group !== null || isKarpenterNode(one) || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
   );
   if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${namesOf(settling)}`;
   const missing = kind === 'none' && !launches ? missingNodes(facts, judged) : [];
@@ -59,7 +72,17 @@ async function observe({ input, settings }: Admitted<NodeReplacementInput>): Pro
       ...cluster.ready.flatMap(([instanceId]) => instanceId ?? []),
     ],
   });
-  return { cluster, cloud, quota: null };
+  const isAffected = cloud.groups.length === 0 || cluster.nodes.some(({ computeType }) => computeType !== undefined);
+  if (isAffected && !patched(nodeKindsPatch)) {
+    const nodes = cluster.nodes.map(({ computeType: _type, nodeClaim: _claim, ...node }) => node);
+    return { cluster: { ...cluster, nodes }, cloud, quota: null, requiresGroups: true };
+  }
+  return { cluster: input.autoScalingGroups === undefined ? cluster : omitNodeClaims(cluster), cloud, quota: null };
+}
+
+/** A run that names `autoScalingGroups` neither replaces Karpenter's nodes nor waits for them. */
+function omitNodeClaims(cluster: NodesView): NodesView {
+  return { ...cluster, nodes: cluster.nodes.map(({ nodeClaim: _claim, ...node }) => node) };
 }
 
 async function addWorkloads(
@@ -67,9 +90,15 @@ async function addWorkloads(
   facts: NodeFacts,
   judged: readonly JudgedNode[],
 ): Promise<NodeFacts> {
+  const { cluster } = input;
+  const workloads: NodeWorkloads[] = [];
   const nodes = findFenceCandidates(judged, input).map(({ node }) => node);
-  if (nodes.length === 0 || !patched(fenceOnlyPatch)) return facts;
-  return { ...facts, workloads: await readNodeWorkloads({ cluster: input.cluster, nodes }) };
+  if (nodes.length > 0 && patched(fenceOnlyPatch)) workloads.push(...(await readNodeWorkloads({ cluster, nodes })));
+  const ofKarpenter = findDeadKarpenterNodes(judged, input).map(({ node }) => node);
+  for (let from = 0; from < ofKarpenter.length; from += nodesPerRead) {
+    workloads.push(...(await readNodeWorkloads({ cluster, nodes: ofKarpenter.slice(from, from + nodesPerRead) })));
+  }
+  return workloads.length === 0 ? facts : { ...facts, workloads };
 }
 
 function asksForMore({ desiredCapacity, drainNodes }: NodeReplacementInput): boolean {

@@ -15,7 +15,7 @@ export const procedure: Procedure = {
       input: {},
     },
   ],
-  byHand: (cluster) => [deadNode(cluster), fenceOnlyNode(cluster)],
+  byHand: (cluster) => [deadNode(cluster), fenceOnlyNode(cluster), karpenterNode(cluster)],
 };
 
 function deadNode({ kubectl, aws, facts }: NamedCluster): ByHand {
@@ -24,7 +24,9 @@ function deadNode({ kubectl, aws, facts }: NamedCluster): ByHand {
     title: 'a dead worker node',
     before:
       `Auto Scaling groups of this cluster: ${listed(groups, 'none in the inventory')}. ` +
-      (facts.kind === 'self-managed' ? 'For a control-plane host see the next procedure and “etcd-restore”. ' : '') +
+      (facts.kind === 'self-managed'
+        ? 'For a control-plane host see the next procedure and “etcd-restore”. '
+        : 'Managed node groups work the same way, unless `aws eks describe-nodegroup` shows UPDATING; EKS drains their nodes for up to 15 minutes. ') +
       'One node after another.',
     steps: [
       {
@@ -122,6 +124,54 @@ ${kubectl} get pods --all-namespaces -o wide`,
         commands: `
 ${kubectl} taint nodes "\${NODE:?}" ${outOfService}-`,
         note: 'The node is still down. Start it with `aws ec2 start-instances --instance-ids ID`. If a control-plane host is lost for good, see “etcd-restore”.',
+      },
+    ],
+  };
+}
+
+function karpenterNode({ kubectl, aws }: NamedCluster): ByHand {
+  return {
+    title: 'a dead node of Karpenter or EKS Auto Mode',
+    before:
+      'Use this for a node with the label `karpenter.sh/nodepool`. Karpenter terminates the instance, and launches nodes for pending pods.',
+    steps: [
+      {
+        what: 'Choose the NotReady node, and check the state of its instance.',
+        commands: `
+${kubectl} get nodes -l karpenter.sh/nodepool
+NODE=
+INSTANCE=$(${kubectl} get node "\${NODE:?}" -o jsonpath='{.spec.providerID}'); INSTANCE=\${INSTANCE##*/}
+${aws} ec2 describe-instance-status --include-all-instances --instance-ids "\${INSTANCE:?}" \\
+  --query 'InstanceStatuses[].[InstanceState.Name,SystemStatus.Status,InstanceStatus.Status]' --output text`,
+        note: '**Continue only for `stopped`, `terminated` or `impaired`.** For `impaired`, skip the taint: the pods may still write to their volumes.',
+      },
+      {
+        what: 'Pause consolidation in each NodePool.',
+        commands: `
+${kubectl} get nodepools
+POOL=
+${kubectl} patch nodepool "\${POOL:?}" --type json -p '[{"op":"add","path":"/spec/disruption/budgets/0","value":{"nodes":"0"}}]'`,
+        note: 'The built-in NodePools of EKS Auto Mode cannot be changed; continue without the pause.',
+      },
+      {
+        what: 'Apply the out-of-service taint, and repeat the second command until the node has no VolumeAttachment.',
+        commands: `
+${kubectl} taint nodes "\${NODE:?}" ${outOfService}
+${kubectl} get volumeattachments`,
+      },
+      {
+        what: 'Save and delete the NodeClaim.',
+        commands: `
+NODECLAIM=$(${kubectl} get nodeclaims -o json | jq -r --arg node "\${NODE:?}" '.items[] | select(.status.nodeName == $node) | .metadata.name')
+${kubectl} get nodeclaim "\${NODECLAIM:?}" -o yaml > "nodeclaim-\${NODECLAIM:?}.yaml"
+${kubectl} delete nodeclaim "\${NODECLAIM:?}" --wait=false`,
+        note: 'If the NodeClaim remains, check that the Karpenter controller runs. During a zonal shift it remains until the shift ends. Do not remove its finalizer: the instance would be left behind.',
+      },
+      {
+        what: 'When no pod is Pending, resume consolidation in each NodePool.',
+        commands: `
+${kubectl} get pods --all-namespaces --field-selector status.phase=Pending
+${kubectl} patch nodepool "\${POOL:?}" --type json -p '[{"op":"test","path":"/spec/disruption/budgets/0","value":{"nodes":"0"}},{"op":"remove","path":"/spec/disruption/budgets/0"}]'`,
       },
     ],
   };

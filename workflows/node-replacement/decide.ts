@@ -2,13 +2,14 @@ import type { Admitted } from '../../contracts/recovery/input.ts';
 import type { Verdict } from '../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
 import { warnOfIneffectiveOptions } from '../recovery/ineffective-options.ts';
-import { leftAlone, missingNodes, reports, tally } from './account.ts';
+import { findUnreplaceable, leftAlone, missingNodes, reports, tally } from './account.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { draftOf } from './draft.ts';
 import { candidateOf, drainedNodes, undrainable } from './drained.ts';
 import type { NodeFacts } from './facts.ts';
 import { formatNames, planFencing } from './fence-plan.ts';
 import { type Extent, type JudgedNode, judgeExtent, judgeNodes } from './judge.ts';
+import { planKarpenter } from './karpenter-plan.ts';
 import { type Candidate, planWaves } from './waves.ts';
 import type { GroupPlan, ReplacementWork } from './work.ts';
 
@@ -27,11 +28,12 @@ const startingShare = 0.1;
 /** Whether and which nodes are replaced. Pure: equal facts give an equal plan. */
 export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFacts): Verdict<ReplacementWork> {
   const verdict = planReplacement(admitted, facts);
-  const { waves = [], groups = [], fenced = [] } = verdict.kind === 'proceed' ? verdict.work : {};
-  const replacesDead = waves.some(({ kind }) => kind === 'dead');
+  const { waves = [], groups = [], fenced = [], karpenter } = verdict.kind === 'proceed' ? verdict.work : {};
+  const replacesDead = waves.some(({ kind }) => kind === 'dead') || karpenter !== undefined;
   const grows = groups.some(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
-  const noWaves = waves.length === 0 && 'no node is replaced';
-  const noLaunch = waves.length === 0 && !grows && 'no instance is launched';
+  const noWaves = waves.length === 0 && karpenter === undefined && 'no node is replaced';
+  const noLaunch =
+    waves.length === 0 && !grows && (karpenter ? 'Karpenter launches the nodes' : 'no instance is launched');
   const replaced = new Set(waves.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
   const kept = (admitted.input.drainNodes ?? []).filter((name) => !replaced.has(name));
   return warnOfIneffectiveOptions(verdict, admitted.input, {
@@ -54,14 +56,17 @@ function planReplacement(
   const { cloud } = facts;
   const judged = judgeNodes(facts);
   const fenced = planFencing(facts, judged, input);
-  // Fencing needs no Auto Scaling group.
-  const lacksGroups = cloud.groups.length === 0 && fenced.length === 0;
+  const podsPerWave = input.maxPodsPerWave ?? defaults.maxPodsPerWave;
+  const waveLimits = { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave };
+  const karpenter = planKarpenter(facts, judged, input, waveLimits);
+  const outsideGroups = [...fenced, ...(karpenter?.waves.flat() ?? [])];
+  const lacksGroups = cloud.groups.length === 0 && outsideGroups.length === 0;
   // A group of the inventory that is gone keeps nobody from repairing the others.
   const unknown = `Auto Scaling knows no group ${cloud.unknown.join(', ')} in ${settings.region}`;
   if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || lacksGroups)) {
     return refuse('group-unknown', unknown);
   }
-  if (lacksGroups) {
+  if (lacksGroups && facts.requiresGroups) {
     const message = `no Auto Scaling group is named for cluster ${input.cluster}`;
     return refuse('group-unknown', [message, ...leftAlone(judged, new Set(), 'cluster')].join('; '));
   }
@@ -72,7 +77,7 @@ function planReplacement(
   const refused = undrainable(facts, judged, input.drainNodes ?? []);
   if (refused !== null) return refuse(refused.code, refused.message);
   const drained = drainedNodes(judged, input.drainNodes ?? []);
-  const dead = deadNodes(judged, cloud.groups, fenced.length > 0);
+  const dead = deadNodes(judged, cloud.groups, outsideGroups.length > 0);
   const replaced = [...dead, ...drained];
   const groups = groupPlans(facts, judged, replaced, input.desiredCapacity ?? null);
   const names = groups.map(({ name }) => name).join(', ');
@@ -87,11 +92,13 @@ function planReplacement(
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
   const aside = [
     ...(cloud.unknown.length === 0 ? [] : [`${unknown}: correct the inventory`]),
-    ...leftAlone(judged, new Set([...replaced, ...fenced].map(({ instanceId }) => instanceId)), scope),
+    ...leftAlone(judged, new Set([...replaced, ...outsideGroups].map(({ instanceId }) => instanceId)), scope),
   ];
-  const missing = missingNodes(facts, judged);
-  if (replaced.length === 0 && fenced.length === 0 && !growing)
-    return idle(extent, [...aside, ...missing, ...reports(judged)], `${tally(judged)}; groups ${names}`);
+  const missing = [...missingNodes(facts, judged), ...checkHasNodes(facts, judged)];
+  if (replaced.length === 0 && outsideGroups.length === 0 && !growing) {
+    const seen = `${tally(judged)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
+    return idle(extent, [...aside, ...missing, ...reports(judged)], seen);
+  }
   const involved = groups.filter(
     ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
   );
@@ -100,13 +107,15 @@ function planReplacement(
     const told = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
     return refuse('launch-suspended', `processes are suspended that a replacement needs: ${told}`);
   }
-  const podsPerWave = input.maxPodsPerWave ?? defaults.maxPodsPerWave;
+  const unreplaceable = findUnreplaceable(judged, scope);
   const work: ReplacementWork = {
     cluster: input.cluster,
     region: settings.region,
     groups: involved,
-    waves: planWaves(dead, drained, involved, { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave }),
+    waves: planWaves(dead, drained, involved, waveLimits),
     ...(fenced.length > 0 && { fenced }),
+    ...(karpenter !== null && { karpenter }),
+    ...(unreplaceable.length > 0 && { unreplaceable }),
     joinTimeoutSeconds: input.joinTimeoutSeconds ?? defaults.joinTimeoutSeconds,
     launchPatienceSeconds: input.launchPatienceSeconds ?? defaults.launchPatienceSeconds,
     drainTimeoutSeconds: input.drainTimeoutSeconds ?? defaults.drainTimeoutSeconds,
@@ -119,6 +128,15 @@ function planReplacement(
     fenced.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : 'no node is dead';
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
   return { kind: 'proceed', reason: [reason, tally(judged), ...missing].join('; '), work, draft };
+}
+
+/** Without groups and nodes nothing shows that the cluster is healthy, unless Karpenter has scaled it to zero. */
+function checkHasNodes({ cluster, cloud }: NodeFacts, judged: readonly JudgedNode[]): readonly string[] {
+  const isScaledToZero = cluster.nodePools !== undefined && cluster.pending.length === 0;
+  if (judged.length > 0 || cloud.groups.length > 0 || isScaledToZero) return [];
+  return [
+    'the cluster has no nodes and no known Auto Scaling group: check its node groups, NodePools or Fargate profiles',
+  ];
 }
 
 /** Nothing is to be replaced or added. Only a cluster in which every node and every member is accounted for is called healthy. */
@@ -150,17 +168,19 @@ function groupPlans(
 
 /**
  * Dead workers, each with its group. Control-plane and etcd nodes are never replaced here: their quorum is not ours to judge. Those of a
- * group that is stopped or being refreshed are left for later where there are others, or nodes to fence.
+ * group that is stopped, refreshed or updated by EKS are left for later if the run has other work.
  */
 function deadNodes(
   judged: readonly JudgedNode[],
   groups: NodeFacts['cloud']['groups'],
-  fencing: boolean,
+  hasOtherWork: boolean,
 ): readonly Candidate[] {
   const all = judged.flatMap((one) => (one.state === 'dead' ? (candidateOf(one) ?? []) : []));
-  const busy = new Set(groups.filter((group) => isStopped(group) || group.refresh !== null).map(({ name }) => name));
+  const busy = new Set(
+    groups.filter((one) => isStopped(one) || one.refresh !== null || one.busyNodeGroup).map(({ name }) => name),
+  );
   const free = all.filter(({ group }) => !busy.has(group));
-  return free.length > 0 || fencing ? free : all;
+  return free.length > 0 || hasOtherWork ? free : all;
 }
 
 function isStopped({ suspended }: NodeFacts['cloud']['groups'][number]): boolean {

@@ -2,8 +2,9 @@ import type { PlanDraft, Precondition } from '../../contracts/recovery/plan.ts';
 import type { NodeFacts } from './facts.ts';
 import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
 import type { JudgedNode } from './judge.ts';
+import { listKarpenterWarnings, summarizeKarpenter } from './karpenter-plan.ts';
 import { vcpuPrecondition } from './vcpu-quota.ts';
-import { nodesOf, type ReplacementWork } from './work.ts';
+import { listDeadInstances, nodesOf, type ReplacementWork } from './work.ts';
 
 export interface DraftParts {
   readonly work: ReplacementWork;
@@ -24,11 +25,14 @@ export function draftOf(parts: DraftParts): PlanDraft {
   const { members, ready } = parts.facts.cluster.controlPlane;
   const dead = nodesOf(work, 'dead');
   const drained = nodesOf(work, 'drained');
-  const replaced = new Set(dead.map(({ instanceId }) => instanceId));
+  const replaced = new Set(listDeadInstances(work));
+  const { repairers, shiftedZones = [] } = parts.facts.cluster;
+  const paused = work.karpenter?.nodePools.map((name) => `Karpenter NodePool ${name}`) ?? [];
   const ours = judged.filter(({ node }) => replaced.has(node.instanceId ?? ''));
   return {
     summary: [
       ...summaryOf(work, dead.length, drained.length),
+      ...(work.karpenter === undefined ? [] : [summarizeKarpenter(work.karpenter)]),
       ...(work.fenced === undefined ? [] : [summarizeFencing(work.fenced)]),
     ].join('. '),
     recoveryPoint: {
@@ -38,6 +42,11 @@ export function draftOf(parts: DraftParts): PlanDraft {
     preconditions: preconditionsOf(parts),
     warnings: [
       ...(work.fenced ?? []).slice(0, mostToldNodes).flatMap(listFenceWarnings),
+      ...(work.karpenter === undefined ? [] : listKarpenterWarnings(work.karpenter)),
+      ...shiftedZones.map(
+        (zone) =>
+          `A zonal shift is active for ${zone}. Its cordons and taints are kept, so pods with an EBS volume in that zone stay Pending, and Karpenter may not terminate instances there until it ends`,
+      ),
       ...parts.leftAlone.map((line) => `left alone: ${line}`),
       ...ours
         .filter(({ node: { statefulPods = 0, attachments = 0 } }) => statefulPods + attachments > 0)
@@ -52,7 +61,9 @@ export function draftOf(parts: DraftParts): PlanDraft {
       ...(members > 0 && ready * 2 <= members
         ? [`${ready} of ${members} control-plane nodes are Ready: see etcd-restore before anything else`]
         : []),
-      ...parts.facts.cluster.repairers.map((name) => `${name} replaces nodes too: pause it while this runs`),
+      ...repairers
+        .filter((name) => !paused.includes(name))
+        .map((name) => `${name} replaces nodes too: pause it while this runs`),
       ...parts.facts.cloud.groups.flatMap(({ name, launchHooks, warmPool, lastFailure }) => [
         ...(launchHooks.length === 0
           ? []
@@ -74,10 +85,10 @@ function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: nu
 }
 
 function preconditionsOf({ work, facts, judged, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
-  const dead = nodesOf(work, 'dead');
-  const refreshed = facts.cloud.groups.filter(
-    ({ name, refresh }) => refresh !== null && work.groups.some((one) => one.name === name),
-  );
+  const dead = listDeadInstances(work);
+  const groups = facts.cloud.groups.filter(({ name }) => work.groups.some((one) => one.name === name));
+  const refreshed = groups.filter(({ refresh }) => refresh !== null);
+  const updated = groups.flatMap(({ busyNodeGroup }) => busyNodeGroup ?? []);
   const ours = judged.filter(({ state }) => state !== 'foreign').length;
   const share = ours === 0 ? 0 : Math.round((100 * dead.length) / ours);
   const beyond = share > maxUnhealthyPercent;
@@ -96,6 +107,14 @@ function preconditionsOf({ work, facts, judged, maxUnhealthyPercent, approval }:
       met: refreshed.length === 0,
       detail: refreshed.length === 0 ? 'none' : refreshed.map(({ name, refresh }) => `${name}: ${refresh}`).join(', '),
     },
-    vcpuPrecondition(work, facts),
+    ...updated.map(({ name, status }) => ({
+      name: `EKS is not changing managed node group ${name}`,
+      blocking: true,
+      fix: `Wait until \`aws eks describe-nodegroup\` shows ACTIVE or DEGRADED for ${name}, then start again.`,
+      met: false,
+      detail: `its status is ${status}`,
+    })),
+    // Karpenter chooses the instance types, so its launches cannot be estimated.
+    ...(work.karpenter !== undefined && work.groups.length === 0 ? [] : [vcpuPrecondition(work, facts)]),
   ];
 }

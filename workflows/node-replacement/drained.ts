@@ -15,9 +15,12 @@ export function undrainable(
     (one) => named.includes(one.node.name ?? '') && one.state !== 'dead' && !isDrainable(one),
   );
   if (unfit.length === 0) return null;
-  const why = unfit.map(({ state, group, node, lifecycle }) =>
-    node.controlPlane ? 'of the control plane' : group === null ? 'of no named group' : (lifecycle ?? state),
-  );
+  const why = unfit.map(({ state, group, node, lifecycle }) => {
+    if (node.controlPlane) return 'of the control plane';
+    if (node.computeType === 'karpenter')
+      return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
+    return group === null ? 'of no named group' : (lifecycle ?? state);
+  });
   return { code: 'node-not-drainable', message: `${namesOf(unfit)}: ${[...new Set(why)].join(', ')}` };
 }
 

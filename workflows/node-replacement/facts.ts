@@ -6,8 +6,10 @@ import type { VcpuQuota } from '../../activities/quotas/contract.ts';
 export interface NodeFacts {
   readonly cluster: NodesView;
   readonly cloud: GroupsView;
-  /** Workloads on the dead nodes that are not replaced; absent when there is no such node. */
+  /** Workloads on the dead nodes that no Auto Scaling group replaces; absent when there is no such node. */
   readonly workloads?: readonly NodeWorkloads[];
+  /** Only when replaying a run of a release that refused a cluster without Auto Scaling groups. */
+  readonly requiresGroups?: true;
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }

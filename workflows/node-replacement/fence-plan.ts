@@ -1,18 +1,19 @@
 /** Plans the fencing of dead nodes that this scenario does not replace. Pure. */
 import type { NodeReplacementInput } from './contract.ts';
 import type { NodeFacts } from './facts.ts';
-import type { JudgedNode } from './judge.ts';
+import { isKarpenterNode, type JudgedNode } from './judge.ts';
 import type { FencedNode } from './work.ts';
 
 /** Names in one sentence; the plan of a mass failure must stay readable. */
 const maxNames = 5;
 
 /**
- * Whether the node is in scope but never replaced: a control-plane node, or a node in no Auto Scaling group of the inventory. A run that
+ * Whether the node is in scope but never replaced: a control-plane node, or a node with neither a known Auto Scaling group nor a NodeClaim. A run that
  * names `autoScalingGroups` touches no node outside them.
  */
-export function isFenceOnly({ node, group }: JudgedNode, { autoScalingGroups }: NodeReplacementInput): boolean {
-  return group === null ? autoScalingGroups === undefined : node.controlPlane === true;
+export function isFenceOnly(one: JudgedNode, { autoScalingGroups }: NodeReplacementInput): boolean {
+  if (one.group !== null) return one.node.controlPlane === true;
+  return autoScalingGroups === undefined && !isKarpenterNode(one);
 }
 
 /** Only `stopped` and `terminated` prove that nothing writes to the volumes. An impaired or unknown instance may still run. */

@@ -1,5 +1,5 @@
 /** Steps and checks for dead nodes that are fenced but not replaced. Nothing here terminates an instance or deletes a Node. */
-import type { RescheduledNode } from '../../activities/nodes/contract.ts';
+import type { RescheduledNode, WorkloadStatus } from '../../activities/nodes/contract.ts';
 import type { Judgement } from '../../contracts/recovery/evidence.ts';
 import type { Check, ScenarioContext, Step } from '../recovery/scenario.ts';
 import { describeRepair, formatNames } from './fence-plan.ts';
@@ -85,16 +85,21 @@ export function createRescheduleChecks(work: ReplacementWork): readonly Check[] 
 export function checkRescheduled(fenced: FencedNode, status: RescheduledNode | undefined): Judgement {
   if (status === undefined) return { outcome: 'unknown', detail: `no status was returned for node ${fenced.node}` };
   const failed = status.workloads.filter(({ state }) => state !== 'available');
-  const ordered = [...failed, ...status.workloads.filter(({ state }) => state === 'available')];
-  const listed = ordered.slice(0, maxWorkloads).map(({ detail }) => detail);
-  const more = ordered.length > maxWorkloads ? `; and ${ordered.length - maxWorkloads} more workloads` : '';
   const node = status.ready ? 'is Ready again.' : `is still down. ${describeRepair(fenced)}`;
-  const detail = `${listed.join('; ')}${more}. Node ${fenced.node} ${node}`;
+  const detail = `${describeWorkloads(status.workloads)}. Node ${fenced.node} ${node}`;
   if (failed.length === 0) return { outcome: 'proved', detail };
   const next = failed.some(({ state }) => state === 'pinned')
     ? 'Remove the toleration from the pod template. While the instance is down, run `kubectl delete pod --force` on the pod.'
     : 'Run `kubectl describe pod` on the pod for the cause. A pod with an EBS volume needs a node in the same Availability Zone.';
   return { outcome: 'disproved', detail, next };
+}
+
+export function describeWorkloads(workloads: readonly WorkloadStatus[]): string {
+  const available = workloads.filter(({ state }) => state === 'available');
+  const ordered = [...workloads.filter(({ state }) => state !== 'available'), ...available];
+  const listed = ordered.slice(0, maxWorkloads).map(({ detail }) => detail);
+  const more = ordered.length > maxWorkloads ? `; and ${ordered.length - maxWorkloads} more workloads` : '';
+  return `${listed.join('; ')}${more}`;
 }
 
 function waitForWorkloads(

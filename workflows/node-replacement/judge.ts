@@ -11,9 +11,10 @@ import type { NodeFacts } from './facts.ts';
  * - `settling`    one of the two has not noticed yet, or EC2 does not report the instance
  * - `ill`         the kubelet is heard but not Ready: nothing that a new instance would surely fix
  * - `aside`       not Ready, and Auto Scaling says that somebody or something else has its instance in hand
+ * - `changing`    Karpenter is launching or terminating it, which is routine
  * - `foreign`     its `spec.providerID` names no instance of AWS
  */
-export type NodeState = 'alive' | 'dead' | 'partitioned' | 'settling' | 'ill' | 'aside' | 'foreign';
+export type NodeState = 'alive' | 'dead' | 'partitioned' | 'settling' | 'ill' | 'aside' | 'changing' | 'foreign';
 
 export interface JudgedNode {
   readonly node: Judged;
@@ -50,8 +51,26 @@ export function judgeNodes({ cluster, cloud }: NodeFacts): readonly JudgedNode[]
     const machine = instanceId === null ? null : (machines.get(instanceId) ?? wellMachine(instanceId));
     const lifecycle = leftAlone.get(instanceId ?? '') ?? null;
     const state = lifecycle !== null && node.ready !== 'True' ? 'aside' : stateOf(node, machine, rightPlace);
-    return { node, machine, group: groupOf(machine, cloud.groups), lifecycle, state };
+    const group = groupOf(machine, cloud.groups);
+    return {
+      node,
+      machine,
+      group,
+      lifecycle,
+      state: state !== 'dead' && isChanging(node, machine) ? 'changing' : state,
+    };
   });
+}
+
+function isChanging({ ready, nodeClaim, sinceSeconds = 0 }: Judged, machine: JudgedNode['machine']): boolean {
+  if (ready === 'True' || sinceSeconds > settlingSeconds) return false;
+  if (nodeClaim?.phase === 'launching') return true;
+  return nodeClaim?.phase === 'deleting' && (machine?.state === 'shutting-down' || machine?.state === 'terminated');
+}
+
+/** Whether deleting its NodeClaim replaces the node. */
+export function isKarpenterNode({ node, group }: JudgedNode): boolean {
+  return node.nodeClaim !== undefined && group === null && node.controlPlane !== true;
 }
 
 /** A member that is not listed runs well. */
@@ -105,15 +124,16 @@ export type Extent =
   | { readonly kind: 'zone-outage' | 'isolated'; readonly reason: string };
 
 /**
- * The overall extent across the named groups. Dead nodes decide it: what is cut off or undecided beside them keeps nobody from replacing
+ * The overall extent across the named groups and Karpenter's nodes. Dead nodes decide it: what is cut off or undecided beside them keeps nobody from replacing
  * them. Whether the observer is to be trusted is judged over the whole cluster: when no node at all is Ready, nothing is done.
  */
 export function judgeExtent(judged: readonly JudgedNode[]): Extent {
-  const of = (state: NodeState) => judged.filter((one) => one.state === state && one.group !== null);
+  const of = (state: NodeState) =>
+    judged.filter((one) => one.state === state && (one.group !== null || isKarpenterNode(one)));
   const dead = of('dead');
   const partitioned = of('partitioned');
   const ours = judged.filter(({ state }) => state !== 'foreign');
-  if (ours.length > 1 && ours.every(({ node }) => node.ready !== 'True')) {
+  if (ours.length > 1 && ours.every(({ node }) => node.ready !== 'True') && !judged.some(isWitness)) {
     const well = judged.filter(({ state }) => state === 'partitioned' || state === 'ill').length;
     return {
       kind: 'observer',
@@ -138,6 +158,11 @@ export function judgeExtent(judged: readonly JudgedNode[]): Extent {
   const count = `${dead.length} of ${ours.length} nodes are dead by Kubernetes and by EC2`;
   if (zones.length > 0) return { kind: 'zone-outage', reason: `${count}; none lives in ${zones.sort().join(', ')}` };
   return { kind: 'isolated', reason: count };
+}
+
+/** A Ready Fargate or hybrid node shows that the API server still receives heartbeats. */
+function isWitness({ node }: JudgedNode): boolean {
+  return node.ready === 'True' && (node.computeType === 'fargate' || node.computeType === 'hybrid');
 }
 
 export function namesOf(judged: readonly JudgedNode[]): string {

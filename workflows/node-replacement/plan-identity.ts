@@ -2,16 +2,16 @@ import { findLeftAlone } from './account.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import type { NodeFacts } from './facts.ts';
 import { judgeNodes } from './judge.ts';
-import { nodesOf, type ReplacementWork } from './work.ts';
+import { listDeadInstances, type ReplacementWork } from './work.ts';
 
 /** What the plan hash covers. Pure. */
 export function identifyPlan(work: ReplacementWork, facts: NodeFacts, input: NodeReplacementInput): unknown {
   const judged = judgeNodes(facts);
-  const dead = new Set(nodesOf(work, 'dead').map(({ instanceId }) => instanceId));
+  const dead = new Set(listDeadInstances(work));
   const planned = [...work.waves.flatMap(({ nodes }) => nodes), ...(work.fenced ?? [])];
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
-  const leftAlone = findLeftAlone(judged, new Set(planned.map(({ instanceId }) => instanceId)), scope);
-  const { controlPlane, repairers } = facts.cluster;
+  const leftAlone = findLeftAlone(judged, new Set([...dead, ...planned.map(({ instanceId }) => instanceId)]), scope);
+  const { controlPlane, repairers, shiftedZones } = facts.cluster;
   return {
     ...work,
     statefulNodes: judged
@@ -22,6 +22,7 @@ export function identifyPlan(work: ReplacementWork, facts: NodeFacts, input: Nod
     leftAlone: leftAlone.map(({ node, state }) => ({ node: node.name, instanceId: node.instanceId, state })),
     hasLostQuorum: controlPlane.members > 0 && controlPlane.ready * 2 <= controlPlane.members,
     repairers,
+    ...(shiftedZones !== undefined && { shiftedZones }),
     unknownGroups: facts.cloud.unknown,
     launches: facts.cloud.groups.map(({ name, launchHooks, warmPool, lastFailure }) => ({
       ...{ name, launchHooks, warmPool },

@@ -1,13 +1,18 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { AutoscalingActivities } from '../../activities/autoscaling/contract.ts';
+import type { KarpenterActivities } from '../../activities/karpenter/contract.ts';
 import type { NodeActivities } from '../../activities/nodes/contract.ts';
 import type { QuotaActivities } from '../../activities/quotas/contract.ts';
+import type { S3Activities, SaveDefinitionsInput } from '../../activities/s3/contract.ts';
+import { withBucketRetries } from '../recovery/bucket-outage.ts';
 import { changing, reading, undoing, waiting } from '../recovery/retries.ts';
 
 /** Limits of the waits, seconds, each with its reason. */
 export const limits = {
-  /** Auto Scaling ends an instance in a few minutes, terminating hooks not counted. */
-  terminated: 600,
+  /** Auto Scaling ends an instance in a few minutes. In a managed node group, EKS first drains it for up to 15 minutes. */
+  terminated: 1_500,
+  /** Covers a restart of the Karpenter controller, its drain and the termination. */
+  nodeClaimsRemoved: 600,
   /** With the taint pods go within half a minute; without it volumes are detached by force after six. */
   empty: 480,
   /** Longer than a usual image pull; after that the next wave does not wait. */
@@ -34,3 +39,13 @@ export const { waitPodsStarted } = proxyActivities<NodeActivities>(waiting(limit
 export const { waitPodsRescheduled } = proxyActivities<NodeActivities>(waiting(limits.rescheduled + margin));
 export const { releaseGroups } = proxyActivities<AutoscalingActivities>(undoing);
 export const { unfenceNodes, uncordonNodes } = proxyActivities<NodeActivities>(undoing);
+export const { readNodeClaims, findRemainingNodeClaims } = proxyActivities<KarpenterActivities>(reading);
+export const { pauseDisruption, deleteNodeClaims } = proxyActivities<KarpenterActivities>(changing);
+export const { waitNodeClaimsRemoved } = proxyActivities<KarpenterActivities>(
+  waiting(limits.nodeClaimsRemoved + margin),
+);
+export const { resumeDisruption } = proxyActivities<KarpenterActivities>(undoing);
+
+export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
+  return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
+}

@@ -1,5 +1,6 @@
 import type { ScenarioContext, Step } from '../recovery/scenario.ts';
 import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
+import { createKarpenterSteps, createPauseSteps } from './karpenter-steps.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
 import { identityOf, waitFor, waveSteps } from './wave-steps.ts';
 import { nodesOf, type ReplacementMemory, type ReplacementWork, type Wave } from './work.ts';
@@ -8,15 +9,18 @@ import { nodesOf, type ReplacementMemory, type ReplacementWork, type Wave } from
  * The steps in order: the groups held, then wave by wave capacity first, the proof and the taint for dead nodes or the drain for
  * living ones, and only then the end of the old instances. A wave begins only when the one before it is through, so new instances that
  * do not join stop it all. Nodes that are only fenced follow the dead waves, which provide capacity for their pods, and precede the
- * drains, which a PodDisruptionBudget would block while those pods are down.
+ * drains, which a PodDisruptionBudget would block while those pods are down. Karpenter's nodes come last of the dead ones,
+ * because its controller usually runs on the others.
  */
 export function steps(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): readonly Step[] {
   const listWaveSteps = (kind: Wave['kind']): readonly Step[] =>
     work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, context) : []));
   return [
     ...(work.groups.length === 0 ? [] : [holdStep(work, memory, context)]),
+    ...createPauseSteps(work, context),
     ...listWaveSteps('dead'),
     ...createFenceSteps(work, context),
+    ...createKarpenterSteps(work, context),
     ...listWaveSteps('drained'),
     ...growStep(work, memory, context),
     ...createRescheduleSteps(work),

@@ -1,9 +1,12 @@
 import type { OutcomeScope } from '../../activities/outcome/contract.ts';
 import type { Evidence } from '../../contracts/recovery/evidence.ts';
 import type { Check } from '../recovery/scenario.ts';
+import { unreplaceableRemarks } from './account.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import type { NodeFacts } from './facts.ts';
+import { formatNames } from './fence-plan.ts';
 import { createRescheduleChecks } from './fence-steps.ts';
+import { createKarpenterChecks } from './karpenter-steps.ts';
 import { readGroups, readNodes } from './proxies.ts';
 import { type GroupPlan, nodesOf, type ReplacementMemory, type ReplacementWork } from './work.ts';
 
@@ -20,8 +23,34 @@ export function checks(work: ReplacementWork, memory: ReplacementMemory): readon
   return [
     ...work.groups.flatMap((group) => [capacity(memory, group, look), ...bystanders(work, group, look)]),
     ...(work.groups.length === 0 ? [] : [left(work, look)]),
+    ...createKarpenterChecks(work),
     ...createRescheduleChecks(work),
+    ...createUnreplaceableChecks(work),
   ];
+}
+
+/** Replacing the other nodes does not make the run `recovered` while one of these is down. */
+function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementWork): readonly Check[] {
+  if (unreplaceable === undefined) return [];
+  const about = { claim: 'ready', target: 'nodes that Rekindle cannot replace', source: 'GET nodes' } as const;
+  const run = async (): Promise<Evidence> => {
+    const { nodes } = await readNodes({ cluster, named: [] });
+    const notReady = new Set(nodes.filter(({ ready }) => ready !== 'True').map(({ uid }) => uid));
+    const down = unreplaceable.filter(({ nodeUid }) => notReady.has(nodeUid));
+    if (down.length === 0) {
+      const detail = `Ready again or deleted: ${formatNames(unreplaceable.map(({ node }) => node))}`;
+      return { ...about, outcome: 'proved', detail };
+    }
+    const remarks = [...new Set(down.map(({ computeType }) => unreplaceableRemarks[computeType]))];
+    const detail = `still NotReady: ${formatNames(down.map(({ node }) => node))}`;
+    return {
+      ...about,
+      outcome: 'disproved',
+      detail,
+      next: remarks.map(({ what, next }) => `For a ${what}: ${next}.`).join(' '),
+    };
+  };
+  return [{ ...about, run }];
 }
 
 /** The pods that the failure of these nodes may have affected, wherever they are now. Pure. */

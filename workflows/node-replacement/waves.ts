@@ -14,8 +14,10 @@ export interface Candidate extends PlannedNode {
   readonly ready: boolean;
 }
 
+type Placed = Pick<Candidate, 'instanceId' | 'zone' | 'pods'>;
+
 /** Nodes in waves within the limits, taken from the zones in turn, so that no zone waits for another. Pure. */
-function zoneBalanced<T extends Candidate>(nodes: readonly T[], limits: WaveLimits): readonly (readonly T[])[] {
+export function splitIntoWaves<T extends Placed>(nodes: readonly T[], limits: WaveLimits): readonly (readonly T[])[] {
   const waves: T[][] = [];
   let pods = 0;
   for (const node of inTurn(nodes)) {
@@ -31,7 +33,7 @@ function zoneBalanced<T extends Candidate>(nodes: readonly T[], limits: WaveLimi
   return waves;
 }
 
-function inTurn<T extends Candidate>(nodes: readonly T[]): readonly T[] {
+function inTurn<T extends Placed>(nodes: readonly T[]): readonly T[] {
   const zones = [...new Set(nodes.map(({ zone }) => zone))].sort();
   const queues = zones.map((zone) =>
     nodes.filter((one) => one.zone === zone).sort((left, right) => left.instanceId.localeCompare(right.instanceId)),
@@ -69,8 +71,8 @@ export function planWaves(
     return { kind, nodes: nodes.map(plannedOf), groups: parts };
   };
   return [
-    ...zoneBalanced(dead, limits).map((nodes) => plan('dead', nodes)),
-    ...zoneBalanced(drained, limits).map((nodes) => plan('drained', nodes)),
+    ...splitIntoWaves(dead, limits).map((nodes) => plan('dead', nodes)),
+    ...splitIntoWaves(drained, limits).map((nodes) => plan('drained', nodes)),
   ];
 }
 

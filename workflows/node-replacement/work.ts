@@ -1,5 +1,6 @@
 import type { PlannedNode } from '../../activities/autoscaling/contract.ts';
-import type { NodeRef, NodeWorkloads } from '../../activities/nodes/contract.ts';
+import type { NodeClaimRef } from '../../activities/karpenter/contract.ts';
+import type { DisplacedWorkload, NodeRef, NodeView, NodeWorkloads } from '../../activities/nodes/contract.ts';
 
 export type { PlannedNode } from '../../activities/autoscaling/contract.ts';
 
@@ -34,6 +35,30 @@ export interface FencedNode extends NodeRef, NodeWorkloads {
   readonly notReadySince: string | null;
 }
 
+/** A dead node of Karpenter or EKS Auto Mode, and how many pods are on it. */
+export interface KarpenterNode extends NodeClaimRef {
+  readonly zone: string;
+  readonly pods: number;
+}
+
+export interface KarpenterWork {
+  /** All NodePools of the cluster: displaced pods may go to any of them. */
+  readonly nodePools: readonly string[];
+  readonly waves: readonly (readonly NodeClaimRef[])[];
+  readonly workloads: readonly DisplacedWorkload[];
+  /** Pods without a controller, as `namespace/name`. */
+  readonly unmanagedPods: readonly string[];
+  /** When the first of the nodes became NotReady, ISO 8601. */
+  readonly notReadySince: string | null;
+}
+
+/** A NotReady node of a kind that this scenario cannot replace. The run is `partial` while it stays NotReady. */
+export interface UnreplaceableNode {
+  readonly node: string;
+  readonly nodeUid: string;
+  readonly computeType: NonNullable<NodeView['computeType']>;
+}
+
 /** All that the steps need; JSON, and stable while the plan waits for its approval. */
 export interface ReplacementWork {
   readonly cluster: string;
@@ -42,6 +67,10 @@ export interface ReplacementWork {
   readonly waves: readonly Wave[];
   /** Absent when there are none. */
   readonly fenced?: readonly FencedNode[];
+  /** Absent when no Karpenter node is dead. */
+  readonly karpenter?: KarpenterWork;
+  /** Absent when there are none. */
+  readonly unreplaceable?: readonly UnreplaceableNode[];
   readonly joinTimeoutSeconds: number;
   readonly launchPatienceSeconds: number;
   readonly drainTimeoutSeconds: number;
@@ -54,6 +83,11 @@ export interface ReplacementWork {
 export interface ReplacementMemory {
   /** The capacity that was asked for is there: from then on it is what the groups are put back to. */
   grown: boolean;
+}
+
+/** Instances of the dead nodes that are replaced, by their groups or by Karpenter. */
+export function listDeadInstances(work: ReplacementWork): readonly string[] {
+  return [...nodesOf(work, 'dead'), ...(work.karpenter?.waves.flat() ?? [])].map(({ instanceId }) => instanceId);
 }
 
 /** The nodes of all waves of a kind. */

@@ -5,8 +5,10 @@ import { Context } from '@temporalio/activity';
 import { Client, Connection, type WorkflowHandleWithFirstExecutionRunId } from '@temporalio/client';
 import { type ActivityInterceptorsFactory, NativeConnection, Worker } from '@temporalio/worker';
 import { createAutoscalingActivities } from '../../../activities/autoscaling/activities.ts';
+import { createKarpenterActivities } from '../../../activities/karpenter/activities.ts';
 import { createNodeActivities } from '../../../activities/nodes/activities.ts';
 import { createQuotaActivities } from '../../../activities/quotas/activities.ts';
+import type { SaveDefinitionsInput } from '../../../activities/s3/contract.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
 import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
@@ -54,11 +56,17 @@ export async function openReplacementGround(
     workflowBundle: await bundledWorkflows(new URL('../../../workflows/node-replacement/workflow.ts', import.meta.url)),
     activities: {
       ...createNodeActivities({ clusters, regions }),
+      ...createKarpenterActivities({ clusters, regions }),
       ...createAutoscalingActivities({
         clusters,
         regions,
-        groupsOf: (name) => [...fleetOf(name).region.table.keys()],
+        groupsOf: (name) => fleetOf(name).listInventoryGroups(),
+        listNodeGroups: async (name) => fleetOf(name).nodeGroups,
       }),
+      saveDefinitions: async ({ cluster, objects }: SaveDefinitionsInput) => {
+        fleetOf(cluster).kubernetes.calls.effects.push(`save ${objects.map(({ kind }) => kind).join(', ')}`);
+        return { uri: 's3://artefacts/definitions.yaml', objects: objects.length };
+      },
       ...createQuotaActivities({ regions: quotas }),
       ...lifecycleActivities(),
     },

@@ -5,6 +5,7 @@
 
 import type { Machine } from '../../../activities/autoscaling/contract.ts';
 import { type AutoScalingRegion, type Group, type GroupSize, isCounted } from '../../../activities/autoscaling/port.ts';
+import type { ManagedNodeGroup } from '../../../activities/eks/port.ts';
 import { type Kind, kinds, type ObjectRef } from '../../../activities/kubernetes/kinds.ts';
 import type { Pod, VolumeAttachment } from '../../../activities/kubernetes/objects.ts';
 import type { KubernetesObject, ListSelection, MergePatch, Precondition } from '../../../activities/kubernetes/port.ts';
@@ -43,6 +44,8 @@ export class FakeFleet {
   /** Members at the beginning. */
   readonly instances: readonly string[];
   readonly dead: readonly string[];
+  /** What the EKS API lists. The inventory does not name their Auto Scaling groups. */
+  nodeGroups: readonly ManagedNodeGroup[] = [];
 
   constructor({ nodes, dead, groups = ['workers-a', 'workers-b', 'workers-c'], podsPerNode = 2 }: FleetShape) {
     this.region = new FakeRegion(
@@ -65,6 +68,11 @@ export class FakeFleet {
     }
     this.region.calls.effects = [];
     this.kubernetes.calls.effects = [];
+  }
+
+  listInventoryGroups(): readonly string[] {
+    const managed = this.nodeGroups.flatMap(({ autoScalingGroups }) => autoScalingGroups);
+    return [...this.region.table.keys()].filter((name) => !managed.includes(name));
   }
 
   nodeOf(id: string): string {
@@ -108,7 +116,7 @@ class CountedKubernetes extends FakeKubernetes {
   ): Promise<T> {
     this.calls.effects.push(`patch ${kind.plural}`);
     const patched = await super.patch<T>(kind, ref, body, when);
-    const { taints = [] } = (patched as unknown as Node).spec;
+    const { taints = [] } = (patched as Partial<Node>).spec ?? {};
     // Kubernetes frees a node that is out of service.
     if (kind.plural === 'nodes' && taints.some(({ key }) => key === outOfService.key)) await this.#free(ref.name);
     return patched;

@@ -13,7 +13,13 @@ export async function groupsInTheWay(
   { instanceIds }: Chaos,
 ): Promise<readonly string[]> {
   if (instanceIds.length === 0) return [];
-  const { groups } = await readGroups({ cluster, region: restore.region, groups: null, instanceIds });
+  const { groups } = await readGroups({
+    cluster,
+    region: restore.region,
+    groups: null,
+    allowNoGroups: true,
+    instanceIds,
+  });
   return groups
     .filter(
       ({ memberIds, suspended }) => !suspended.includes(replacing) && memberIds.some((id) => instanceIds.includes(id)),

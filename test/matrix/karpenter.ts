@@ -1,0 +1,50 @@
+import { workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
+import { createKarpenterWorld } from '../worlds/nodes/karpenter-world.ts';
+import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+
+/** One of two Karpenter nodes dies while it runs a StatefulSet pod with a volume. */
+function situation(cancelledIn?: string): Situation {
+  const end = cancelledIn === undefined ? 'recovered' : 'cancelled';
+  return {
+    workflowId: (name) => `${workflowId({ cluster: 'prod' })}/${name}`,
+    ...(cancelledIn !== undefined && { cancelledIn }),
+    async prepare({ access }, name) {
+      const world = await createKarpenterWorld(access, name, 2);
+      const dead = await world.kill(1);
+      return {
+        input: { cluster: 'prod', approval: 'automatic', maxUnhealthyPercent: 100 },
+        async problems(result) {
+          if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
+          return end === 'recovered' ? world.listProblems(dead) : world.listLeftovers();
+        },
+        remove: world.remove,
+      };
+    },
+  };
+}
+
+const situations = {
+  'karpenter-dead': situation(),
+  'karpenter-cancelled': situation('deleteNodeClaims'),
+};
+
+const everyTime = [{ situation: 'karpenter-dead' }] as const;
+const once = [{ situation: 'karpenter-dead', points: ['before'] }] as const;
+
+/** One case after another on a sandbox of its own: each run acts on all Karpenter nodes and NodePools of the cluster. */
+export const matrix: ScenarioMatrix<keyof typeof situations> = {
+  slug: 'node-replacement',
+  workflowType,
+  hosts: 1,
+  apart: true,
+  extras: ['karpenter'],
+  situations,
+  entries: {
+    pauseDisruption: everyTime,
+    readNodeClaims: once,
+    deleteNodeClaims: everyTime,
+    waitNodeClaimsRemoved: once,
+    findRemainingNodeClaims: once,
+    resumeDisruption: [...everyTime, { situation: 'karpenter-cancelled', points: ['effect'] }],
+  },
+};
