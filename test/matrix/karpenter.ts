@@ -2,6 +2,20 @@ import { workflowId, workflowType } from '../../workflows/node-replacement/contr
 import { createKarpenterWorld } from '../worlds/nodes/karpenter-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
+/** Settles when the latest world is removed. A lane prepares the next world during a run, which would replace that world's node too. */
+let lastRemoval: Promise<void> = Promise.resolve();
+
+/** Waits until earlier worlds are removed, and returns the function that lets the next one begin. */
+async function waitForTurn(): Promise<() => void> {
+  const earlier = lastRemoval;
+  let endTurn = (): void => {};
+  lastRemoval = new Promise((resolve) => {
+    endTurn = resolve;
+  });
+  await earlier;
+  return endTurn;
+}
+
 /** One of two Karpenter nodes dies while it runs a StatefulSet pod with a volume. */
 function situation(cancelledIn?: string): Situation {
   const end = cancelledIn === undefined ? 'recovered' : 'cancelled';
@@ -9,15 +23,20 @@ function situation(cancelledIn?: string): Situation {
     workflowId: (name) => `${workflowId({ cluster: 'prod' })}/${name}`,
     ...(cancelledIn !== undefined && { cancelledIn }),
     async prepare({ access }, name) {
-      const world = await createKarpenterWorld(access, name, 2);
-      const dead = await world.kill(1);
+      const endTurn = await waitForTurn();
+      const fail = (error: unknown): never => {
+        endTurn();
+        throw error;
+      };
+      const world = await createKarpenterWorld(access, name, 2).catch(fail);
+      const dead = await world.kill(1).catch(fail);
       return {
         input: { cluster: 'prod', approval: 'automatic', maxUnhealthyPercent: 100 },
         async problems(result) {
           if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
           return end === 'recovered' ? world.listProblems(dead) : world.listLeftovers();
         },
-        remove: world.remove,
+        remove: () => world.remove().finally(endTurn),
       };
     },
   };
