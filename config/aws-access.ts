@@ -14,3 +14,14 @@ export function getAwsAccess({ region, roleArn, externalId }: Cluster): ClusterA
 export function getAwsClusterName(inventoryName: string, cluster: Cluster): string {
   return (cluster.kind === 'eks' ? cluster.eks?.name : undefined) ?? inventoryName;
 }
+
+/** The EKS name if Rekindle logs in natively, else null. Only an explicit `kubeconfig` overrides `eks`; a `context` alone does not. */
+export function findNativeLogin(cluster: Cluster): string | null {
+  return cluster.kind === 'eks' && cluster.kubeconfig === undefined ? (cluster.eks?.name ?? null) : null;
+}
+
+/** `EKS cluster Shop_Prod` or `context prod` */
+export function describeLogin(cluster: Cluster): string {
+  const eksName = findNativeLogin(cluster);
+  return eksName === null ? `context ${cluster.context}` : `EKS cluster ${eksName}`;
+}

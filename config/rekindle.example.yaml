@@ -159,7 +159,7 @@ clusters:
   # On EKS etcd is out of reach: an etcd restore goes straight to Velero.
   dr:
     kind: eks
-    context: arn:aws:eks:us-west-2:123456789012:cluster/dr
+    eks: { name: dr } # Rekindle logs in with AWS credentials and needs no kubeconfig
     region: us-west-2
     # For a cluster in another AWS account: docs/accounts.md.
     # roleArn: arn:aws:iam::444455556666:role/rekindle-dr

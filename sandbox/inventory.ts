@@ -8,7 +8,7 @@ import { buckets } from './aws/account.ts';
 import { clusterRole } from './aws/sts/roles.ts';
 import { workerKubeconfig } from './cluster/worker-rights.ts';
 import type { SandboxContext } from './context.ts';
-import { type ClusterTopology, clusterHosts, clustersOf, hasAccounts, hostInstanceFact } from './topology.ts';
+import { type ClusterTopology, clusterHosts, clustersOf, hasAccounts, hostInstanceFact, isEks } from './topology.ts';
 import { readerSecretName, veleroNamespace } from './velero/velero-objects.ts';
 
 /** One for everything, every night, and one for the namespace that must not be lost. */
@@ -36,17 +36,15 @@ function clusterEntry(
   kubeconfig: string,
 ): InventoryFile['clusters'][string] {
   const { arn: roleArn, externalId } = clusterRole(cluster);
+  const hosts = clusterHosts(context, cluster.name).map(({ name }) => {
+    const instanceId = context.state.fact(hostInstanceFact(name));
+    return { name, address: '127.0.0.1', ...(instanceId !== undefined && { instanceId }) };
+  });
   return {
-    kind: 'self-managed',
-    context: cluster.name,
-    kubeconfig,
+    ...(isEks(context)
+      ? { kind: 'eks', eks: { name: cluster.eksName } }
+      : { kind: 'self-managed', context: cluster.name, kubeconfig, controlPlane: { hosts } }),
     region: 'us-east-1',
-    controlPlane: {
-      hosts: clusterHosts(context, cluster.name).map(({ name }) => {
-        const instanceId = context.state.fact(hostInstanceFact(name));
-        return { name, address: '127.0.0.1', ...(instanceId !== undefined && { instanceId }) };
-      }),
-    },
     autoScalingGroups: ['a', 'b', 'c'].map((zone) => `${cluster.name}-workers-${zone}`),
     velero: { namespace: veleroNamespace, readCredential: { secret: readerSecretName(cluster.name) } },
     ...(hasAccounts(context) && { roleArn, ...(externalId !== undefined && { externalId }) }),

@@ -79,7 +79,7 @@ export async function apiAddresses(drill: KubernetesPort, signal: AbortSignal): 
       addresses.flatMap((address) => ports.flatMap(({ port }) => (port === undefined ? [] : [{ address, port }]))),
     ),
   );
-  const { hostname, port } = new URL(drill.server);
+  const { hostname, port } = new URL(await drill.getServer());
   const address = hostname.replace(/^\[|\]$/g, '');
   return isIP(address) === 0 ? behind : [...behind, { address, port: Number(port || 443) }];
 }

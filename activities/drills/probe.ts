@@ -47,7 +47,7 @@ export async function probeProduction(
 ): Promise<ProbeAnswer> {
   const until = endOfWait(pace, pace.began(), input.limitSeconds);
   const [control] = (await apiAddresses(drill, pace.signal())).toReversed();
-  const asked = [endpointOf(source.server), ...settings.endpoints, instanceMetadata];
+  const asked = [endpointOf(await source.getServer()), ...settings.endpoints, instanceMetadata];
   const questions = [...(control === undefined ? [] : [`${control.address}:${control.port}`]), ...asked];
   let answeredAt: number | null = null;
   for (;;) {

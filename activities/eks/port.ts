@@ -1,3 +1,5 @@
+import type { AwsAccess, AwsCredentials } from '../aws/port.ts';
+
 export interface EksCluster {
   readonly arn: string;
   /** CREATING, ACTIVE, UPDATING, DELETING, FAILED or PENDING. */
@@ -32,4 +34,21 @@ export interface EksApi {
   /** ARNs of the principals that have an access entry. */
   listAccessEntries(): Promise<readonly string[]>;
   getAccessEntry(principalArn: string): Promise<AccessEntry>;
+}
+
+export interface TokenRequest extends AwsAccess {
+  readonly clusterName: string;
+  /** Those of `role`, if there is one. */
+  readonly credentials: () => Promise<AwsCredentials>;
+  /** The profile whose endpoint settings apply. Default: AWS_PROFILE. */
+  readonly profile?: string;
+}
+
+/** Times are milliseconds since the epoch. */
+export interface EksToken {
+  readonly token: string;
+  readonly signedAt: number;
+  readonly credentialsExpireAt: number | null;
+  /** Asks STS whose credentials signed the token. */
+  getCallerArn(): Promise<string>;
 }

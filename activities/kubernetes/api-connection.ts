@@ -12,7 +12,7 @@ import {
   isSameCertificate,
 } from './auth/credentials.ts';
 
-/** The connections that use one client certificate. */
+/** The connections to one endpoint with one client certificate. */
 export interface Transport {
   /** Keeps its connections open. */
   readonly agent: Agent;
@@ -25,24 +25,40 @@ export type TlsOptions = Pick<
   'secureContext' | 'rejectUnauthorized' | 'servername' | 'checkServerIdentity'
 >;
 
-export interface ApiConnectionOptions<Kind extends Transport> {
+export interface EndpointSource {
+  /** Returns the same object until the endpoint changes. Rejects with CredentialError. */
+  get(): Promise<Endpoint>;
+  /** Called after a connection or TLS failure. */
+  refresh?(): void;
+}
+
+interface Login {
   readonly endpoint: Endpoint;
+  readonly credentials: Credentials;
+}
+
+export interface ApiConnectionOptions<Kind extends Transport> {
+  readonly endpoint: EndpointSource;
   readonly credentials: CredentialSource;
   readonly impersonation: Impersonation | null;
   readonly userAgent: string;
-  createTransport(tls: TlsOptions): Kind;
+  createTransport(endpoint: Endpoint, tls: TlsOptions): Kind;
   /** Called when no credentials can be obtained without an operator, or the API server rejects new ones too. */
   onLoginFailure(): void;
 }
 
 export type RequestHeaders = Record<string, string | string[]>;
 
-/** Every request to an API server passes through here, so all of them get the same path prefix, credentials and impersonation. */
+/** Every request to an API server passes through here, so all of them get the same endpoint, credentials and impersonation. */
 export class ApiConnection<Kind extends Transport> {
   readonly #options: ApiConnectionOptions<Kind>;
   readonly #credentials: CredentialCache;
   readonly #headers: RequestHeaders;
-  #current: { readonly certificate: ClientCertificate | null; readonly transport: Kind } | null = null;
+  #current: {
+    readonly endpoint: Endpoint;
+    readonly certificate: ClientCertificate | null;
+    readonly transport: Kind;
+  } | null = null;
 
   constructor(options: ApiConnectionOptions<Kind>) {
     this.#options = options;
@@ -50,19 +66,16 @@ export class ApiConnection<Kind extends Transport> {
     this.#headers = { 'user-agent': options.userAgent, ...impersonationHeaders(options.impersonation) };
   }
 
-  get server(): string {
-    return this.#options.endpoint.server;
+  async getServer(): Promise<string> {
+    return (await this.#options.endpoint.get()).server;
   }
 
-  /** `path` starts with a slash and goes below the server's own path. */
-  url(path: string): URL {
-    return new URL(`${this.server}${path}`);
-  }
-
-  /** Obtains credentials without sending a request. */
-  async login(signal?: AbortSignal): Promise<Credentials> {
+  /** Obtains the endpoint and credentials without a request to the API server. */
+  async login(signal?: AbortSignal): Promise<Login> {
     try {
-      return await untilAborted(this.#credentials.get(), signal);
+      const both = Promise.all([this.#options.endpoint.get(), this.#credentials.get()]);
+      const [endpoint, credentials] = await untilAborted(both, signal);
+      return { endpoint, credentials };
     } catch (error) {
       if (isLoginFailure(error)) this.#options.onLoginFailure();
       throw error;
@@ -71,31 +84,42 @@ export class ApiConnection<Kind extends Transport> {
 
   /** After a 401, sends the request once more if the source has other credentials. A request that got a 401 had no effect. */
   async send<Reply extends { readonly status: number }>(
-    request: (transport: Kind, headers: RequestHeaders) => Promise<Reply>,
+    request: (transport: Kind, headers: RequestHeaders, server: string) => Promise<Reply>,
     signal?: AbortSignal,
   ): Promise<Reply> {
-    const sendWith = ({ authorization, certificate }: Credentials) =>
-      request(this.#transportFor(certificate), {
+    const sendWith = async ({ endpoint, credentials: { authorization, certificate } }: Login) => {
+      const headers = {
         ...this.#headers,
         ...(authorization !== null && { authorization: headerValue(authorization) }),
-      });
-    const used = await this.login(signal);
-    let reply = await sendWith(used);
+      };
+      try {
+        return await request(this.#transportFor(endpoint, certificate), headers, endpoint.server);
+      } catch (error) {
+        // Also after an abort: a caller with a short time limit gives up on a dead address before the connection fails.
+        if (!signal?.aborted || signal.reason?.name === 'TimeoutError') this.#options.endpoint.refresh?.();
+        throw error;
+      }
+    };
+    const first = await this.login(signal);
+    let reply = await sendWith(first);
     if (reply.status !== 401) return reply;
-    this.#credentials.invalidate(used);
-    const renewed = await this.login(signal);
+    this.#credentials.invalidate(first.credentials);
+    const second = await this.login(signal);
+    const [used, renewed] = [first.credentials, second.credentials];
     if (renewed.authorization !== used.authorization || !isSameCertificate(renewed.certificate, used.certificate)) {
-      reply = await sendWith(renewed);
+      reply = await sendWith(second);
     }
-    if (reply.status === 401) this.#options.onLoginFailure();
+    if (reply.status !== 401) return reply;
+    this.#options.onLoginFailure();
+    if (renewed.explainRejection !== undefined) throw await untilAborted(renewed.explainRejection(), signal);
     return reply;
   }
 
-  #transportFor(certificate: ClientCertificate | null): Kind {
-    if (this.#current === null || !isSameCertificate(this.#current.certificate, certificate)) {
+  #transportFor(endpoint: Endpoint, certificate: ClientCertificate | null): Kind {
+    if (this.#current?.endpoint !== endpoint || !isSameCertificate(this.#current.certificate, certificate)) {
       this.#current?.transport.close();
-      const transport = this.#options.createTransport(tlsOptions(this.#options.endpoint, certificate));
-      this.#current = { certificate, transport };
+      const transport = this.#options.createTransport(endpoint, tlsOptions(endpoint, certificate));
+      this.#current = { endpoint, certificate, transport };
     }
     return this.#current.transport;
   }

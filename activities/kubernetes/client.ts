@@ -8,13 +8,15 @@ import { SocksProxyAgent } from 'socks-proxy-agent';
 import { type Dispatcher, Pool } from 'undici';
 import { ConfigError } from '../../config/config-error.ts';
 import { type Endpoint, resolveAccess } from '../../config/kubeconfig/access.ts';
+import { type EksContext, parseEksContextName, parseEksTokenCommand } from '../../config/kubeconfig/eks.ts';
 import { loadKubeconfig } from '../../config/kubeconfig/load.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fenceAgent, fenced, getSendingFence } from '../attempt-fence.ts';
 import { SharedReads } from '../shared-reads.ts';
-import { ApiConnection, type TlsOptions, type Transport } from './api-connection.ts';
+import { ApiConnection, type ApiConnectionOptions, type TlsOptions, type Transport } from './api-connection.ts';
 import { isLoginFailure } from './auth/credentials.ts';
+import { type EksAddress, eksCredentials, eksEndpoint } from './auth/eks-login.ts';
 import { execCredentials } from './auth/exec-plugin.ts';
 import { storedCredentials, unusableKubeconfig } from './auth/stored-credentials.ts';
 import { type BulkRequest, bulkLimitMs, bulkWrites } from './bulk-writes.ts';
@@ -45,8 +47,10 @@ import { SettledServer } from './settled-server.ts';
 import { traced } from './traced.ts';
 import { type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
 
-/** How one cluster is reached; both come from the inventory. */
-export interface ClusterAddress {
+/** How one cluster is reached. */
+export type ClusterAddress = KubeconfigAddress | { readonly eks: EksAddress };
+
+interface KubeconfigAddress {
   readonly context: string;
   /** Null: KUBECONFIG, ~/.kube/config, or the pod's service account, in that order. */
   readonly kubeconfig: string | null;
@@ -58,7 +62,7 @@ const serverLimit = '15s';
 const pageSize = '500';
 
 export interface ClusterLogins {
-  /** Loads the cluster's kubeconfig and obtains credentials, without a request to the API server. */
+  /** Finds the cluster's endpoint and obtains credentials, without a request to the API server. */
   login(name: string): Promise<void>;
 }
 
@@ -77,19 +81,13 @@ export function connectKubernetes(
       const names = Object.keys(addresses).join(', ');
       throw new RekindleError('unknown-cluster', `cluster ${name} is not in the inventory; there is: ${names}`);
     }
-    const { context, kubeconfig } = address;
-    const { endpoint, login, impersonation } = readKubeconfig(name, () =>
-      resolveAccess(loadKubeconfig(kubeconfig), context),
-    );
     const api: Api = new ApiConnection({
-      endpoint,
-      credentials:
-        login.kind === 'exec' ? execCredentials({ cluster: name, context, login }) : storedCredentials(name, login),
-      impersonation,
+      ...getLoginOptions(name, address),
       userAgent,
-      createTransport: (tls) => createTransport(endpoint, tls),
+      createTransport,
       onLoginFailure: () => {
-        if (open.get(name)?.api === api) open.delete(name);
+        // A native EKS login has no file to read again, and keeps its known endpoint.
+        if (!('eks' in address) && open.get(name)?.api === api) open.delete(name);
       },
     });
     const fresh = connectCluster(name, api, userAgent, wait);
@@ -100,6 +98,26 @@ export function connectKubernetes(
     cluster: (name) => connected(name).port,
     bulk: (name) => connected(name).bulk,
     login: async (name) => void (await connected(name).api.login()),
+  };
+}
+
+function getLoginOptions(
+  cluster: string,
+  address: ClusterAddress,
+): Pick<ApiConnectionOptions<ClusterTransport>, 'endpoint' | 'credentials' | 'impersonation'> {
+  if ('eks' in address) {
+    const { eks } = address;
+    return { endpoint: eksEndpoint(cluster, eks), credentials: eksCredentials(cluster, eks), impersonation: null };
+  }
+  const { context, kubeconfig } = address;
+  const { endpoint, login, impersonation } = readKubeconfig(cluster, () =>
+    resolveAccess(loadKubeconfig(kubeconfig), context),
+  );
+  return {
+    endpoint: { get: async () => endpoint },
+    credentials:
+      login.kind === 'exec' ? execCredentials({ cluster, context, login }) : storedCredentials(cluster, login),
+    impersonation,
   };
 }
 
@@ -115,6 +133,19 @@ export function kubeconfigContexts(): { readonly names: readonly string[]; reado
     const { source, contexts, currentContext } = loadKubeconfig(null);
     if (contexts.size === 0) throw new ConfigError(source, 'has no context. Set KUBECONFIG');
     return { names: [...contexts.keys()], current: currentContext };
+  });
+}
+
+/** The EKS cluster that a context of the default kubeconfig names, and the file that defines the context. Throws `kubeconfig-unusable`. */
+export function findEksContext(context: string): (EksContext & { readonly file: string }) | null {
+  return readKubeconfig(context, () => {
+    const kubeconfig = loadKubeconfig(null);
+    const { login } = resolveAccess(kubeconfig, context);
+    const command = login.kind === 'exec' ? parseEksTokenCommand(login) : null;
+    const named = parseEksContextName(context);
+    const name = command?.clusterName ?? named?.name;
+    const file = kubeconfig.contexts.get(context)?.file ?? '';
+    return name === undefined ? null : { name, region: named?.region ?? command?.region ?? null, file };
   });
 }
 
@@ -197,16 +228,19 @@ function poolExchange(pool: Pool, request: Dispatcher.DispatchOptions): Promise<
 
 function connectCluster(cluster: string, api: Api, userAgent: string, wait: typeof sleep): Connected {
   const sendRequest: typeof api.send<HttpReply> = (request, signal) =>
-    api.send(async (transport, headers) => {
-      const reply = await request(transport, headers);
+    api.send(async (transport, headers, server) => {
+      const reply = await request(transport, headers, server);
       // The caller sees only the reply to the repeated request, which reuses this connection.
       if (reply.status === 401) settled.answered(reply.overNewConnection);
       return reply;
     }, signal);
 
-  function exchange(method: string, url: URL, extra: CallExtra): Promise<HttpReply> {
-    const isChange = method !== 'GET' && !url.searchParams.has('dryRun');
-    return sendRequest(({ agent }, headers) => {
+  /** `path` starts with a slash and goes below the server's own path. */
+  function exchange(method: string, path: string, extra: CallExtra): Promise<HttpReply> {
+    return sendRequest(({ agent }, headers, server) => {
+      const url = new URL(`${server}${path}`);
+      if (method !== 'GET') url.searchParams.set('timeout', serverLimit);
+      const isChange = method !== 'GET' && !url.searchParams.has('dryRun');
       const request = () =>
         httpExchange({ url, method, options: { agent, headers }, limitMs: clientLimitMs, ...extra });
       return isChange ? fenced(request) : request();
@@ -215,9 +249,9 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
 
   /** By undici, which takes half the time of Node.js's own client for a call; behind a proxy by that, since its agent knows the way. */
   function send({ method, path, contentType, body }: BulkRequest): Promise<HttpReply> {
-    const url = api.url(path);
-    return sendRequest(({ agent, pool }, headers) =>
+    return sendRequest(({ agent, pool }, headers, server) =>
       fenced(() => {
+        const url = new URL(`${server}${path}`);
         if (pool === null) {
           const options = { agent, headers };
           return httpExchange({ url, method, options, limitMs: bulkLimitMs, body: JSON.parse(body), contentType });
@@ -247,7 +281,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
 
   async function isReady(signal?: AbortSignal): Promise<boolean> {
     try {
-      return (await exchange('GET', api.url('/readyz'), { ...(signal && { signal }) })).status === 200;
+      return (await exchange('GET', '/readyz', { ...(signal && { signal }) })).status === 200;
     } catch (error) {
       if (signal?.aborted || isLoginFailure(error)) throw error;
       return false;
@@ -257,10 +291,8 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
   async function once(method: string, path: string, target: string, extra: CallExtra): Promise<unknown> {
     const about: KubernetesCall = { cluster, method, target };
     try {
-      const url = api.url(path);
-      if (method !== 'GET') url.searchParams.set('timeout', serverLimit);
       const { status, text, overNewConnection, retryAfterSeconds } = await traced(about, path, () =>
-        exchange(method, url, extra),
+        exchange(method, path, extra),
       );
       settled.answered(overNewConnection);
       if (status >= 200 && status < 300) return JSON.parse(text);
@@ -313,7 +345,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     const about: KubernetesCall = { cluster, method: 'WATCH', target: kind.plural };
     const query = new URLSearchParams({ watch: '1', resourceVersion, timeoutSeconds: String(seconds) });
     try {
-      const { status, text } = await exchange('GET', api.url(`${collectionPath(kind, namespace)}?${query}`), {
+      const { status, text } = await exchange('GET', `${collectionPath(kind, namespace)}?${query}`, {
         ...(signal && { signal }),
         ...(until !== undefined && { enough: (seen: string) => watched(wholeLines(seen)).events.includes(until) }),
       });
@@ -342,7 +374,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
 
   const port: KubernetesPort = {
     cluster,
-    server: api.server,
+    getServer: () => api.getServer(),
     async read<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, signal?: AbortSignal) {
       return orNull(
         () => call('GET', objectPath(kind, ref), describeRef(kind, ref), { ...(signal && { signal }) }) as Promise<T>,
@@ -469,9 +501,9 @@ async function openWebSocket<Socket>(
   open: (config: KubeConfig) => Promise<Socket>,
   signal?: AbortSignal,
 ): Promise<Socket> {
-  const reply = await api.send(async (transport, headers) => {
+  const reply = await api.send(async (transport, headers, server) => {
     const config: Pick<KubeConfig, 'getCurrentCluster' | 'applyToHTTPSOptions'> = {
-      getCurrentCluster: () => ({ name: about.cluster, server: api.server, skipTLSVerify: false }),
+      getCurrentCluster: () => ({ name: about.cluster, server, skipTLSVerify: false }),
       applyToHTTPSOptions: async (options) => {
         Object.assign(options, { agent: transport.createAgent(), headers, handshakeTimeout: clientLimitMs });
       },

@@ -81,7 +81,7 @@ export interface ExecOutcome {
 export interface KubernetesPort {
   readonly cluster: string;
   /** Address of the API server as this side reaches it: `https://10.0.0.1:6443`. */
-  readonly server: string;
+  getServer(): Promise<string>;
   /** Null when there is no such object, or its kind is not served. */
   read<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, signal?: AbortSignal): Promise<T | null>;
   /** All pages. Empty when the kind is not served. */

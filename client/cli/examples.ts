@@ -38,6 +38,7 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   ],
   readiness: ['rekindle readiness -c prod', 'rekindle readiness --page readiness.html'],
   init: [
+    'rekindle init --eks Shop_Prod --region eu-central-1 --bucket rekindle-artefacts',
     'rekindle init --context prod staging --bucket rekindle-artefacts',
     'rekindle init --bucket rekindle-artefacts --region eu-central-1',
   ],

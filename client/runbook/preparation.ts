@@ -3,7 +3,11 @@ import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster
 import { codeBlock } from './render-procedure.ts';
 
 /** What must be in place before any command of the runbook is typed. */
-export function preparation({ aws, kubectl, facts, account: ofRole }: NamedCluster): string {
+export function preparation({ aws, kubectl, context, facts, account: ofRole }: NamedCluster): string {
+  // An inventory with `eks.name` needs no context, but kubectl does.
+  const eksName = facts.kind === 'eks' && facts.context === undefined ? facts.eks?.name : undefined;
+  const createContext =
+    eksName === undefined ? '' : `${aws} eks update-kubeconfig --name ${quote(eksName)} --alias ${quote(context)}\n`;
   const account = ofRole ?? facts.buckets.account;
   const agents = facts.kind === 'eks' ? '' : ', and `systemctl stop rekindle-agent` on the control-plane hosts';
   return [
@@ -16,7 +20,7 @@ export function preparation({ aws, kubectl, facts, account: ofRole }: NamedClust
       `${agents}; start them again when you are done.`,
     codeBlock(`
 ${facts.kubeconfig === undefined ? '' : `export KUBECONFIG=${quote(facts.kubeconfig)}\n`}${aws} sts get-caller-identity
-${kubectl} get nodes`),
+${createContext}${kubectl} get nodes`),
     `${account === undefined ? 'It must be the account of this cluster' : `The account must be ${account}`}. ` +
       (ofRole === undefined
         ? ''

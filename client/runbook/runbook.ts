@@ -58,10 +58,10 @@ function symptoms(
   cluster: NamedCluster,
   known: readonly { readonly scenario: { readonly slug: string }; readonly procedure: Procedure }[],
 ): string {
-  const { kind, region, context } = cluster.facts;
+  const { kind, region } = cluster.facts;
   return [
     '## What do you see?\n',
-    markdown`The cluster is ${kind === 'eks' ? 'on EKS' : 'self-managed'}, in ${region}, context ${context}.\n`,
+    markdown`The cluster is ${kind === 'eks' ? 'on EKS' : 'self-managed'}, in ${region}, context ${cluster.context}.\n`,
     '| symptom | go to |',
     '|---|---|',
     ...known.map(

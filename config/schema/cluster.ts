@@ -195,16 +195,33 @@ export const clusterSchema = z.discriminatedUnion('kind', [
     }),
     ...every,
   }),
-  z.strictObject({
-    kind: z.literal('eks'),
-    eks: z.strictObject({ name: eksClusterName.describe('Name of the cluster in EKS.') }).optional(),
-    ...every,
-    schedules: every.schedules.superRefine((schedules, context) => {
-      if (schedules['etcd-backup'] === undefined) return;
-      const message = 'no schedule of etcd-backup: on EKS etcd is out of reach; AWS backs it up';
-      context.addIssue({ code: 'custom', path: ['etcd-backup'], message });
+  z
+    .strictObject({
+      kind: z.literal('eks'),
+      eks: z
+        .strictObject({ name: eksClusterName.describe('Name of the cluster in EKS, as in its AWS tags.') })
+        .optional()
+        .describe(
+          'Rekindle gets the endpoint and CA from the EKS API and signs its own token, unless `kubeconfig` is set.',
+        ),
+      ...every,
+      context: text
+        .optional()
+        .describe(
+          'Context of the kubeconfig. With `eks` and no `kubeconfig` it is optional, and only the runbook’s commands use it.',
+        ),
+      schedules: every.schedules.superRefine((schedules, context) => {
+        if (schedules['etcd-backup'] === undefined) return;
+        const message = 'no schedule of etcd-backup: on EKS etcd is out of reach; AWS backs it up';
+        context.addIssue({ code: 'custom', path: ['etcd-backup'], message });
+      }),
+    })
+    .superRefine(({ eks, context, kubeconfig }, issues) => {
+      if (context !== undefined || (eks !== undefined && kubeconfig === undefined)) return;
+      const message =
+        eks === undefined ? '`context` or `eks.name`, to log in with' : '`context` when `kubeconfig` is set';
+      issues.addIssue({ code: 'custom', path: ['context'], message });
     }),
-  }),
 ]);
 
 export type Cluster = z.infer<typeof clusterSchema>;

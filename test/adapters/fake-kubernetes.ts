@@ -19,7 +19,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 /** A cluster in memory: objects by path, and whatever a test answers to exec. Selectors are not understood. */
 export class FakeKubernetes implements KubernetesPort {
   readonly cluster = 'prod';
-  readonly server: string = 'https://10.0.0.1:6443';
+  readonly getServer = async (): Promise<string> => 'https://10.0.0.1:6443';
   readonly clusters: KubernetesClusters & BulkClusters = { cluster: () => this, bulk: () => this };
   /** Effects in order: `create VolumeSnapshot ns/name`. */
   readonly effects: string[] = [];

@@ -33,6 +33,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/namespace-restore/recreation.faults.test.ts': 'test/unit/restores/recreation.unit.test.ts',
   'test/sandbox/namespace-restore/unsteady-etcd.faults.test.ts':
     'test/sandbox/namespace-restore/applied.faults.test.ts',
+  'test/sandbox/package/eks.faults.test.ts': 'test/sandbox/kubeconfig/eks.sandbox.test.ts',
   'test/sandbox/package/install-routes.sandbox.test.ts': 'test/sandbox/package/run-embedded.sandbox.test.ts',
   'test/sandbox/readiness/readiness.velero.test.ts': 'test/unit/readiness',
   'test/sandbox/runbook/by-hand.velero.test.ts': 'test/unit/runbook',

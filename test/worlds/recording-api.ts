@@ -131,6 +131,10 @@ export async function startRecordingApi() {
     });
   }
 
+  function dropConnections(): void {
+    for (const socket of sockets) socket.destroy();
+  }
+
   return {
     directory,
     authority: authority.certificate,
@@ -142,6 +146,7 @@ export async function startRecordingApi() {
     behaviour,
     write,
     kubeconfig,
+    dropConnections,
     /** Writes a shell script that counts its runs; `$RUN` is the number of the current one. */
     plugin(name: string, script: string) {
       const command = write(name, `#!/bin/sh\necho >> "$0.runs"\nRUN=$(($(wc -l < "$0.runs")))\n${script}\n`, 0o700);
@@ -150,7 +155,7 @@ export async function startRecordingApi() {
     },
     close(): void {
       for (const one of Object.values(servers)) one.close();
-      for (const socket of sockets) socket.destroy();
+      dropConnections();
       rmSync(directory, { recursive: true, force: true });
     },
   };

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { CredentialError } from '../../activities/kubernetes/auth/credentials.ts';
 
 /** One line of the doctor. `mend` says what to do and is empty when all is well. */
 export interface Finding {
@@ -26,7 +27,11 @@ export async function look(check: string, mend: string, run: (signal: AbortSigna
     });
   });
   const looked = run(signal).catch((error: unknown) => [
-    fail(check, error instanceof Error ? error.message : String(error), mend),
+    fail(
+      check,
+      error instanceof Error ? error.message : String(error),
+      (error instanceof CredentialError && error.advice) || mend,
+    ),
   ]);
   return Promise.race([looked, late]);
 }

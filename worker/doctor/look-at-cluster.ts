@@ -6,6 +6,7 @@ import type { KubernetesClusters } from '../../activities/kubernetes/port.ts';
 import { missingRights } from '../../activities/kubernetes/rights.ts';
 import type { QuotaRegions } from '../../activities/quotas/port.ts';
 import type { S3Region, S3Regions } from '../../activities/s3/port.ts';
+import { describeLogin, findNativeLogin } from '../../config/aws-access.ts';
 import type { Cluster } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
@@ -24,8 +25,11 @@ export interface Systems {
 
 /** What a cluster of the inventory needs so that a recovery of it can run. All at once, but nothing of an API that does not answer; changes nothing. */
 export async function lookAtCluster(name: string, cluster: Cluster, systems: Systems): Promise<readonly Finding[]> {
-  const { region, context, buckets } = cluster;
-  const reach = 'Check the kubeconfig, the context and the network; `kubectl --context` must work from this machine.';
+  const { region, buckets } = cluster;
+  const reach =
+    findNativeLogin(cluster) === null
+      ? 'Check the kubeconfig, the context and the network; `kubectl --context` must work from this machine.'
+      : 'Check that this machine can reach the EKS endpoint: its public access CIDRs, or the route and security group of a private endpoint.';
   const credentials = 'Give the worker AWS credentials (environment, profile or role) for the account of the cluster.';
   const api = async (): Promise<readonly Finding[]> => {
     // An exec plugin has its own time limit, and its failure comes with its own fix.
@@ -37,7 +41,7 @@ export async function lookAtCluster(name: string, cluster: Cluster, systems: Sys
     }
     const reached = await look(`cluster ${name}: API`, reach, async (signal) => {
       const nodes = await systems.clusters.cluster(name).list(kinds.node, {}, signal);
-      return [ok(`cluster ${name}: API`, `context ${context} answers, ${nodes.length} nodes`)];
+      return [ok(`cluster ${name}: API`, `${describeLogin(cluster)} answers, ${nodes.length} nodes`)];
     });
     // What asks an API that does not answer would only say the same again.
     if (reached.some(({ state }) => state === 'fail')) return reached;

@@ -42,8 +42,9 @@ function onEks({ name, priorities }: NamedCluster): Start[] {
   ];
 }
 
-function atAws({ aws, kubectl, facts }: NamedCluster): ByHand {
-  const cluster = /^arn:[^:]+:eks:[^:]+:\d+:cluster\/([A-Za-z0-9][\w-]*)$/.exec(facts.context)?.[1] ?? '';
+function atAws({ aws, kubectl, facts, context }: NamedCluster): ByHand {
+  const named = facts.kind === 'eks' ? facts.eks?.name : undefined;
+  const cluster = named ?? /^arn:[^:]+:eks:[^:]+:\d+:cluster\/([A-Za-z0-9][\w-]*)$/.exec(context)?.[1] ?? '';
   return {
     title: 'the control plane of EKS',
     steps: [

@@ -15,12 +15,14 @@ export interface Credentials {
   readonly certificate: ClientCertificate | null;
   /** Milliseconds since the epoch. Null: valid until the API server rejects them. */
   readonly expiresAt: number | null;
+  /** The error for a 401, if the source knows more than the API server's reply. */
+  explainRejection?(): Promise<CredentialError>;
 }
 
 /** Fetches new credentials, within a time limit of its own. `CredentialCache` does the caching. Rejects with CredentialError. */
 export type CredentialSource = () => Promise<Credentials>;
 
-/** No credentials could be obtained, so the request was not sent. */
+/** The login failed, so the request was not sent or had no effect. */
 export class CredentialError extends RekindleError {}
 
 /** Whether the worker's own login needs an operator. Such an error says nothing about the object of the request. */

@@ -1,5 +1,6 @@
 /** Decides whether a failed exec plugin is retried or needs an operator, and names the fix. Pure. */
 import type { ExecLogin } from '../../../config/kubeconfig/access.ts';
+import { parseEksTokenCommand } from '../../../config/kubeconfig/eks.ts';
 import { vendorWords } from '../../../contracts/vendor-words.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { CredentialError } from './credentials.ts';
@@ -77,7 +78,9 @@ function explainNotStarted(plugin: Plugin, errno: string): CredentialError {
   const { command, installHint } = plugin.login;
   if (errno === 'ENOENT') {
     const problem = command.includes('/') ? 'was not found, or its interpreter is missing' : 'was not found in PATH';
-    const advice = `Install ${command} where Rekindle runs, or correct exec.command in the kubeconfig, then retry. ${vendorWords(installHint)}`;
+    const unsupported = parseEksTokenCommand(plugin.login)?.unsupported.join(', ');
+    const hint = unsupported ? `Rekindle can sign the EKS token itself, but not with ${unsupported}.` : installHint;
+    const advice = `Install ${command} where Rekindle runs, or correct exec.command in the kubeconfig, then retry. ${vendorWords(hint)}`;
     return failure(plugin, 'kubeconfig-unusable', problem, advice.trim());
   }
   const problem = `could not be started (${errno})`;

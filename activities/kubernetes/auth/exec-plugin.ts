@@ -2,8 +2,10 @@
 import { spawn } from 'node:child_process';
 import { z } from 'zod';
 import type { ExecLogin } from '../../../config/kubeconfig/access.ts';
+import { parseEksTokenCommand } from '../../../config/kubeconfig/eks.ts';
 import { parseYaml } from '../../../config/yaml-file.ts';
 import { type CredentialSource, type Credentials, findCertificateProblem, isValidToken } from './credentials.ts';
+import { eksCommandCredentials } from './eks-login.ts';
 import { explainFailure, invalidOutput, type Plugin, type PluginRun } from './exec-plugin-failure.ts';
 
 /** The AWS CLI takes a few seconds in a small pod. With the request's own 20 s, this fits into one activity attempt. */
@@ -22,9 +24,13 @@ const outputSchema = z.object({
   }),
 });
 
+/** If the plugin is `aws eks get-token` or `aws-iam-authenticator token` and is not installed, Rekindle signs the token itself. */
 export function execCredentials(plugin: Plugin, limitMs: number = defaultLimitMs): CredentialSource {
+  const eks = parseEksTokenCommand(plugin.login);
   return async () => {
     const run = await runPlugin(plugin.login, limitMs);
+    const isMissing = run.end.kind === 'not-started' && run.end.errno === 'ENOENT';
+    if (isMissing && eks?.unsupported.length === 0) return eksCommandCredentials(plugin.cluster, eks)();
     if (run.end.kind !== 'exited' || run.end.code !== 0) throw explainFailure(plugin, run);
     return parseOutput(plugin, run.stdout);
   };

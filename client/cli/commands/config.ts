@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { describeLogin } from '../../../config/aws-access.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { formatScheduleWarning, listScheduleWarnings } from '../../../config/daylight-saving.ts';
 import { readEnvironment } from '../../../config/environment.ts';
@@ -31,8 +32,8 @@ export function configCommand(): Command {
         return;
       }
       printText(`${path}: valid`);
-      for (const [name, { kind, region, context }] of Object.entries(clusters)) {
-        printText(`  ${name}  ${kind}, ${region}, context ${context}`);
+      for (const [name, cluster] of Object.entries(clusters)) {
+        printText(`  ${name}  ${cluster.kind}, ${cluster.region}, ${describeLogin(cluster)}`);
       }
     });
   return new Command('config').addCommand(check);

@@ -1,12 +1,14 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { stringify } from 'yaml';
 import { ConfigError } from '../../../config/config-error.ts';
 import { readEnvironment } from '../../../config/environment.ts';
+import { parseEksContextName } from '../../../config/kubeconfig/eks.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { InventoryFile } from '../../../config/schema.ts';
-import { bucket as bucketName, label, region } from '../../../contracts/names.ts';
+import { bucket as bucketName, eksClusterName, externalId, label, region, roleArn } from '../../../contracts/names.ts';
+import type { Discovery } from '../../../worker/doctor/discover.ts';
 import { askLine } from '../ask-line.ts';
 import { parseName } from '../name-option.ts';
 import { printText } from '../output.ts';
@@ -17,12 +19,15 @@ import { UsageError } from '../usage-error.ts';
 
 interface InitOptions {
   readonly context?: readonly string[];
+  readonly eks?: readonly string[];
+  readonly roleArn?: string;
+  readonly externalId?: string;
   readonly bucket?: string;
   readonly region?: string;
 }
 
 const introduction = [
-  'Written by `rekindle init` from the kubeconfig and the AWS account. What nobody but you knows is missing: criticalNamespaces, targets,',
+  'Written by `rekindle init` from the cluster and the AWS account. Add the fields that cannot be discovered: criticalNamespaces, targets,',
   'contacts, consistencyChecks, and a bucket for snapshots of etcd (buckets.etcd). rekindle.example.yaml of the package shows them all.',
   'A cluster without control-plane nodes is written as `eks`. If you run its etcd yourself, make it `self-managed` and name the hosts.',
 ];
@@ -33,33 +38,67 @@ const parseBucket = parseName('--bucket', bucketName);
 export function initCommand(): Command {
   return new Command('init')
     .description(
-      'Write a first inventory from the kubeconfig and the AWS account: clusters, control-plane hosts, Auto Scaling groups, Velero. Then look at ' +
+      'Write a first inventory from the kubeconfig or from EKS: clusters, control-plane hosts, node groups, Velero. Then look at ' +
         'what is missing, as `rekindle doctor` does. Reads only; an inventory that is there is never replaced.',
     )
     .option('--context <name...>', 'contexts of the kubeconfig; default: the only one, or you are asked')
+    .addOption(
+      new Option('--eks <name...>', 'Names of EKS clusters. Needs AWS credentials and no kubeconfig')
+        .argParser((name, previous: readonly string[] = []) => [...previous, parseName('--eks', eksClusterName)(name)])
+        .conflicts('context'),
+    )
+    .option('--role-arn <arn>', 'With --eks: IAM role to assume for these clusters', parseName('--role-arn', roleArn))
+    .option('--external-id <id>', 'External ID that the role requires', parseName('--external-id', externalId))
     .option('--bucket <name>', `${bucketHelp}; without it you are asked`, parseBucket)
     .option(
       '--region <name>',
-      'AWS region, for nodes without the label topology.kubernetes.io/region; default: AWS_REGION or the AWS profile',
+      'AWS region, for --eks or for nodes without the label topology.kubernetes.io/region; default: AWS_REGION or the AWS profile',
       parseName('--region', region),
     )
     .action(init);
 }
 
 async function init(options: InitOptions): Promise<void> {
+  if (options.roleArn !== undefined && options.eks === undefined) throw new UsageError('--role-arn requires --eks.');
+  if (options.externalId !== undefined && options.roleArn === undefined)
+    throw new UsageError('--external-id requires --role-arn.');
   const { inventoryPath } = readEnvironment();
   if (existsSync(inventoryPath))
     throw new UsageError(`${inventoryPath} is there already: rekindle doctor looks at it.`);
-  const { discoverCluster, kubeconfigContexts } = await import('../../../worker/doctor/discover.ts');
-  const contexts = options.context ?? (await chosenContexts(kubeconfigContexts()));
-  const bucket = options.bucket ?? parseBucket(await needed('--bucket', bucketHelp));
-  const clusters: InventoryFile['clusters'] = {};
-  for (const [name, context] of nameClusters(contexts))
-    clusters[name] = await discoverCluster(context, bucket, options.region);
-  writeInventory(inventoryPath, clusters);
-  printText(`${inventoryPath}: ${Object.keys(clusters).join(', ')}\n`);
+  const found = options.eks === undefined ? await discoverContexts(options) : await discoverEks(options.eks, options);
+  writeInventory(inventoryPath, Object.fromEntries([...found].map(([name, { entry }]) => [name, entry])));
+  const notes = [...found].flatMap(([name, { notes }]) => notes.map((note) => `  ${name}: ${printable(note)}\n`));
+  printText(`${inventoryPath}: ${[...found.keys()].join(', ')}\n${notes.join('')}`);
   const { examine } = await import('../../../worker/doctor/doctor.ts');
   printText(renderFindings(printable(await examine()), styleOf(process.stdout)).join('\n'));
+}
+
+async function discoverContexts(options: InitOptions): Promise<Map<string, Discovery>> {
+  const { discoverCluster, kubeconfigContexts } = await import('../../../worker/doctor/discover.ts');
+  const contexts = options.context ?? (await chosenContexts(kubeconfigContexts()));
+  const bucket = await chooseBucket(options);
+  const found = new Map<string, Discovery>();
+  for (const [name, context] of nameClusters(contexts))
+    found.set(name, await discoverCluster(context, bucket, options.region));
+  return found;
+}
+
+async function discoverEks(eksNames: readonly string[], options: InitOptions): Promise<Map<string, Discovery>> {
+  const { discoverEksCluster } = await import('../../../worker/doctor/discover.ts');
+  const { readConfiguredRegion } = await import('../../../worker/doctor/configured-region.ts');
+  const region = options.region ?? (await readConfiguredRegion());
+  if (region === null) throw new UsageError('--eks needs a region. Pass --region, or set AWS_REGION.');
+  const bucket = await chooseBucket(options);
+  const { roleArn, externalId } = options;
+  const role = roleArn === undefined ? null : { roleArn, ...(externalId !== undefined && { externalId }) };
+  const found = new Map<string, Discovery>();
+  for (const [name, eksName] of nameClusters(eksNames))
+    found.set(name, await discoverEksCluster({ name: eksName, access: { region, role } }, bucket));
+  return found;
+}
+
+async function chooseBucket({ bucket }: InitOptions): Promise<string> {
+  return bucket ?? parseBucket(await needed('--bucket', bucketHelp));
 }
 
 /** The file is written even if a discovered value is invalid, so that the error points to a line that the user can edit. */
@@ -111,9 +150,9 @@ export function nameClusters(contexts: readonly string[]): Map<string, string> {
   return named;
 }
 
-/** `arn:aws:eks:us-west-2:123456789012:cluster/dr` and `kubernetes-admin@dr` are `dr`. */
+/** `arn:aws:eks:us-west-2:123456789012:cluster/dr`, `ann@dr.us-west-2.eksctl.io` and `kubernetes-admin@dr` are `dr`. */
 export function clusterName(context: string, suffix = ''): string {
-  const name = (context.split(/[/@]/).at(-1) ?? '')
+  const name = (parseEksContextName(context)?.name ?? context.split(/[/@]/).at(-1) ?? '')
     .toLowerCase()
     .replaceAll(/[^a-z0-9-]+/g, '-')
     .slice(0, label.longest - suffix.length)

@@ -77,7 +77,7 @@ function policiesOf(role: Role): readonly (readonly Statement[])[] {
   return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest] : own;
 }
 
-/** Covers both names that the cluster may have in AWS: with and without `up --with eks`. */
+/** Covers the cluster's names with and without `up --with eks`, and the inventory name that `rekindle init --eks` chooses. */
 function filledIn(
   file: string,
   { name, eksName, veleroBucket, ownBuckets }: ClusterTopology,
@@ -89,10 +89,11 @@ function filledIn(
     .replaceAll('ARTEFACT_BUCKET', ownBuckets?.artefacts ?? buckets.artefacts.name)
     .replaceAll('ETCD_BUCKET', ownBuckets?.etcd ?? buckets.etcd.name)
     .replaceAll('PEER_ID', account === accountId ? secondAccountId : accountId)
-    .replaceAll('CLUSTER', name)
     .replaceAll('REGION', homeRegion)
     .replace(/\bACCOUNT\b/g, account);
-  return [name, eksName].flatMap(
-    (awsName) => (JSON.parse(filled.replaceAll('EKS_NAME', awsName)) as { Statement: readonly Statement[] }).Statement,
+  const named = (inventoryName: string, awsName: string) =>
+    filled.replaceAll('CLUSTER', inventoryName).replaceAll('EKS_NAME', awsName);
+  return [named(name, name), named(name, eksName), named(eksName.toLowerCase().replace('_', '-'), eksName)].flatMap(
+    (policy) => (JSON.parse(policy) as { Statement: readonly Statement[] }).Statement,
   );
 }

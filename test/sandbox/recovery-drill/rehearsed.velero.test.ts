@@ -73,7 +73,7 @@ async function deployTill(): Promise<void> {
   await prod.api.create<V1ServiceAccount>(accounts, {
     metadata: { name: 'payer', namespace, annotations: { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::1:role/pay' } },
   });
-  const { host } = new URL(prodPort.server);
+  const { host } = new URL(await prodPort.getServer());
   const [address4 = '', port] = host.split(':');
   await prod.api.create<V1NetworkPolicy>(policies, {
     metadata: { name: 'lets-out', namespace },

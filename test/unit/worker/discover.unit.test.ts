@@ -71,6 +71,7 @@ describe('the first inventory', () => {
   it.each([
     ['arn:aws:eks:us-west-2:123456789012:cluster/dr', 'dr'],
     ['kubernetes-admin@Prod_East', 'prod-east'],
+    ['ann@Shop_Prod.eu-central-1.eksctl.io', 'shop-prod'],
     ['prod', 'prod'],
     [`${'a'.repeat(62)}.example.com`, 'a'.repeat(62)],
     ['日本', 'cluster'],
@@ -102,6 +103,24 @@ describe('init', () => {
     const spec = { provider: 'aws', objectStorage: { bucket: 'acme-velero', prefix: 'clusters/prod/' } };
     writeInventory(file, { prod: entryWith({ locations: [{ ...location('velero', 'acme-velero'), spec }] }) });
     expect(loadInventory(file).clusters.prod?.buckets.veleroPrefix).toBe('clusters/prod');
+  });
+
+  it.each([
+    ['eu-west-1', 'eu-west-1'],
+    ['minio', undefined],
+  ])('writes the region %s of the Velero location as %s', (region, expected) => {
+    const { spec, ...rest } = location('velero', 'acme-velero');
+    writeInventory(file, { prod: entryWith({ locations: [{ ...rest, spec: { ...spec, config: { region } } }] }) });
+    expect(loadInventory(file).clusters.prod?.buckets.veleroRegion).toBe(expected);
+  });
+
+  it.each([
+    [['--eks', 'prod', 'Shop Prod'], '--eks: got "Shop Prod", expected the name of an EKS cluster'],
+    [['--eks', 'prod', '--role-arn', 'admin'], '--role-arn: got "admin"'],
+    [['--eks', 'prod', '--external-id', 'abc'], '--external-id requires --role-arn'],
+    [['--role-arn', 'arn:aws:iam::123456789012:role/a'], '--role-arn requires --eks'],
+  ])('rejects %j before it calls AWS', async (args, message) => {
+    await expect(initCommand().parseAsync(args, { from: 'user' })).rejects.toThrow(message);
   });
 
   it('writes the file when a discovered value is invalid, and names the line to edit', () => {

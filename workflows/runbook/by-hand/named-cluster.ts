@@ -7,6 +7,8 @@ export interface NamedCluster {
   readonly name: string;
   readonly inventory: Inventory;
   readonly facts: Cluster;
+  /** The inventory's context, or the one that the runbook's first commands create. */
+  readonly context: string;
   /** `kubectl --context prod` */
   readonly kubectl: string;
   /** `aws --region us-east-1`; with `--profile` if the cluster has a role. */
@@ -25,7 +27,7 @@ export interface NamedCluster {
 export function namedCluster(inventory: Inventory, name: string): NamedCluster | null {
   const facts = ownValue(inventory.clusters, name);
   if (facts === undefined) return null;
-  const context = quote(facts.context);
+  const { context = `rekindle-${name}` } = facts;
   const account = facts.roleArn?.split(':')[4];
   // Not the role itself: it trusts the worker only, and its policy denies changes that no recovery has tagged.
   const aws = (region = facts.region) =>
@@ -34,11 +36,12 @@ export function namedCluster(inventory: Inventory, name: string): NamedCluster |
     name,
     inventory,
     facts,
-    kubectl: `kubectl --context ${context}`,
+    context,
+    kubectl: `kubectl --context ${quote(context)}`,
     aws: aws(),
     awsForBucket: { artefacts: aws(facts.buckets.artefactsRegion), etcd: aws(facts.buckets.etcdRegion) },
     account,
-    velero: `velero --kubecontext ${context} --namespace ${quote(facts.velero.namespace)}`,
+    velero: `velero --kubecontext ${quote(context)} --namespace ${quote(facts.velero.namespace)}`,
     priorities: byPriority(facts),
   };
 }
