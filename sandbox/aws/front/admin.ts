@@ -124,8 +124,11 @@ const routes: Readonly<Record<string, Route>> = {
     putNodeGroup(world, required(id, world.eksClusters.get(id)), body as NodeGroupChange),
   'PUT /eks-clusters/:id/access-entries': ({ world, id, body }) =>
     putAccessEntry(world, required(id, world.eksClusters.get(id)), body as AccessEntryChange),
-  'POST /eks-clusters/:id/token-reviews': ({ world, id, body }) =>
-    reviewToken(required(id, world.eksClusters.get(id)), body as TokenReview, world.now()),
+  'POST /eks-clusters/:id/token-reviews': ({ world, id, body }) => {
+    // An API server does not name its account.
+    const cluster = [world, ...world.otherAccounts].map(({ eksClusters }) => eksClusters.get(id)).find(Boolean);
+    return reviewToken(required(id, cluster), body as TokenReview, world.now());
+  },
   'POST /notices': ({ world, body }) => takeNotice(world, body as ReceivedNotice),
   'GET /notices': ({ world }) => [...world.notices.values()],
   'GET /journal': ({ journal, query }) => journal.find(readJournalQuery(query)),
