@@ -84,7 +84,10 @@ describe('a dead node that is not replaced', () => {
     ['its only pod tolerates the taint', { held: { pinnedPods: ['shop/db-0'] } }],
   ])('is not fenced when %s', (_title, testCase) => {
     expect(decideCase({ ...testCase, groups: ['workers-b'] })).toMatchObject({ code: 'nodes-unhealthy' });
-    expect(decideCase(testCase)).toMatchObject({ code: 'nodes-unhealthy', message: expect.stringContaining('node-i-1') });
+    expect(decideCase(testCase)).toMatchObject({
+      code: 'nodes-unhealthy',
+      message: expect.stringContaining('node-i-1'),
+    });
   });
 
   it('is not fenced when the run names other groups', () => {
