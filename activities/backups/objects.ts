@@ -44,7 +44,12 @@ export interface ServerDeployment extends KubernetesObject {
   readonly spec: {
     readonly template?: {
       readonly spec?: {
-        readonly containers?: readonly { readonly args?: readonly string[]; readonly command?: readonly string[] }[];
+        readonly containers?: readonly {
+          readonly name?: string;
+          readonly image?: string;
+          readonly args?: readonly string[];
+          readonly command?: readonly string[];
+        }[];
       };
     };
   };

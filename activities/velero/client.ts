@@ -40,7 +40,8 @@ export function httpSignedFiles(): SignedFiles {
       } catch (error) {
         if (signal.aborted || error instanceof RekindleError) throw error;
         if (isUntrusted(error)) {
-          const advice = 'Set objectStorage.caCert in the BackupStorageLocation, or NODE_EXTRA_CA_CERTS for the worker';
+          const advice =
+            'Set objectStorage.caCert in the BackupStorageLocation, or caCertRef to a Secret that the worker may get, or NODE_EXTRA_CA_CERTS for the worker';
           throw new RekindleError('forbidden', `GET ${file}: the store's TLS certificate is not trusted. ${advice}`);
         }
         throw new RekindleError('unavailable', `GET ${file}: the store of the backups does not answer`);

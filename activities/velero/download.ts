@@ -1,16 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { boundedBytes } from '../../contracts/bounded-bytes.ts';
+import { ownValue } from '../../contracts/own-value.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { vendorWords } from '../../contracts/vendor-words.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { kind } from '../kubernetes/kinds.ts';
 import { recoveryMarks } from '../kubernetes/marks.ts';
 import type { KubernetesPort } from '../kubernetes/port.ts';
 import type { Pace } from '../pace.ts';
 import { poll } from '../polling.ts';
 import { longestUnpacked, unpack } from '../unpack.ts';
 import { veleroKinds } from './kinds.ts';
-import type { DownloadRequestObject, StorageLocationObject } from './objects.ts';
+import type { DownloadRequestObject, SecretObject, StorageLocationObject } from './objects.ts';
 import type { SignedFiles } from './port.ts';
 
 export type FileKind =
@@ -23,6 +25,8 @@ export type FileKind =
 
 /** Seconds in which a server that runs signs an address. */
 const signingSeconds = 20;
+
+const secretKind = kind('v1', 'Secret', 'secrets');
 
 export interface DownloadSources {
   readonly cluster: KubernetesPort;
@@ -64,10 +68,41 @@ export async function openFile(
   }
 }
 
+/** The CA bundles of all storage locations. A Secret that cannot be read is an error only if no location has another bundle. */
 async function listCaBundles(cluster: KubernetesPort, namespace: string, signal: AbortSignal): Promise<string[]> {
   const locations = await cluster.list<StorageLocationObject>(veleroKinds.storageLocation, { namespace }, signal);
-  const encoded = locations.flatMap(({ spec }) => spec.objectStorage?.caCert ?? []);
+  const results = await Promise.allSettled(
+    locations.map((location) => readCaBundle(cluster, namespace, location, signal)),
+  );
+  const encoded = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []));
+  const failure = results.find((result) => result.status === 'rejected');
+  if (encoded.length === 0 && failure !== undefined) throw failure.reason;
   return encoded.map((bundle) => Buffer.from(bundle, 'base64').toString('utf8'));
+}
+
+/** In base64. As in Velero, `caCertRef` takes precedence over `caCert`. */
+async function readCaBundle(
+  cluster: KubernetesPort,
+  namespace: string,
+  { metadata, spec }: StorageLocationObject,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { caCert, caCertRef } = spec.objectStorage ?? {};
+  if (caCertRef === undefined) return caCert;
+  const { name, key } = caCertRef;
+  const unreadable = (code: 'forbidden' | 'not-found', reason: string, advice: string) =>
+    new RekindleError(code, `the caCertRef of BackupStorageLocation ${metadata.name} cannot be read: ${reason}`, {
+      advice,
+    });
+  const secret = await cluster.read<SecretObject>(secretKind, { namespace, name }, signal).catch((error: unknown) => {
+    if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
+    const advice = 'Grant the worker `get` on that Secret, or add the CA to NODE_EXTRA_CA_CERTS of the worker.';
+    throw unreadable('forbidden', `the worker may not get Secret ${namespace}/${name}`, advice);
+  });
+  const bundle = ownValue(secret?.data ?? {}, key);
+  if (bundle !== undefined) return bundle;
+  const reason = `Secret ${namespace}/${name} ${secret === null ? 'does not exist' : `has no key ${key}`}`;
+  throw unreadable('not-found', reason, 'Store the CA bundle in that Secret, or correct caCertRef.');
 }
 
 export interface DownloadTarget {

@@ -64,3 +64,8 @@ export interface ServerStatusObject extends KubernetesObject {
 export interface DownloadRequestObject extends KubernetesObject {
   readonly status?: { readonly phase?: string; readonly downloadURL?: string };
 }
+
+/** The Secret that `caCertRef` names. */
+export interface SecretObject extends KubernetesObject {
+  readonly data?: Readonly<Record<string, string>>;
+}

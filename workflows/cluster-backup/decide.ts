@@ -3,7 +3,7 @@ import type { PlanDraft, Precondition, Verdict } from '../../contracts/recovery/
 import type { RefusalCode } from '../../errors/codes.ts';
 import { pathOf } from '../backups/found-point.ts';
 import { coverageLine, coverageOf, type NamespaceCoverage } from '../velero/coverage.ts';
-import { judgeHealth } from '../velero/judge-health.ts';
+import { judgeHealth, listVersionWarnings } from '../velero/judge-health.ts';
 import type { ClusterBackupInput } from './contract.ts';
 import { copyConditions, toolConditions } from './copy-conditions.ts';
 import type { BackupFacts } from './facts.ts';
@@ -70,7 +70,7 @@ export function decide(
         locked: { region: location.region ?? region, bucket: location.bucket },
       }),
     },
-    draft: draft(facts, claims, coverageOf({ ...facts, standing }, now), location.bucket),
+    draft: draft(facts, claims, coverageOf({ ...facts, standing }, now), location.bucket, listVersionWarnings(verdict)),
   };
 }
 
@@ -79,6 +79,7 @@ function draft(
   claims: readonly ClaimRoute[],
   coverage: readonly NamespaceCoverage[],
   bucket: string,
+  versionWarnings: readonly Precondition[],
 ): PlanDraft {
   const { policy, installation, standing } = facts;
   const scope = policy.namespaces === null ? 'all namespaces' : policy.namespaces.join(', ');
@@ -104,6 +105,7 @@ function draft(
       ...copyConditions(facts),
       ...toolConditions(facts),
       ...broken.map(repositoryCondition),
+      ...versionWarnings,
     ],
     warnings: [
       ...claims

@@ -1,5 +1,6 @@
 import type { PlannedAction, RestoreSurvey } from '../../activities/restores/contract.ts';
 import type { PlanDraft, Precondition } from '../../contracts/recovery/plan.ts';
+import { listVersionWarnings } from '../velero/judge-health.ts';
 import { summarizeClaimData } from './claim-data/plan.ts';
 import type { RestoreFacts } from './facts.ts';
 import { listHeldBackWarnings } from './held-back.ts';
@@ -34,7 +35,12 @@ export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: Restore
           ? 'the backup does not say when it was taken'
           : `backup ${backup.name} was taken at ${takenAt}`,
     },
-    preconditions: [...preconditionsOf(survey), ...volumePreconditions(survey, facts), ...dryRunPreconditions(survey)],
+    preconditions: [
+      ...preconditionsOf(survey),
+      ...volumePreconditions(survey, facts),
+      ...dryRunPreconditions(survey),
+      ...listVersionWarnings(facts.health),
+    ],
     warnings: [
       ...objectLines(survey),
       ...listHeldBackWarnings(work),

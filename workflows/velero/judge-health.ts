@@ -1,8 +1,11 @@
 import type { StorageLocationSummary, VeleroHealth } from '../../activities/velero/contract.ts';
+import type { Precondition } from '../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
+import { checkVeleroVersion } from './supported-versions.ts';
 
 export type HealthVerdict =
-  | { readonly kind: 'well'; readonly location: StorageLocationSummary }
+  /** `versionWarning` is set only for a version that is not supported. */
+  | { readonly kind: 'well'; readonly location: StorageLocationSummary; readonly versionWarning?: Precondition }
   | { readonly kind: 'ill'; readonly code: RefusalCode; readonly message: string };
 
 export interface Need {
@@ -43,7 +46,13 @@ export function judgeHealth(
     const message = `storage location ${location.name} of ${cluster} is ${location.accessMode}: no backup can be written to it`;
     return ill('backup-location-unusable', message);
   }
-  return { kind: 'well', location };
+  const version = checkVeleroVersion(server.version);
+  return { kind: 'well', location, ...(!version.met && { versionWarning: version }) };
+}
+
+/** For the preconditions of a plan that uses Velero. Pure. */
+export function listVersionWarnings(health: HealthVerdict): Precondition[] {
+  return health.kind === 'well' && health.versionWarning !== undefined ? [health.versionWarning] : [];
 }
 
 /** Velero's own rule: a provider without a prefix is one of `velero.io`. */

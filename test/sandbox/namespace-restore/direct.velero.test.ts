@@ -1,6 +1,6 @@
 /** What is restored without Velero: at once, in part, and while there is no Velero at all. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kind, kinds } from '../../../activities/kubernetes/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
 import { cancelUpdate } from '../../../contracts/recovery/messages.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
@@ -20,6 +20,7 @@ import { claimsOf, restoreGround } from './restore-ground.ts';
 const sandbox = sharedSandbox();
 const ground = restoreGround(sandbox, 'direct');
 const many = 600;
+const roleKind = kind('rbac.authorization.k8s.io/v1', 'Role', 'roles');
 let shop = '';
 let backup = '';
 
@@ -31,6 +32,7 @@ beforeAll(async () => {
   await ground.port.create<KubernetesObject>(configMapKind, {
     metadata: { namespace: shop, name: 'owned', ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name, uid }] },
   });
+  await ground.port.create<KubernetesObject>(roleKind, { metadata: { namespace: shop, name: 'CORP\\jo' } });
   expect(await takeBackup(ground.port, backup, [shop, 'production'])).toMatchObject({ phase: 'Completed' });
 });
 
@@ -47,6 +49,8 @@ describe('a deleted namespace', () => {
     const owned = await ground.port.read(configMapKind, { namespace: shop, name: 'owned' });
     const settings = await ground.port.read(configMapKind, { namespace: shop, name: 'web-settings' });
     expect(owned?.metadata.ownerReferences).toMatchObject([{ uid: settings?.metadata.uid }]);
+    const roles = await ground.port.list(roleKind, { namespace: shop });
+    expect(roles.map(({ metadata }) => metadata.name)).toContain('CORP\\jo');
   });
 
   it.each(['take-back', 'leave'] as const)('is as declared after a cancel in the middle: %s', async (onCancel) => {

@@ -18,6 +18,18 @@ function proceeding(changes: Partial<BackupFacts> = {}) {
   return verdict;
 }
 
+it.each([
+  ['v1.12.4', [{ blocking: false, met: false, detail: expect.stringContaining('cannot verify that volumes') }]],
+  ['v1.13.0', []],
+  ['v1.18.3', []],
+  ['v1.19.0', [{ blocking: false, met: false, detail: expect.stringContaining('newer than the supported') }]],
+  ['main', [{ blocking: false, met: false, fix: expect.stringContaining('velero version') }]],
+])('the plan warns only of an unsupported Velero: %s', (version, warnings) => {
+  const server = { version, plugins: health.server?.plugins ?? [] };
+  const { preconditions } = proceeding({ health: { ...health, server } }).draft;
+  expect(preconditions.filter(({ name }) => name === 'Velero version')).toMatchObject(warnings);
+});
+
 describe('the objects of a policy', () => {
   it('are the defaults of the design where the inventory says nothing', () => {
     expect(proceeding().work.backupPrefix).toBe('rekindle-default');

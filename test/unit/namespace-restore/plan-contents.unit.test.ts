@@ -5,6 +5,7 @@ import { decide } from '../../../workflows/namespace-restore/decide.ts';
 import type { RestoreFacts } from '../../../workflows/namespace-restore/facts.ts';
 import { judgeObjects, judgeReady } from '../../../workflows/namespace-restore/judge-evidence.ts';
 import { planWaves } from '../../../workflows/namespace-restore/waves.ts';
+import { checkVeleroVersion } from '../../../workflows/velero/supported-versions.ts';
 import { nightlyBackup } from '../../worlds/restores/nightly-backup.ts';
 import { samples, surveyOf } from '../../worlds/restores/restore-survey.ts';
 import { runSettings } from '../../worlds/run-settings.ts';
@@ -15,11 +16,16 @@ const criticalNamespaces = [
   { name: 'production', priority: 2 },
 ];
 
-function verdictOf(survey: RestoreSurvey, found: Partial<RestoreFacts['found']> = {}, more: object = {}) {
+function verdictOf(
+  survey: RestoreSurvey,
+  found: Partial<RestoreFacts['found']> = {},
+  more: object = {},
+  health: object = {},
+) {
   const input = { cluster: 'prod', backup: 'latest', dryRun: false, approval: 'automatic', ...more } as const;
   const facts: RestoreFacts = {
     velero: { veleroNamespace: 'velero', criticalNamespaces },
-    health: { kind: 'well' } as RestoreFacts['health'],
+    health: { kind: 'well', ...health } as RestoreFacts['health'],
     found: { backup: survey.backup, others: [], ...found },
     survey,
   };
@@ -35,6 +41,11 @@ const warningsOf = (...args: Parameters<typeof verdictOf>) => draftOf(...args).w
 const list = 'Every object with what is done with it: s3://artefacts/reports/plan.json';
 
 describe('the plan of a restore tells', () => {
+  it('that the version of Velero is not supported', () => {
+    const versionWarning = checkVeleroVersion('v1.11.1');
+    expect(draftOf(surveyOf({ create: 2 }), {}, {}, { versionWarning }).preconditions).toContainEqual(versionWarning);
+  });
+
   it.each([
     [
       { accepted: 2 },

@@ -16,6 +16,7 @@ it.each([
   ['./resources/pods/cluster/a.json', 'object'],
   ['resources/./cluster/a.json', 'hostile'],
   ['resources/rolebindings.rbac.authorization.k8s.io/namespaces/shop/CORP\\jo.json', 'object'],
+  ['resources/roles.rbac.authorization.k8s.io/namespaces/shop/CORP\\jo/../../a.json', 'hostile'],
   ['more/resources/pods/cluster/a.json', 'passed-over'],
   ['resources/pods/cluster/a.json.old', 'passed-over'],
 ])('%s is %s', (path, kind) => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { kinds } from '../../../activities/kubernetes/kinds.ts';
 import { veleroKinds } from '../../../activities/velero/kinds.ts';
 import { lookAtVelero } from '../../../worker/doctor/look-at-velero.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
@@ -24,4 +25,40 @@ it.each([
   expect(finding).toMatchObject({ check: 'cluster prod: Velero', state });
   expect(finding?.found).toMatch(found);
   expect(finding?.mend).toMatch(mend);
+});
+
+it.each([
+  ['velero/velero:v1.18.3', 'ok', 'Velero v1.18.3 is supported (1.13 to 1.18)'],
+  ['registry.example.com:5000/velero:1.13.0-debian-12-r1@sha256:abc', 'ok', 'Velero 1.13.0 is supported'],
+  ['velero/velero:v1.12.4', 'warn', 'its backups can be restored, but cluster-backup cannot verify'],
+  ['velero/velero:v1.9.7', 'warn', 'older than the supported versions (1.13 to 1.18): backups and restores may fail'],
+  ['velero/velero:v0.15.0', 'warn', 'older than the supported versions'],
+  ['velero/velero:v1.19.0-rc.1', 'warn', 'newer than the supported versions'],
+  ['velero/velero:v2.15.0', 'warn', 'newer than the supported versions'],
+  ['velero/velero:latest', 'warn', 'could not be determined'],
+  ['registry.example.com:5000/velero@sha256:1234', 'warn', 'could not be determined'],
+  [null, 'warn', 'could not be determined'],
+])('the version of the image %s is reported as %s', async (image, state, found) => {
+  const cluster = new FakeKubernetes();
+  cluster.add(veleroKinds.storageLocation, {
+    metadata: { namespace: 'velero', name: 'default' },
+    spec: { provider: 'aws' },
+  });
+  const spec = {
+    template: {
+      spec: {
+        containers: [
+          { name: 'proxy', image: 'proxy:1.15.0' },
+          { name: 'velero', image },
+        ],
+      },
+    },
+  };
+  if (image !== null) cluster.add(kinds.deployment, { metadata: { namespace: 'velero', name: 'velero' }, spec });
+  const [, finding] = await lookAtVelero('prod', cluster, 'velero', now);
+  expect(finding).toMatchObject({
+    check: 'cluster prod: Velero version',
+    state,
+    found: expect.stringContaining(found),
+  });
 });
