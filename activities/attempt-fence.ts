@@ -7,8 +7,9 @@ import type { Agent, ClientRequest } from 'node:http';
 import { confirmationValidityMs } from '../contracts/heartbeat.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 
-/** Requests share a confirmation. While one of them is pending, it is renewed at this age. */
-const renewAfterMs = 500;
+/** Requests share a confirmation. It is renewed at this age, but only for a request that needs it: Temporal Cloud bills each one. */
+const renewAfterMs = 750;
+const renewalCheckMs = 100;
 /** A new request leaves itself this much of the validity to get a connection. */
 const connectMs = 500;
 /** Answers that may expire on their way before the attempt gives up. */
@@ -17,9 +18,16 @@ const maxLateAnswers = 5;
 /** Milliseconds on two clocks: the monotonic one stops while a machine is suspended, and the wall clock can be set back. */
 export type Clocks = () => readonly [monotonic: number, wall: number];
 
+/** The fence as one request sees it. */
+interface SendingFence {
+  findRefusal(): RekindleError | null;
+  /** Call after the request's last check. It then needs no further confirmation, however long its reply takes. */
+  stopRenewal(): void;
+}
+
 const attemptFence = new AsyncLocalStorage<AttemptFence>();
 /** Set only while a change is being sent: reads use the same connections. */
-const sendingFence = new AsyncLocalStorage<AttemptFence>();
+const sendingFence = new AsyncLocalStorage<SendingFence>();
 
 export class AttemptFence {
   readonly #askTemporal: () => Promise<void>;
@@ -27,7 +35,6 @@ export class AttemptFence {
   readonly #pending = new Set<Promise<unknown>>();
   #confirmedAt: ReturnType<Clocks> | null = null;
   #asking: Promise<void> | null = null;
-  #renewal: NodeJS.Timeout | undefined;
   #refusal: RekindleError | null = null;
   #ended = false;
 
@@ -72,21 +79,23 @@ export class AttemptFence {
 
   async send<T>(request: () => Promise<T>): Promise<T> {
     await this.confirm();
-    const reply = sendingFence.run(this, request);
+    // The request may have to wait for a connection, and the next one should not have to wait for Temporal.
+    this.#renewIfOld();
+    const renewal = setInterval(() => this.#renewIfOld(), renewalCheckMs);
+    const stopRenewal = () => clearInterval(renewal);
+    const reply = sendingFence.run({ findRefusal: () => this.findRefusal(), stopRenewal }, async () => request());
     this.#pending.add(reply);
-    // The request may have to wait for a connection. If a renewal fails, the confirmation expires.
-    this.#renewal ??= setInterval(() => {
-      if (this.#isOpen() && this.#ageMs() >= renewAfterMs) this.#renew().catch(() => {});
-    }, renewAfterMs / 2);
     try {
       return await reply;
     } finally {
       this.#pending.delete(reply);
-      if (this.#pending.size === 0) {
-        clearInterval(this.#renewal);
-        this.#renewal = undefined;
-      }
+      stopRenewal();
     }
+  }
+
+  /** If the renewal fails, the confirmation expires. */
+  #renewIfOld(): void {
+    if (this.#isOpen() && this.#asking === null && this.#ageMs() >= renewAfterMs) this.#renew().catch(() => {});
   }
 
   #renew(): Promise<void> {
@@ -128,7 +137,7 @@ export function fenced<T>(request: () => Promise<T>): Promise<T> {
 }
 
 /** Inside `fenced`: the fence to check again when the connection is ready. */
-export function getSendingFence(): Pick<AttemptFence, 'findRefusal'> | undefined {
+export function getSendingFence(): SendingFence | undefined {
   return sendingFence.getStore();
 }
 
@@ -145,7 +154,7 @@ export function fenceAgent<Kind extends Agent>(agent: Kind): Kind {
   return agent;
 }
 
-function checkBeforeWrite(request: ClientRequest, fence: Pick<AttemptFence, 'findRefusal'>): void {
+function checkBeforeWrite(request: ClientRequest, fence: SendingFence): void {
   const check = () => {
     const refusal = fence.findRefusal();
     if (refusal !== null) request.destroy(refusal);
@@ -153,6 +162,9 @@ function checkBeforeWrite(request: ClientRequest, fence: Pick<AttemptFence, 'fin
   request.prependOnceListener('socket', (socket) => {
     check();
     socket.prependListener('connect', check).prependListener('secureConnect', check);
-    request.once('close', () => socket.off('connect', check).off('secureConnect', check));
+    const ready = 'encrypted' in socket ? 'secureConnect' : 'connect';
+    if (request.reusedSocket) fence.stopRenewal();
+    else socket.once(ready, fence.stopRenewal);
+    request.once('close', () => socket.off('connect', check).off('secureConnect', check).off(ready, fence.stopRenewal));
   });
 }

@@ -9,6 +9,7 @@ import {
   WorkflowNotFoundError,
 } from '@temporalio/client';
 import { InternalWorkflowStartOptionsSymbol } from '@temporalio/client/lib/internal.js';
+import { resolveHeartbeat } from '../contracts/heartbeat.ts';
 import type { RecoveryInput } from '../contracts/recovery/input.ts';
 import { progressQuery, reportMarkdownQuery, reportQuery } from '../contracts/recovery/messages.ts';
 import type { Progress } from '../contracts/recovery/progress.ts';
@@ -293,6 +294,11 @@ export class Recoveries {
       throw error instanceof WorkflowNotFoundError ? unknownRun(workflowId, runId, error) : error;
     });
     return runId;
+  }
+
+  /** How late the activities of a terminated run learn of its end. */
+  get heartbeatIntervalMs(): number {
+    return resolveHeartbeat(this.#place).intervalMs;
   }
 
   /** How many workers have asked for work in the last minutes. */

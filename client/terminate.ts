@@ -89,9 +89,10 @@ async function requireUnusedLease(recoveries: Recoveries, leaseId: string): Prom
       'Wait for them to end, or cancel or terminate them, then repeat this command.';
     throw new ClientError('rejected', message);
   }
-  const since = new Date(Date.now() - settleMs).toISOString();
+  const waitMs = recoveries.heartbeatIntervalMs + settleMs;
+  const since = new Date(Date.now() - waitMs).toISOString();
   const ended = await listUsers(`${visibilityQuery({})} AND CloseTime > "${since}"`);
-  if (ended.some(({ status }) => status !== 'completed')) await sleep(settleMs);
+  if (ended.some(({ status }) => status !== 'completed')) await sleep(waitMs);
 }
 
 /** A drill acts on the cluster that it restores into. */

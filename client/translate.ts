@@ -9,13 +9,14 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import { ApplicationFailure, NamespaceNotFoundError, ValueError } from '@temporalio/common';
+import type { HeartbeatSettings } from '../contracts/heartbeat.ts';
 import { queueOf, type TaskQueues } from '../contracts/task-queues.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 import { afterDenial, denialOf } from '../temporal/denial.ts';
 import { ClientError } from './client-error.ts';
 
 /** Where recoveries are; errors name it. */
-export interface TemporalPlace extends TaskQueues {
+export interface TemporalPlace extends TaskQueues, HeartbeatSettings {
   readonly address: string;
   readonly namespace: string;
 }

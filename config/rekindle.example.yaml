@@ -10,6 +10,8 @@ temporal:
   address: temporal.example.com:7233
   namespace: disaster-recovery
   taskQueue: rekindle
+  heartbeatIntervalSeconds: 5
+  heartbeatTimeoutSeconds: 20 # a killed worker's activities are retried after this time
   tls:
     caFile: /etc/rekindle/tls/ca.crt
     certFile: /etc/rekindle/tls/tls.crt

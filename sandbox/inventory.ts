@@ -1,8 +1,10 @@
 /** The sandbox's own `rekindle.yaml`. */
+
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { stringify } from 'yaml';
 import type { InventoryFile } from '../config/schema.ts';
+import { localHeartbeat } from '../contracts/heartbeat.ts';
 import { ageIdentityPath, ageRecipient } from './age-identity.ts';
 import { buckets } from './aws/account.ts';
 import { clusterRole } from './aws/sts/roles.ts';
@@ -78,7 +80,7 @@ export async function renderInventory(context: SandboxContext, groups?: readonly
   }
   const inventory: InventoryFile = {
     version: 1,
-    temporal: { address: `127.0.0.1:${context.state.knownPort('temporal')}`, namespace: 'default' },
+    temporal: { address: `127.0.0.1:${context.state.knownPort('temporal')}`, namespace: 'default', ...localHeartbeat },
     codec: { keyFile: context.path('secrets', 'codec-keys.json') },
     aws: { s3ForcePathStyle: true },
     contacts: [{ name: 'Sandbox on-call', role: 'first responder', phone: '+1 555 0100' }],

@@ -9,7 +9,7 @@ import { type AgentSettings, childEnvironment, loadAgentSettings, placesOf } fro
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { formatWarning, redirectWarnings } from '../config/warnings.ts';
-import { heartbeatIntervalMs } from '../contracts/heartbeat.ts';
+import { minHeartbeatIntervalMs, resolveHeartbeat } from '../contracts/heartbeat.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
 import { type EtcdutlState, formatAgentIdentity } from './agent-identity.ts';
 import { connect } from './connect.ts';
@@ -72,7 +72,7 @@ export async function runAgent(
     }),
     interceptors: {
       activity: [
-        heartbeatInterceptor,
+        heartbeatInterceptor(resolveHeartbeat(settings.inventory.temporal)),
         followsTimeoutInterceptor,
         failureInterceptor,
         attemptFenceInterceptor,
@@ -81,7 +81,7 @@ export async function runAgent(
         ...(overrides.interceptors ?? []),
       ],
     },
-    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
+    maxHeartbeatThrottleInterval: minHeartbeatIntervalMs,
     shutdownGraceTime: '60 seconds',
     maxConcurrentActivityTaskExecutions: 8,
   });

@@ -14,7 +14,8 @@ export interface TemporalConnections {
 
 const firstPauseMs = 250;
 const longestPauseMs = 5_000;
-const connectTimeoutMs = 3_000;
+/** Grows to 10 s with the pause, for a slow DNS lookup, proxy and TLS handshake. */
+const firstConnectTimeoutMs = 3_000;
 
 /**
  * Connects, and goes on trying until Temporal answers: a worker that starts before it, or during its restart, only waits.
@@ -25,7 +26,7 @@ export async function connect(settings: Settings, logger: Logger, signal?: Abort
   for (let pause = firstPauseMs; ; pause = Math.min(pause * 2, longestPauseMs)) {
     signal?.throwIfAborted();
     try {
-      const temporal = await connectClient(settings, connectTimeoutMs);
+      const temporal = await connectClient(settings, Math.max(firstConnectTimeoutMs, 2 * pause));
       try {
         await temporal.connection.workflowService.describeNamespace({ namespace });
         const native = await NativeConnection.connect(forWorker(connectionOptions(settings.inventory.temporal)));

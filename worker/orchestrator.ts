@@ -7,7 +7,7 @@ import {
 } from '@temporalio/worker';
 import type { WorkerDeployment } from '../config/environment.ts';
 import type { Settings } from '../config/settings.ts';
-import { heartbeatIntervalMs } from '../contracts/heartbeat.ts';
+import { minHeartbeatIntervalMs, resolveHeartbeat } from '../contracts/heartbeat.ts';
 import type { TemporalClient } from '../temporal/client.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
 import { ensureSearchAttributes } from '../temporal/ensure-search-attributes.ts';
@@ -15,7 +15,7 @@ import { connect } from './connect.ts';
 import { attemptFenceInterceptor, followsTimeoutInterceptor } from './interceptors/attempt-fence.ts';
 import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
-import { heartbeatInterceptor } from './interceptors/heartbeat.ts';
+import { heartbeatInterceptor, heartbeatTimeoutInterceptor } from './interceptors/heartbeat.ts';
 import type { Logger } from './logger.ts';
 import { polledQueues } from './polled-queues.ts';
 import { openTraces } from './traces/open.ts';
@@ -56,9 +56,13 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
   const { namespace, address } = settings.inventory.temporal;
   const taskQueues = polledQueues(settings.inventory.temporal, options.clusters);
   const { deployment } = settings.environment;
+  const heartbeat = resolveHeartbeat(settings.inventory.temporal);
   const dataConverter = createDataConverter(settings.codecKeyFile, 'worker');
   const { native, temporal } = await connect(settings, logger, options.signal);
-  const added = await ensureSearchAttributes(temporal.connection, namespace);
+  const added = await ensureSearchAttributes(temporal.connection, namespace).catch(async (error: unknown) => {
+    await Promise.all([temporal.close(), native.close()]);
+    throw error;
+  });
   if (added.length > 0) logger.info({ added }, 'search attributes added to the namespace');
   if (settings.codecKeyFile === null) logger.warn('no codec keys: Temporal stores inputs and results readable');
   const traces = await openTraces(settings.environment, 'rekindle-worker');
@@ -71,7 +75,8 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     activities: options.activities(settings, temporal),
     interceptors: {
       activity: [
-        heartbeatInterceptor,
+        heartbeatInterceptor(heartbeat),
+        heartbeatTimeoutInterceptor(heartbeat),
         followsTimeoutInterceptor,
         failureInterceptor,
         attemptFenceInterceptor,
@@ -80,9 +85,9 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
         ...(options.interceptors ?? []),
       ],
     },
-    // A killed worker's sticky queue holds the next workflow task for so long.
-    stickyQueueScheduleToStartTimeout: '2 seconds',
-    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
+    // A killed worker's sticky queue holds the next workflow task for so long. If it expires for a live worker, the whole history is fetched again.
+    stickyQueueScheduleToStartTimeout: Math.min(10_000, Math.max(2_000, Math.round(heartbeat.timeoutMs / 2))),
+    maxHeartbeatThrottleInterval: minHeartbeatIntervalMs,
     shutdownGraceTime,
     shutdownForceTime,
     // Waits poll inside activities and cost little, and a zone that is lost makes hundreds of them at once.

@@ -40,6 +40,7 @@ import type { KeyRing } from '../config/keys/key-ring.ts';
 import { readSigningKey } from '../config/keys/report-signature.ts';
 import { inventoryDigest } from '../config/load.ts';
 import type { Settings } from '../config/settings.ts';
+import { resolveHeartbeat } from '../contracts/heartbeat.ts';
 import { ownValue } from '../contracts/own-value.ts';
 import type { TemporalClient } from '../temporal/client.ts';
 import { createTolerantClient } from '../temporal/codec/tolerant-client.ts';
@@ -102,7 +103,10 @@ export function createAllActivities(
       installation: environment.installation,
       knownToTemporal: (run) => knowsRun(tolerantClient, run),
     }),
-    coordination: createCoordinationActivities({ leases }),
+    coordination: createCoordinationActivities({
+      leases,
+      heartbeatIntervalMs: resolveHeartbeat(inventory.temporal).intervalMs,
+    }),
     claims: createClaimActivities({ clusters }),
     nodes: createNodeActivities({ clusters, regions: machines }),
     karpenter: createKarpenterActivities({ clusters, regions: machines }),

@@ -12,6 +12,7 @@ const recoveryInterceptors = [
   'interceptors/summaries.ts',
   'interceptors/authenticity.ts',
   'interceptors/abandoned-attempts.ts',
+  'interceptors/heartbeat-timeout.ts',
   'interceptors/live-page.ts',
 ].map((file) => join(repository, 'workflows', 'recovery', file));
 

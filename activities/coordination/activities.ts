@@ -7,11 +7,14 @@ import type { LeaseClient } from './port.ts';
 
 export interface CoordinationDependencies {
   readonly leases: LeaseClient;
+  /** How late the activities of a terminated run learn of its end. */
+  readonly heartbeatIntervalMs?: number;
   readonly pace?: Pace;
 }
 
 export function createCoordinationActivities({
   leases,
+  heartbeatIntervalMs = 0,
   pace = activityPace,
 }: CoordinationDependencies): CoordinationActivities {
   return {
@@ -23,7 +26,7 @@ export function createCoordinationActivities({
         const state = await leases.stateOf(holder);
         if (state.kind === 'running' || (state.kind === 'unknown-to-temporal' && !unknownIsEnded)) continue;
         if (state.kind === 'ended' && state.abrupt) {
-          const rest = state.endedAt + settleMs - pace.now();
+          const rest = state.endedAt + heartbeatIntervalMs + settleMs - pace.now();
           pace.report(`${holder.workflowId} ended abruptly; waiting until its effects are over`);
           if (rest > 0) await pace.sleep(rest);
         }

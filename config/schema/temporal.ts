@@ -1,4 +1,11 @@
 import { z } from 'zod';
+import {
+  maxHeartbeatIntervalMs,
+  maxHeartbeatTimeoutMs,
+  minHeartbeatIntervalMs,
+  minHeartbeatTimeoutMs,
+  resolveHeartbeat,
+} from '../../contracts/heartbeat.ts';
 import { hostAndPort, label, line } from '../../contracts/name-schemas.ts';
 import { path } from './names.ts';
 
@@ -16,18 +23,40 @@ const tls = z
     message: 'certFile and keyFile together, or neither',
   });
 
+function seconds(minMs: number, maxMs: number) {
+  const range = `${minMs / 1000} to ${maxMs / 1000} seconds`;
+  return z
+    .number()
+    .min(minMs / 1000, range)
+    .max(maxMs / 1000, range)
+    .optional();
+}
+
 /** How to reach Temporal. The environment (`TEMPORAL_ADDRESS`, `TEMPORAL_NAMESPACE`) wins over this. */
-export const temporalSchema = z.strictObject({
-  address: hostAndPort.default('127.0.0.1:7233').describe('Frontend of the Temporal service, host:port.'),
-  namespace: line(255).default('default').describe('Temporal namespace that holds the recoveries.'),
-  taskQueue: line(255).default('rekindle').describe('Task queue of the orchestrator.'),
-  ownQueues: z
-    .array(label('the name of a cluster'))
-    .optional()
-    .describe('Clusters with a task queue of their own, <taskQueue>/<cluster>, for `rekindle worker --clusters`.'),
-  tls: tls.optional().describe('TLS towards Temporal; leave out for plain text.'),
-  apiKeyFile: path.optional().describe('File that holds the API key, mode 0600.'),
-});
+export const temporalSchema = z
+  .strictObject({
+    address: hostAndPort.default('127.0.0.1:7233').describe('Frontend of the Temporal service, host:port.'),
+    namespace: line(255).default('default').describe('Temporal namespace that holds the recoveries.'),
+    taskQueue: line(255).default('rekindle').describe('Task queue of the orchestrator.'),
+    ownQueues: z
+      .array(label('the name of a cluster'))
+      .optional()
+      .describe('Clusters with a task queue of their own, <taskQueue>/<cluster>, for `rekindle worker --clusters`.'),
+    tls: tls.optional().describe('TLS towards Temporal; leave out for plain text.'),
+    apiKeyFile: path.optional().describe('File that holds the API key, mode 0600.'),
+    heartbeatIntervalSeconds: seconds(minHeartbeatIntervalMs, maxHeartbeatIntervalMs).describe(
+      'Time between the heartbeats of a running activity; at most a third of the timeout. Default: 5, or a quarter of a timeout below 20.',
+    ),
+    heartbeatTimeoutSeconds: seconds(minHeartbeatTimeoutMs, maxHeartbeatTimeoutMs).describe(
+      'Time without a heartbeat after which Temporal retries an activity on another worker. Default: 20.',
+    ),
+  })
+  .superRefine((temporal, context) => {
+    const { intervalMs, timeoutMs } = resolveHeartbeat(temporal);
+    if (3 * intervalMs <= timeoutMs) return;
+    const message = `at most a third of heartbeatTimeoutSeconds (${timeoutMs / 1000}), so that one lost heartbeat does not time out an activity`;
+    context.addIssue({ code: 'custom', path: ['heartbeatIntervalSeconds'], message });
+  });
 
 export function refuseQueuesWithoutCluster(
   { temporal, clusters }: { readonly temporal: z.infer<typeof temporalSchema>; readonly clusters: object },

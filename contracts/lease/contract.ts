@@ -10,8 +10,8 @@ export function leaseWorkflowId(cluster: string): string {
 }
 
 /**
- * A run that was terminated or timed out leaves activities that learn of it with their next heartbeat, within a second, and then
- * give up their request. So long after its end nothing of it is under way any more.
+ * A run that was terminated or timed out leaves activities that learn of it with their next heartbeat, and then
+ * give up their request. One heartbeat interval and this time after its end, nothing of it is under way any more.
  */
 export const settleMs = 10_000;
 

@@ -5,6 +5,7 @@ import type { Sandbox, UpOptions } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { readOptions } from '../read-options.ts';
 import { type BenchGround, openBenchGround } from './bench-ground.ts';
+import { benchTemporalCloud } from './cloud/bench.ts';
 import { benchClusterRecovery } from './cluster-recovery/bench.ts';
 import { benchEtcdRestore } from './etcd-restore/bench.ts';
 import { benchFiles } from './files/bench.ts';
@@ -20,7 +21,7 @@ import { benchScale } from './scale/bench.ts';
 import { replaceSection, sectionOf } from './sections.ts';
 import { benchServer } from './server/bench.ts';
 
-const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | readiness | server | scale | files [options]
+const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | readiness | server | scale | files | temporal-cloud [options]
 
 volume-rebind:
   --parts P,...      one, kill, many (default all)
@@ -58,6 +59,9 @@ scale:
 
 files:
   --rounds N         runs of the command behind each median (default 5); it needs no sandbox
+
+temporal-cloud:
+  --rounds N         recoveries behind each median (default 5)
 
 all:
   --sandbox DIR      use and keep the sandbox of that directory; by default a fresh one is made and removed
@@ -144,6 +148,7 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
       open: Number(values.recoveries),
       temporal: values.temporal,
     }),
+  'temporal-cloud': (sandbox) => benchTemporalCloud(sandbox, rounds),
   'etcd-restore': (sandbox) => benchEtcdRestore(sandbox, rounds, Number(values['snapshot-mib'])),
   'cluster-recovery': (sandbox) => benchClusterRecovery(sandbox, Number(values.volumes)),
   'namespace-restore': onGround((ground) =>

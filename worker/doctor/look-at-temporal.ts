@@ -4,7 +4,11 @@ import type { Settings } from '../../config/settings.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import { connectClient } from '../../temporal/client.ts';
 import { afterDenial, denialOf } from '../../temporal/denial.ts';
-import { missingSearchAttributes } from '../../temporal/ensure-search-attributes.ts';
+import {
+  checkSearchAttributes,
+  explainCreation,
+  type SearchAttributeCheck,
+} from '../../temporal/ensure-search-attributes.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 const { TaskQueueType, WorkerVersioningMode } = proto.temporal.api.enums.v1;
@@ -43,20 +47,14 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
     try {
       const service = connection.workflowService;
       await service.describeNamespace({ namespace });
-      const missing = await missingSearchAttributes(connection, namespace);
+      const attributes = await checkSearchAttributes(connection, namespace);
       const taskQueueType = TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW;
       const workers = queuesOf(temporal, Object.keys(clusters)).map(async (name) =>
         judgeWorkers(name, await service.describeTaskQueue({ namespace, taskQueue: { name }, taskQueueType })),
       );
       return [
         ok('Temporal', `${address} answers, namespace ${namespace}`),
-        missing.length === 0
-          ? ok('search attributes', 'all there')
-          : warn(
-              'search attributes',
-              `missing: ${missing.map(({ name }) => name).join(', ')}`,
-              'A worker adds them when it starts.',
-            ),
+        judgeSearchAttributes(namespace, attributes),
         ...(await Promise.all(workers)),
       ];
     } finally {
@@ -70,6 +68,14 @@ export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> 
       return [fail('Temporal', `${address} does not allow it (${denial})`, afterDenial)];
     }),
   );
+}
+
+function judgeSearchAttributes(namespace: string, { missing, isOperatorDenied }: SearchAttributeCheck): Finding {
+  const check = 'search attributes';
+  if (missing.length === 0) return ok(check, 'all there');
+  const found = `missing: ${missing.map(({ name }) => name).join(', ')}`;
+  if (!isOperatorDenied) return warn(check, found, 'A worker adds them when it starts.');
+  return fail(check, `${found}; workers cannot create them and will not start`, explainCreation(namespace, missing));
 }
 
 type Polled = Pick<proto.temporal.api.workflowservice.v1.IDescribeTaskQueueResponse, 'pollers' | 'versioningInfo'>;

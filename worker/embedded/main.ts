@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Settings } from '../../config/settings.ts';
+import { localHeartbeat } from '../../contracts/heartbeat.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createLogger } from '../logger.ts';
 import { createOrchestrator } from '../orchestrator.ts';
@@ -44,7 +45,7 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
   installRuntime(logger, environment.metricsAddress);
   const server = await startServer(await temporalProgram(environment.cacheFolder, report), folder);
   const { taskQueue } = inventory.temporal;
-  const temporal = { address: server.address, namespace: 'default', taskQueue };
+  const temporal = { address: server.address, namespace: 'default', taskQueue, ...localHeartbeat };
   // The console does not know these recoveries, so notifications must not link to it.
   const notifications = inventory.notifications && { ...inventory.notifications, consoleUrl: undefined };
   const settings: Settings = { ...given, inventory: { ...inventory, temporal, notifications } };

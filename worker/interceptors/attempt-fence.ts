@@ -7,7 +7,7 @@ import { latestDetail } from '../../activities/report.ts';
 import { confirmationValidityMs, followsTimeoutField } from '../../contracts/heartbeat.ts';
 import { isMarkedResult } from '../../workflows/recovery/interceptors/run-mark.ts';
 
-/** By then the attempt has missed its heartbeat timeout anyway. */
+/** A later answer is useless: it is long past its validity. */
 const confirmLimitMs = 10_000;
 
 /** Runs every attempt behind its own fence. Must be inside the failure interceptor, which translates a refusal. */
@@ -68,6 +68,9 @@ async function askTemporal(context: Context): Promise<void> {
       client.activity.heartbeat(info.taskToken, latestDetail(context), { serializationContext }),
     );
   } catch (error) {
+    // The SDK cancels an activity only in reply to a heartbeat of its own, and the next one may be seconds away.
+    if (error instanceof ActivityCancelledError && !context.cancellationSignal.aborted)
+      context.heartbeat(latestDetail(context));
     // Temporal still waits for such an attempt, so it may finish its work.
     if (error instanceof ActivityCancelledError || error instanceof ActivityPausedError) return;
     throw new Error(

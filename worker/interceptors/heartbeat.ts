@@ -1,23 +1,39 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { startOf } from '../../activities/pace.ts';
-import { latestDetail } from '../../activities/report.ts';
-import { heartbeatIntervalMs } from '../../contracts/heartbeat.ts';
+import { startHeartbeats } from '../../activities/report.ts';
+import { getHeartbeatIntervalMs, type Heartbeat, heartbeatTimeoutField } from '../../contracts/heartbeat.ts';
+import { isMarkedResult } from '../../workflows/recovery/interceptors/run-mark.ts';
 
 /**
- * Heartbeats for every activity while it runs, with what it reported last: so a killed worker is noticed within seconds, and a
+ * Heartbeats for every activity while it runs, with what it reported last: so a killed worker is noticed, and a
  * cancellation reaches activities that never heartbeat themselves.
  */
-export const heartbeatInterceptor: ActivityInterceptorsFactory = (context) => ({
-  inbound: {
-    async execute(input, next) {
-      if (context.info.isLocal) return next(input);
-      startOf(context);
-      const timer = setInterval(() => context.heartbeat(latestDetail(context)), heartbeatIntervalMs);
-      try {
-        return await next(input);
-      } finally {
-        clearInterval(timer);
-      }
+export function heartbeatInterceptor(heartbeat: Heartbeat): ActivityInterceptorsFactory {
+  return (context) => ({
+    inbound: {
+      async execute(input, next) {
+        if (context.info.isLocal) return next(input);
+        startOf(context);
+        const stop = startHeartbeats(context, getHeartbeatIntervalMs(heartbeat, context.info.heartbeatTimeoutMs));
+        try {
+          return await next(input);
+        } finally {
+          stop();
+        }
+      },
     },
-  },
-});
+  });
+}
+
+/** Reports the configured timeout to the workflow in an activity's result, which the history records. Must be outside the authenticity interceptor. */
+export function heartbeatTimeoutInterceptor({ timeoutMs }: Heartbeat): ActivityInterceptorsFactory {
+  return ({ info }) => ({
+    inbound: {
+      async execute(input, next) {
+        const result = await next(input);
+        if (info.heartbeatTimeoutMs === timeoutMs || !isMarkedResult(result)) return result;
+        return { ...result, [heartbeatTimeoutField]: timeoutMs };
+      },
+    },
+  });
+}

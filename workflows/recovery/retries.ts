@@ -1,6 +1,6 @@
 import type { ActivityOptions } from '@temporalio/workflow';
 import { ActivityCancellationType } from '@temporalio/workflow';
-import { heartbeatTimeoutMs } from '../../contracts/heartbeat.ts';
+import { minHeartbeatTimeoutMs } from '../../contracts/heartbeat.ts';
 
 export interface CallOptions extends ActivityOptions {
   /** How long after an attempt's timeout one of its changes may still take effect. Read by `interceptors/abandoned-attempts.ts`. */
@@ -14,7 +14,8 @@ export interface CallOptions extends ActivityOptions {
  * Every effect waits for the settlement of a cancelled activity: an undo must never race with the effect that it takes back.
  */
 const noticed = {
-  heartbeatTimeout: heartbeatTimeoutMs,
+  // `interceptors/heartbeat-timeout.ts` replaces it with the configured timeout.
+  heartbeatTimeout: minHeartbeatTimeoutMs,
   cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
   // The validity of a confirmation, the 15 s limit of a Kubernetes or AWS request, and time in transit.
   inFlightMs: 20_000,

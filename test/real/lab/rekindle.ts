@@ -1,8 +1,10 @@
 /** Rekindle as an operator installs and uses it: the npm package, the agent's systemd unit, and the Helm chart. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { InventoryFile } from '../../../config/schema.ts';
+import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { accountId, buckets, homeRegion } from '../../../sandbox/aws/account.ts';
 import { repositoryRoot } from '../../../sandbox/environment.ts';
@@ -26,7 +28,7 @@ export function describeInventory(context = `rekindle@${cluster}`): InventoryFil
   }));
   return {
     version: 1,
-    temporal: { address: temporalAddress },
+    temporal: { address: temporalAddress, ...localHeartbeat },
     aws: { s3ForcePathStyle: true },
     approval: { default: 'automatic' },
     clusters: {

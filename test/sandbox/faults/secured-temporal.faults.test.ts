@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readEnvironment } from '../../../config/environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
+import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { startServerOnPostgres } from '../../../sandbox/temporal/server-on-postgres.ts';
@@ -54,7 +55,7 @@ async function issueApiKeys(): Promise<string> {
 function environmentWith(name: string, temporal: object) {
   const inventory = parse(readFileSync(sandbox.context.path('rekindle.yaml'), 'utf8'));
   const path = sandbox.context.path(`${name}.yaml`);
-  writeFileSync(path, stringify({ ...inventory, temporal: { address, ...temporal } }));
+  writeFileSync(path, stringify({ ...inventory, temporal: { address, ...localHeartbeat, ...temporal } }));
   return { TEMPORAL_ADDRESS: address, REKINDLE_CONFIG: path };
 }
 

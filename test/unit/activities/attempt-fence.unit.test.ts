@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { DeleteVolumeCommand, DescribeVolumesCommand, EC2Client } from '@aws-sdk/client-ec2';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { AttemptFence, confirmAttempt, fenced } from '../../../activities/attempt-fence.ts';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { AttemptFence, confirmAttempt, fenced, getSendingFence } from '../../../activities/attempt-fence.ts';
 import { withMiddleware } from '../../../activities/aws/client.ts';
 import { awsConnection } from '../../../activities/aws/connection.ts';
 import { putBackData, setAsideData, swapData } from '../../../activities/hosts/data/restore-data.ts';
@@ -80,6 +80,17 @@ describe('the fence of an attempt', () => {
     const { freeze, run } = createAttempt();
     freeze();
     await expect(run(() => confirmAttempt().catch(() => 'inconclusive'))).rejects.toMatchObject(refused);
+  });
+
+  it('renews the confirmation for a request that waits for its connection', async () => {
+    const { state, run } = createAttempt();
+    const waitForConnection = async () => {
+      state.monotonic += 1_000;
+      await vi.waitUntil(() => state.questions === 2, { timeout: 30_000 });
+      state.monotonic += 1_000;
+      return getSendingFence()?.findRefusal();
+    };
+    expect(await run(() => fenced(waitForConnection))).toBeNull();
   });
 
   it('reports a failure only after the changes in flight have ended, and sends no further one', async () => {
@@ -194,6 +205,26 @@ describe('other clients', () => {
     };
     await expect(run(activity)).rejects.toMatchObject(refused);
     expect(seen.count).toBe(2);
+  });
+
+  it('does not ask Temporal again while requests on a new and on a reused connection wait for their replies', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { state, run } = createAttempt();
+    const server = createHttpServer((request, response) => {
+      state.monotonic += 10_000;
+      vi.advanceTimersByTime(10_000);
+      request.resume().on('end', () => response.end('<Response></Response>'));
+    });
+    const ec2 = createEc2(`http://${await listen(server)}`);
+    onTestFinished(() => ec2.destroy());
+    const questions = await run(async () => {
+      await ec2.send(new DeleteVolumeCommand({ VolumeId: 'vol-1' }));
+      const afterFirst = state.questions;
+      await ec2.send(new DeleteVolumeCommand({ VolumeId: 'vol-2' }));
+      return [afterFirst, state.questions];
+    });
+    expect(questions).toEqual([1, 2]);
   });
 
   it('a stale attempt sends no notification', async () => {

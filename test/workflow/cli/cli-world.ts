@@ -7,7 +7,7 @@ import { type ActivityInterceptorsFactory, NativeConnection, Worker, type Workfl
 import { ActorSigner } from '../../../client/server/actor-signer.ts';
 import { readEnvironment } from '../../../config/environment.ts';
 import { loadSettings, type Settings } from '../../../config/settings.ts';
-import { heartbeatIntervalMs } from '../../../contracts/heartbeat.ts';
+import { localHeartbeat, minHeartbeatIntervalMs, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import { createDataConverter } from '../../../temporal/data-converter.ts';
@@ -77,7 +77,7 @@ export class CliWorld {
     world.ladder.actorKeys = [publicKey];
     await writeFile(
       join(folder, 'rekindle.yaml'),
-      `{version: 1, temporal: {taskQueue: ${world.taskQueue}}, server: {actorKeys: ['${publicKey}']},
+      `{version: 1, temporal: {taskQueue: ${world.taskQueue}, heartbeatTimeoutSeconds: 2.7}, server: {actorKeys: ['${publicKey}']},
         clusters: {${cluster}: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}}}}`,
     );
     return world;
@@ -106,8 +106,8 @@ export class CliWorld {
       taskQueue,
       workflowBundle: await bundle,
       activities: { ...this.ladder.activities(), ...activities },
-      interceptors: { activity: [heartbeatInterceptor, ...interceptors] },
-      maxHeartbeatThrottleInterval: heartbeatIntervalMs,
+      interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat)), ...interceptors] },
+      maxHeartbeatThrottleInterval: minHeartbeatIntervalMs,
       dataConverter: createDataConverter(join(this.#folder, 'keys.json'), 'worker'),
       stickyQueueScheduleToStartTimeout: '1 second',
     });

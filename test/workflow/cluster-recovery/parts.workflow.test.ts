@@ -4,7 +4,7 @@ import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { reportDetail } from '../../../activities/report.ts';
 import { withWaits } from '../../../client/waited-for.ts';
-import { heartbeatIntervalMs } from '../../../contracts/heartbeat.ts';
+import { localHeartbeat, minHeartbeatIntervalMs, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import {
   approveUpdate,
   cancelUpdate,
@@ -52,8 +52,8 @@ beforeAll(async () => {
     taskQueue,
     workflowBundle: await bundledWorkflows(new URL('./layers-workflows.ts', import.meta.url)),
     activities,
-    interceptors: { activity: [heartbeatInterceptor] },
-    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
+    interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat))] },
+    maxHeartbeatThrottleInterval: minHeartbeatIntervalMs,
   });
   const running = worker.run();
   stop = async () => {

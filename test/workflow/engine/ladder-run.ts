@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection, type WorkflowHandle } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
-import { heartbeatIntervalMs } from '../../../contracts/heartbeat.ts';
+import { localHeartbeat, minHeartbeatIntervalMs, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import type { NotificationSettings } from '../../../contracts/notifications/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
@@ -122,8 +122,8 @@ export async function withLadder<T>(
     taskQueue,
     workflowBundle: await ladderBundle(),
     activities: world.activities(),
-    interceptors: { activity: [heartbeatInterceptor, failureInterceptor] },
-    maxHeartbeatThrottleInterval: heartbeatIntervalMs,
+    interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat)), failureInterceptor] },
+    maxHeartbeatThrottleInterval: minHeartbeatIntervalMs,
   });
   const start = (input: Partial<LadderInput> = {}) =>
     client.workflow.start<typeof climbLadder>('climbLadder', {

@@ -4,6 +4,7 @@ import { Client, Connection } from '@temporalio/client';
 import { bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
 import { createCoordinationActivities } from '../../../activities/coordination/activities.ts';
 import { createLeaseClient } from '../../../activities/coordination/client.ts';
+import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import type { AcquireAnswer } from '../../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
@@ -41,7 +42,7 @@ export async function startLeaseWorld(address: string): Promise<LeaseWorld> {
       workflowsPath: new URL('./holder-workflow.ts', import.meta.url).pathname,
     }),
     activities: createCoordinationActivities({ leases }),
-    interceptors: { activity: [heartbeatInterceptor, failureInterceptor] },
+    interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat)), failureInterceptor] },
   });
   const running = worker.run();
   return {

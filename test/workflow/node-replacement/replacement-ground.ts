@@ -9,6 +9,7 @@ import { createKarpenterActivities } from '../../../activities/karpenter/activit
 import { createNodeActivities } from '../../../activities/nodes/activities.ts';
 import { createQuotaActivities } from '../../../activities/quotas/activities.ts';
 import type { SaveDefinitionsInput } from '../../../activities/s3/contract.ts';
+import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
 import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
@@ -71,7 +72,11 @@ export async function openReplacementGround(
       ...lifecycleActivities(),
     },
     interceptors: {
-      activity: [heartbeatInterceptor, failureInterceptor, ...(interceptor === undefined ? [] : [interceptor])],
+      activity: [
+        heartbeatInterceptor(resolveHeartbeat(localHeartbeat)),
+        failureInterceptor,
+        ...(interceptor === undefined ? [] : [interceptor]),
+      ],
     },
     maxHeartbeatThrottleInterval: '100 milliseconds',
   });

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, inject, it, vi } from 'vitest';
 import { Schedules } from '../../../client/schedules/schedules.ts';
 import { wantedSchedules } from '../../../client/schedules/wanted.ts';
 import { parseInventory } from '../../../config/load.ts';
+import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { activityInputs } from '../../../worker/activity-inputs.ts';
@@ -61,7 +62,7 @@ beforeAll(async () => {
     connection: native,
     taskQueue,
     workflowBundle: await bundledWorkflows(new URL('./watch-workflows.ts', import.meta.url)),
-    interceptors: { activity: [heartbeatInterceptor, failureInterceptor] },
+    interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat)), failureInterceptor] },
     activities: {
       ...Object.fromEntries(names.map((name) => [name, answer(name)])),
       sendNotification: ladder.activities().sendNotification,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { readEnvironment } from '../../../config/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
+import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 
 /** Settings of a worker that has a codec key of its own, whose file `keys.json` is written into the folder. */
 export async function keyedSettings(
@@ -17,6 +18,6 @@ export async function keyedSettings(
     '{version: 1, clusters: {c: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}}}}',
     'rekindle.yaml',
   );
-  const temporal = { ...place, namespace: 'default' };
+  const temporal = { ...place, namespace: 'default', ...localHeartbeat };
   return { environment: readEnvironment({}), inventory: { ...inventory, temporal }, codecKeyFile };
 }

@@ -10,7 +10,7 @@ import { readEnvironment } from '../../../config/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { missingSearchAttributes } from '../../../temporal/ensure-search-attributes.ts';
+import { checkSearchAttributes } from '../../../temporal/ensure-search-attributes.ts';
 import { createOrchestrator, type Orchestrator } from '../../../worker/orchestrator.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { callActivity } from './call-activity.ts';
@@ -239,7 +239,7 @@ describe('the orchestrator', () => {
     const namespace = `fresh-${randomUUID().slice(0, 8)}`;
     const retention = { seconds: 86_400 as never };
     await plainConnection.workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: retention });
-    expect((await missingSearchAttributes(plainConnection, namespace)).length).toBeGreaterThan(0);
+    expect((await checkSearchAttributes(plainConnection, namespace)).missing.length).toBeGreaterThan(0);
     const log = new MemoryLog();
     const orchestrator = await createOrchestrator({
       settings: settingsFor({ namespace }),
@@ -247,7 +247,7 @@ describe('the orchestrator', () => {
       activities: () => ({}),
       workflowBundle,
     });
-    expect(await missingSearchAttributes(plainConnection, namespace)).toEqual([]);
+    expect((await checkSearchAttributes(plainConnection, namespace)).missing).toEqual([]);
     const running = orchestrator.run();
     orchestrator.shutdown();
     await running;

@@ -6,6 +6,7 @@ import { confirmAttempt, fenced } from '../../../activities/attempt-fence.ts';
 import { reportDetail } from '../../../activities/report.ts';
 import { readEnvironment } from '../../../config/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
+import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 import { createOrchestrator, type Orchestrator } from '../../../worker/orchestrator.ts';
 import type { CallOptions } from '../../../workflows/recovery/retries.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
@@ -22,7 +23,7 @@ beforeAll(async () => {
     '{version: 1, clusters: {c: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}}}}',
     'rekindle.yaml',
   );
-  const temporal = { address: inject('temporalAddress'), namespace: 'default', taskQueue };
+  const temporal = { address: inject('temporalAddress'), namespace: 'default', taskQueue, ...localHeartbeat };
   orchestrator = await createOrchestrator({
     settings: { environment: readEnvironment({}), inventory: { ...inventory, temporal }, codecKeyFile: null },
     logger: new MemoryLog().logger,

@@ -5,6 +5,7 @@ import { expect, inject, it } from 'vitest';
 import { readEnvironment } from '../../../config/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
+import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 import { acquireUpdateName } from '../../../contracts/lease/contract.ts';
 import { approveUpdate } from '../../../contracts/recovery/messages.ts';
 import { judgeWorkers } from '../../../worker/doctor/look-at-temporal.ts';
@@ -23,7 +24,7 @@ function settingsOf(buildId: string): Settings {
     'rekindle.yaml',
   );
   const variables = { TEMPORAL_DEPLOYMENT_NAME: deploymentName, TEMPORAL_WORKER_BUILD_ID: buildId };
-  const temporal = { address: inject('temporalAddress'), namespace: 'default', taskQueue };
+  const temporal = { address: inject('temporalAddress'), namespace: 'default', taskQueue, ...localHeartbeat };
   return { environment: readEnvironment(variables), inventory: { ...inventory, temporal }, codecKeyFile: null };
 }
 

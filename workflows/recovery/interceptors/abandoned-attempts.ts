@@ -11,7 +11,7 @@ import {
   TimeoutFailure,
   type WorkflowInterceptors,
 } from '@temporalio/workflow';
-import { followsTimeoutField, heartbeatTimeoutMs } from '../../../contracts/heartbeat.ts';
+import { followsTimeoutField, minHeartbeatTimeoutMs } from '../../../contracts/heartbeat.ts';
 import type { CallOptions } from '../retries.ts';
 
 interface AbandonedAttempt {
@@ -81,7 +81,8 @@ function isAbandoned(error: unknown, elapsedMs: number): boolean {
   const cause = error instanceof ActivityFailure ? error.cause : undefined;
   if (cause instanceof TimeoutFailure) return cause.timeoutType !== 'SCHEDULE_TO_START';
   // A cancellation has details in two cases: the attempt follows a timeout, or Temporal cancelled the activity between two attempts.
-  return cause instanceof CancelledFailure && cause.details.length > 0 && elapsedMs >= heartbeatTimeoutMs;
+  // The minimum timeout keeps this decision the same for every setting and release.
+  return cause instanceof CancelledFailure && cause.details.length > 0 && elapsedMs >= minHeartbeatTimeoutMs;
 }
 
 function listUnexpired(): AbandonedAttempt[] {
