@@ -9,7 +9,7 @@ import { startServer } from '../../client/server/run.ts';
 import { digest } from '../../client/server/tokens.ts';
 import { readServerEnvironment } from '../../config/server-environment.ts';
 import { reportQuery } from '../../contracts/recovery/messages.ts';
-import { EntraTenant } from '../worlds/entra.ts';
+import { EntraTenant } from '../worlds/integrations/entra.ts';
 import { CliWorld } from './cli/cli-world.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rekindle-server-'));

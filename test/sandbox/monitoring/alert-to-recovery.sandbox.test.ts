@@ -22,9 +22,9 @@ import { type OwnNamespace, openNamespace } from '../../matrix/temporal-namespac
 import { startWorkerProcess, type WorkerProcess } from '../../matrix/worker/worker-process.ts';
 import { openBrowser } from '../../worlds/browser.ts';
 import { type ClaimWorld, lightWorld, workflowIdOf } from '../../worlds/claim-world.ts';
+import { metricsOf, watchWithPrometheus } from '../../worlds/integrations/prometheus.ts';
 import { type NodeWorld, nodeWorld } from '../../worlds/nodes/node-world.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
-import { metricsOf, watchWithPrometheus } from '../../worlds/prometheus.ts';
 import { awaitsApproval, progressAtRest } from '../../worlds/recovery-in-namespace.ts';
 import { deleteByForce } from '../../worlds/restores/objects-deleted.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

@@ -7,7 +7,7 @@ import { type HttpRequest, type Letter, MailRefused, type Outbox } from '../../.
 import { parseInventory } from '../../../config/load.ts';
 import type { Notice } from '../../../contracts/notifications/contract.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
-import { PagerDutyService } from '../../worlds/pagerduty.ts';
+import { PagerDutyService } from '../../worlds/integrations/pagerduty.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rekindle-channels-'));
 const chat = join(folder, 'chat');

@@ -2,7 +2,7 @@ import { Webhook } from 'standardwebhooks';
 import { afterEach, beforeEach, expect, inject, it, vi } from 'vitest';
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
 import { approveUpdate, decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
-import { PagerDutyService } from '../../worlds/pagerduty.ts';
+import { PagerDutyService } from '../../worlds/integrations/pagerduty.ts';
 import { Mailbox, Receiver } from '../../worlds/receivers.ts';
 import { fail, type LadderHandle, progressUntil, withLadder } from '../engine/ladder-run.ts';
 import { NotifiedLadder } from './notified-ladder.ts';

@@ -14,7 +14,7 @@ import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts'
 import { incidentOf } from '../../../workflows/watch/findings.ts';
 import { LookedAt } from '../../unit/readiness/looked-at.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
-import { PagerDutyService } from '../../worlds/pagerduty.ts';
+import { PagerDutyService } from '../../worlds/integrations/pagerduty.ts';
 import { Receiver } from '../../worlds/receivers.ts';
 import { NotifiedLadder } from './notified-ladder.ts';
 

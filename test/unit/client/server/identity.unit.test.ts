@@ -4,7 +4,7 @@ import { type Caller, rolesOf } from '../../../../client/server/caller.ts';
 import { demand } from '../../../../client/server/demand.ts';
 import { callerIn, Identity } from '../../../../client/server/identity.ts';
 import { type IdentityProvider, readServerEnvironment } from '../../../../config/server-environment.ts';
-import { EntraTenant } from '../../../worlds/entra.ts';
+import { EntraTenant } from '../../../worlds/integrations/entra.ts';
 
 const tenant = await EntraTenant.start();
 afterAll(() => tenant.stop());

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { ensurePart } from '../../sandbox/parts/ensure-part.ts';
+import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 
 export interface Watch {
   readonly folder: string;
@@ -17,7 +17,7 @@ export interface Watch {
   readonly webhook: { readonly url: string; readonly http_config: object };
 }
 
-const rules = new URL('../../deploy/monitoring/rules.yaml', import.meta.url);
+const rules = new URL('../../../deploy/monitoring/rules.yaml', import.meta.url);
 
 /** A real Prometheus with the rules of `deploy/monitoring`, which fire at once here, and a real Alertmanager that repeats them every few seconds. */
 export async function watchWithPrometheus({ folder, ports, jobs, webhook }: Watch): Promise<() => Promise<void>> {
