@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { maxHoldMs } from '../../../activities/hosts/restore-hold.ts';
+import { parseInventory } from '../../../config/load.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
@@ -59,9 +60,12 @@ afterAll(() => {
 });
 
 describe('the chart', () => {
-  it('names no credentials file for an inventory with `eks: {name}`', () => {
-    const { code, printed } = render({ ...least, server: { enabled: true } });
-    expect([code, printed]).toEqual([0, expect.stringContaining('name: acme-prod')]);
+  it('mounts an inventory with `eks: {name}` that loads, and names no credentials file', () => {
+    const { printed } = render({ ...least, server: { enabled: true } });
+    const { data } = parseAllDocuments(printed)
+      .map((one) => one.toJS())
+      .find((one) => one?.kind === 'ConfigMap');
+    expect(parseInventory(data['rekindle.yaml'], 'rekindle.yaml').clusters.prod).toMatchObject({ eks: prod.eks });
     expect(printed).not.toMatch(/KUBECONFIG|\/etc\/rekindle\/credentials/);
   });
 
