@@ -6,8 +6,8 @@ import type { InventoryFile } from '../../../config/schema.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import type { OwnNamespace } from '../../matrix/temporal-namespace.ts';
+import { watchWithPrometheus } from '../integrations/prometheus.ts';
 import { withInventory } from '../own-inventory.ts';
-import { watchWithPrometheus } from '../prometheus.ts';
 import { startServerProcess } from '../server-process.ts';
 
 const exampleInventory = new URL('../../../config/rekindle.example.yaml', import.meta.url);
