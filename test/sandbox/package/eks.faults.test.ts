@@ -1,6 +1,6 @@
 /** The installed package on an EKS-shaped cluster, with AWS credentials alone: no kubeconfig, and no `aws` on PATH. */
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm, symlink } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -62,7 +62,10 @@ async function rekindle(args: readonly string[], variables: Record<string, strin
 }
 
 async function recover(scenario: string, input: object) {
-  const options = ['--cluster', 'shop-prod', '--input', JSON.stringify(input), '--approval', 'automatic', '-o', 'json'];
+  // `init` requires an approval, and no option overrides that.
+  const inventory = join(folder, 'rekindle.yaml');
+  await writeFile(inventory, (await readFile(inventory, 'utf8')).replace('default: required', 'default: automatic'));
+  const options = ['--cluster', 'shop-prod', '--input', JSON.stringify(input), '-o', 'json'];
   const printed = await rekindle(['run', scenario, ...options]);
   expect(printed).toMatch(/^\{/);
   const { result, report } = JSON.parse(printed);
@@ -140,7 +143,7 @@ it('init recognises an EKS context, and keeps its kubeconfig only if the caller 
 });
 
 it('volume-rebind recovers a database and tags its volume with the EKS name', async () => {
-  const world = await databaseWorld(access, 'rebind');
+  const world = await databaseWorld(access, `rebind-${process.pid}`);
   await lose(sandbox, world);
   const { recoveryId } = await recover('volume-rebind', { namespace: world.namespace, pvc: world.claim });
   expect(await recoveredProblems(access, world, recoveryId)).toEqual([]);
@@ -156,7 +159,7 @@ it('node-replacement replaces a node of a managed node group', async () => {
 });
 
 it('cluster-recovery recovers a node and a volume, across several role sessions', async () => {
-  const world = await databaseWorld(access, 'layers');
+  const world = await databaseWorld(access, `layers-${process.pid}`);
   await lose(sandbox, world);
   const dead = await killNode('prod-workers-b');
   await access.front.setTiming({ roleSession: 30_000 });
