@@ -18,7 +18,7 @@ export async function findSnapshots(ec2: Ec2Region, ids: readonly string[], sign
   return new Map(found.flat().map((snapshot) => [snapshot.snapshotId, snapshot]));
 }
 
-/** The source account may be what was lost, so a permanent failure there is a finding. */
+/** The source account may be lost, so a permanent failure there is a finding. */
 function asFinding(error: unknown): RekindleError {
   if (error instanceof RekindleError && !error.retryable) return error;
   throw error;

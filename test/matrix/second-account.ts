@@ -9,6 +9,8 @@ import { readSharing } from '../worlds/restores/shared-snapshots.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
+/** Makes the recovery create the volume itself, so that it can be cancelled between the sharing and Velero. */
+const zoneMapping = { 'us-east-1a': 'us-east-1b', 'us-east-1b': 'us-east-1c', 'us-east-1c': 'us-east-1a' };
 
 function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
   return {
@@ -19,17 +21,26 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
       const [workload] = await deployLightWorkloads(access, namespace, 1);
       await takeBackup(ports[0], namespace, [namespace]);
       return {
-        input: { ...clusters, backup: namespace, namespaces: [namespace], approval: 'automatic' },
+        input: {
+          ...clusters,
+          backup: namespace,
+          namespaces: [namespace],
+          approval: 'automatic',
+          ...(end === 'cancelled' && { zoneMapping }),
+        },
         async problems(result) {
           const [snapshot] = await readSharing(sandbox, access, namespace);
           if (snapshot === undefined) return ['the backup has no snapshot'];
           const { cloud } = await openCluster(sandbox.context, 'dr');
-          const volumes = await cloud.volumes({ 'snapshot-id': snapshot.snapshotId });
+          const volumes = await cloud.volumes({
+            'snapshot-id': snapshot.snapshotId,
+            status: ['creating', 'available', 'in-use'],
+          });
           const marks = volumes.map(({ VolumeId = '' }) => readMark(sandbox.context, VolumeId));
           const expected = end === 'cancelled' ? [] : [workload?.mark];
           return [
             ...(result.status === end ? [] : [`the run ended ${JSON.stringify(result)} instead of ${end}`]),
-            ...(marks.join() === expected.join()
+            ...(JSON.stringify(marks) === JSON.stringify(expected)
               ? []
               : [`the second account has volumes with ${JSON.stringify(marks)}`]),
             ...snapshot.accounts.map((account) => `the snapshot is still shared with ${account}`),
@@ -47,7 +58,7 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
 const situations = {
   // No database runs on the PVC, so its data cannot be verified.
   'second-account': restoring('partial'),
-  'second-account-cancelled': restoring('cancelled', 'shareSnapshots'),
+  'second-account-cancelled': restoring('cancelled', 'swapPersistentVolume'),
 };
 
 export const matrix: ScenarioMatrix<keyof typeof situations> = {
