@@ -65,12 +65,12 @@ export async function runLane(
   while (current !== undefined && worker !== undefined && world !== undefined) {
     const following = plan(lane, next());
     const finishing = current;
-    const followingWorld = following === undefined ? undefined : prepare(lane, following);
+    // A world may be prepared by a workflow, which needs a worker with the permissions of its own scenario.
+    const sameScenario = following?.planned.matrix.slug === finishing.planned.matrix.slug;
+    const followingWorld = following !== undefined && sameScenario ? prepare(lane, following) : undefined;
     // Armed for the same workflow, as the lease is that of all cases, the successor would die of the order for the case after this one.
     // And each scenario has its own rights: a run must be planned and finished with the same.
-    const clashes =
-      following !== undefined &&
-      (struck(following) === struck(finishing) || following.planned.matrix.slug !== finishing.planned.matrix.slug);
+    const clashes = following !== undefined && (struck(following) === struck(finishing) || !sameScenario);
     const startNext = () => start(lane, clashes ? undefined : following, finishing);
     const { outcome, successor, removal } = await runCase(lane, current, world, worker, startNext);
     done(outcome);
@@ -81,7 +81,7 @@ export async function runLane(
       await successor.kill();
       worker = await start(lane, following);
     }
-    world = followingWorld;
+    world = followingWorld ?? (following && prepare(lane, following));
   }
   // What a world needs to be put right may be a recovery, which the last worker runs.
   for (const leftover of await Promise.all(removals)) if (leftover !== null) done(leftover);
