@@ -18,6 +18,7 @@ const placeholders: readonly (readonly [RegExp, string])[] = [
   [/\bREGION\b/g, variable('AWS::Region')],
   [/\bACCOUNT\b/g, variable('AWS::AccountId')],
   [/\bCLUSTER\b/g, variable('Cluster')],
+  [/\bPEER_ID\b/g, variable('PeerAccountId')],
   [/\bEKS_NAME\b/g, variable('EksName')],
   [/\bARTEFACT_BUCKET\b/g, variable('ArtefactBucketName')],
   [/\bETCD_BUCKET\b/g, variable('EtcdName')],
@@ -266,6 +267,10 @@ function clusterTemplate(readPolicy: PolicyReader) {
         'arn:aws[-a-z]*:iam::\\d{12}:role/[\\w+=,.@/-]+',
       ),
       ExternalId: optional('External ID that TrustedRoleArn must send (externalId).', '[\\w+=,.@:/-]{2,1224}'),
+      PeerAccountId: optional(
+        'Other account that this cluster is restored into or from: allows sharing snapshots.',
+        '\\d{12}',
+      ),
       ...serviceAccountParameters,
       ...forOptional(([parameter, , purpose]) => [parameter, flag(purpose, false)]),
     },
@@ -276,6 +281,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
       HasVeleroPrefix: isSet('VeleroPrefix'),
       HasTrustedRole: isSet('TrustedRoleArn'),
       HasExternalId: isSet('ExternalId'),
+      HasPeerAccount: isSet('PeerAccountId'),
       ...bucketConditions,
       ...forOptional(([parameter]) => [`With${parameter}`, isTrue(parameter)]),
     },
@@ -290,6 +296,11 @@ function clusterTemplate(readPolicy: PolicyReader) {
         `${parameter}Policy`,
         managedPolicy(purpose, readPolicy(file), `With${parameter}`),
       ]),
+      SnapshotSharePolicy: managedPolicy(
+        'Share snapshots with one account',
+        readPolicy('snapshot-share'),
+        'HasPeerAccount',
+      ),
       // IAM replaces a managed policy whose description changes, which would detach these two.
       HostAgentPolicy: managedPolicy(
         'For the role of control-plane instances that run an agent',
@@ -308,6 +319,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
             ref('OrchestratorPolicy'),
             ref('OrchestratorBucketsPolicy'),
             ...optionalPolicies.map(([parameter]) => when(`With${parameter}`, ref(`${parameter}Policy`))),
+            when('HasPeerAccount', ref('SnapshotSharePolicy')),
           ],
         },
       },

@@ -125,6 +125,12 @@ describe('the CloudFormation templates', () => {
     ]);
   });
 
+  it('share snapshots with the named account only', () => {
+    const { WorkerRole, SnapshotSharePolicy } = deploy('stack.json', { ...eks, PeerAccountId: '444455556666' });
+    expect(WorkerRole.ManagedPolicyArns).toContain('SnapshotSharePolicy');
+    expect(SnapshotSharePolicy.PolicyDocument).toContain('"ec2:Add/userId":"444455556666"');
+  });
+
   it('leave the buckets to another stack on request', () => {
     const created = deploy('stack.json', { ...eks, EtcdBucketName: 'acme-etcd', CreateBuckets: 'false' });
     expect(Object.keys(created).filter((id) => /^(Key|\w+Bucket|\w+BucketPolicy)$/.test(id))).toEqual([]);
