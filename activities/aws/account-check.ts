@@ -10,11 +10,14 @@ import { instanceIdOf, type Node, readyCondition } from '../nodes/node-objects.t
 import { untilAborted } from '../shared-reads.ts';
 import { getAwsCluster } from './cluster-scope.ts';
 
-interface Systems {
-  readonly inventory: Pick<Inventory, 'clusters'>;
+export interface AccountSystems {
   readonly clusters: KubernetesClusters;
   readonly ec2: Ec2Regions;
   readonly machines: AutoScalingRegions;
+}
+
+interface Systems extends AccountSystems {
+  readonly inventory: Pick<Inventory, 'clusters'>;
 }
 
 type Outcome = 'verified' | 'inconclusive';
@@ -85,7 +88,8 @@ function override<Client extends object>(client: Client, methods: NoInfer<Partia
   });
 }
 
-async function checkAccount(systems: Systems, name: string, cluster: Cluster): Promise<Outcome> {
+/** @throws RekindleError `aws-account-mismatch` */
+export async function checkAccount(systems: AccountSystems, name: string, cluster: Cluster): Promise<Outcome> {
   const { region } = cluster;
   const mismatch = async (evidence: string) => {
     const account = await systems.ec2.region(region).callerAccountId();

@@ -285,16 +285,26 @@ class AwsS3Region implements S3Region {
     });
   }
 
-  encryptsWithKms(bucket: string, signal?: AbortSignal): Promise<boolean> {
+  async encryptsWithKms(bucket: string, signal?: AbortSignal): Promise<boolean> {
+    return (await this.#kmsEncryption(bucket, signal)) !== null;
+  }
+
+  async findKmsKey(bucket: string, signal?: AbortSignal): Promise<string | null> {
+    return (await this.#kmsEncryption(bucket, signal))?.key ?? null;
+  }
+
+  /** Null if the bucket's default encryption is not KMS. */
+  #kmsEncryption(bucket: string, signal?: AbortSignal): Promise<{ readonly key: string | null } | null> {
     return this.#call('S3 GetBucketEncryption', { bucket, key: '' }, false, async (client) => {
       try {
         const command = new GetBucketEncryptionCommand({ Bucket: bucket });
         const answer = await client.send(command, during(signal));
         const [rule] = answer.ServerSideEncryptionConfiguration?.Rules ?? [];
-        return rule?.ApplyServerSideEncryptionByDefault?.SSEAlgorithm?.startsWith('aws:kms') === true;
+        const { SSEAlgorithm, KMSMasterKeyID } = rule?.ApplyServerSideEncryptionByDefault ?? {};
+        return SSEAlgorithm?.startsWith('aws:kms') ? { key: KMSMasterKeyID || null } : null;
       } catch (error) {
         if (awsErrorName(error) !== 'ServerSideEncryptionConfigurationNotFoundError') throw error;
-        return false;
+        return null;
       }
     });
   }

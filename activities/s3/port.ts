@@ -69,6 +69,8 @@ export interface S3Region {
   protection(bucket: string, signal?: AbortSignal): Promise<BucketProtection>;
   /** Whether S3 encrypts what is stored there with a KMS key, so that reading the bucket alone gives nothing away. */
   encryptsWithKms(bucket: string, signal?: AbortSignal): Promise<boolean>;
+  /** The bucket's default KMS key. Null without KMS encryption, or with the AWS managed key. */
+  findKmsKey(bucket: string, signal?: AbortSignal): Promise<string | null>;
 }
 
 export interface S3Regions {

@@ -107,6 +107,11 @@ export class FakeS3Region implements S3Region {
     return true;
   }
 
+  async findKmsKey(bucket: string): Promise<string | null> {
+    this.#demand(bucket);
+    return null;
+  }
+
   #demand(bucket: string): void {
     if (this.#buckets.size > 0 && !this.#buckets.has(bucket))
       throw new RekindleError('bucket-missing', `NoSuchBucket: ${bucket}`);

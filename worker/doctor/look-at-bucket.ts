@@ -1,4 +1,6 @@
 import type { S3Region } from '../../activities/s3/port.ts';
+import type { BackupStore } from '../../activities/velero/contract.ts';
+import { describeStore, folderOf } from '../../activities/velero/stored-backups.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 export interface UsedBucket {
@@ -41,6 +43,34 @@ export function lookAtBucket(
       ];
     }
     return [ok(check, found)];
+  });
+}
+
+/** Restores into another cluster, and restores while Velero is down, read the bucket directly. */
+export function checkVeleroBucket(cluster: string, s3: S3Region, store: BackupStore): Promise<readonly Finding[]> {
+  const check = `cluster ${cluster}: bucket velero`;
+  const fields = `clusters.${cluster}.buckets.velero and veleroPrefix`;
+  const fix = `Check ${fields}, VELERO_BUCKET and VELERO_PREFIX in deploy/iam/orchestrator-buckets.json, and the bucket's KMS key.`;
+  return look(check, fix, async (signal) => {
+    const folder = folderOf(store, 'backups');
+    const records = (await s3.list(store.bucket, folder, signal)).filter(({ key }) =>
+      key.endsWith('/velero-backup.json'),
+    );
+    const newest = records.toSorted((one, other) => one.storedAt.localeCompare(other.storedAt)).at(-1);
+    if (newest === undefined) {
+      return [warn(check, `${describeStore(store)} holds no backup`, `Take a backup, or correct ${fields}.`)];
+    }
+    await s3.getText(store.bucket, newest.key, signal);
+    const region = await s3.findRegion(store.bucket, folder, signal);
+    const found = `${describeStore(store)} in ${region} holds ${records.length} backups, and the newest can be read`;
+    if (region === store.region) return [ok(check, found)];
+    return [
+      warn(
+        check,
+        `${found}; the inventory expects ${store.region}`,
+        `Set clusters.${cluster}.buckets.veleroRegion: ${region}`,
+      ),
+    ];
   });
 }
 

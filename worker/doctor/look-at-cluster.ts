@@ -1,16 +1,22 @@
 import type { AutoScalingRegions } from '../../activities/autoscaling/port.ts';
 import type { Ec2Regions } from '../../activities/ec2/port.ts';
+import { connectEks } from '../../activities/eks/client.ts';
+import { connectKms } from '../../activities/kms/client.ts';
+import { getPrincipalArn } from '../../activities/kubernetes/auth/eks-login.ts';
 import type { ClusterLogins } from '../../activities/kubernetes/client.ts';
 import { kinds } from '../../activities/kubernetes/kinds.ts';
 import type { KubernetesClusters } from '../../activities/kubernetes/port.ts';
 import { missingRights } from '../../activities/kubernetes/rights.ts';
 import type { QuotaRegions } from '../../activities/quotas/port.ts';
 import type { S3Region, S3Regions } from '../../activities/s3/port.ts';
-import { describeLogin, findNativeLogin } from '../../config/aws-access.ts';
+import { describeLogin, findNativeLogin, getAwsAccess, getAwsClusterName } from '../../config/aws-access.ts';
 import type { Cluster } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { backupStoresOf } from '../backup-stores-of.ts';
+import { checkAwsAccount, checkEksCluster } from './check-aws-access.ts';
+import { checkKmsKeys, listBucketKeys, listVolumeKeys } from './check-kms-keys.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
-import { lookAtBucket, type UsedBucket } from './look-at-bucket.ts';
+import { checkVeleroBucket, lookAtBucket, type UsedBucket } from './look-at-bucket.ts';
 import { lookAtGroups, lookAtQuota } from './look-at-nodes.ts';
 import { lookAtVelero } from './look-at-velero.ts';
 import { type NeededRights, neededRights } from './permissions.ts';
@@ -30,7 +36,13 @@ export async function lookAtCluster(name: string, cluster: Cluster, systems: Sys
     findNativeLogin(cluster) === null
       ? 'Check the kubeconfig, the context and the network; `kubectl --context` must work from this machine.'
       : 'Check that this machine can reach the EKS endpoint: its public access CIDRs, or the route and security group of a private endpoint.';
-  const credentials = 'Give the worker AWS credentials (environment, profile or role) for the account of the cluster.';
+  const access = getAwsAccess(cluster);
+  const eksName = cluster.kind === 'eks' ? cluster.eks?.name : undefined;
+  const eks = eksName === undefined ? null : connectEks(access, eksName);
+  const awsName = getAwsClusterName(name, cluster);
+  const getKeyState = connectKms(access);
+  const s3 = systems.s3.region(region);
+  const veleroStore = backupStoresOf({ clusters: { [name]: cluster } })(name);
   const api = async (): Promise<readonly Finding[]> => {
     // An exec plugin has its own time limit, and its failure comes with its own fix.
     try {
@@ -51,7 +63,7 @@ export async function lookAtCluster(name: string, cluster: Cluster, systems: Sys
       cluster.velero?.namespace ?? 'velero',
       Date.now(),
     );
-    const asked = [...neededRights(cluster.velero?.namespace).map(permissions), snapshotKinds(), velero];
+    const asked = [...neededRights(cluster.velero?.namespace).map(permissions), snapshotKinds(), velero, volumeKeys()];
     return [...reached, ...(await Promise.all(asked)).flat()];
   };
   // What this worker is not meant to do it need not be allowed.
@@ -71,22 +83,39 @@ export async function lookAtCluster(name: string, cluster: Cluster, systems: Sys
       if (served) return [ok(check, 'the snapshot kinds are served')];
       return [warn(check, 'the snapshot kinds are not served', 'Install the snapshot CRDs if volumes are not on EBS.')];
     });
+  const volumeKeys = () =>
+    checkKmsKeys(
+      `cluster ${name}: KMS keys of volumes`,
+      (signal) => listVolumeKeys(systems.clusters.cluster(name), systems.ec2.region(region), signal),
+      getKeyState,
+    );
   const looks = [
     api(),
-    look(`cluster ${name}: AWS account`, credentials, async (signal) => {
-      const account = await systems.ec2.region(region).callerAccountId(signal);
-      return [ok(`cluster ${name}: AWS account`, `${account} in ${region}`)];
-    }),
-    lookAtGroups(name, cluster.autoScalingGroups ?? [], systems.machines.region(region)),
+    checkAwsAccount(name, cluster, systems, eks),
+    ...(eks === null
+      ? []
+      : [
+          checkEksCluster(name, {
+            api: eks,
+            name: awsName,
+            region,
+            getPrincipalArn: () => getPrincipalArn(access, awsName),
+          }),
+        ]),
+    lookAtGroups(name, { awsName, inventoryGroups: cluster.autoScalingGroups, eks }, systems.machines.region(region)),
     lookAtQuota(name, systems.quotas.region(region)),
-    ...usedBuckets(name, buckets, systems.s3.region(region)).map((used) =>
-      lookAtBucket(name, systems.s3.region(region), used),
+    ...usedBuckets(name, buckets, s3).map((used) => lookAtBucket(name, s3, used)),
+    ...(veleroStore === null ? [] : [checkVeleroBucket(name, systems.s3.region(veleroStore.region), veleroStore)]),
+    checkKmsKeys(
+      `cluster ${name}: KMS keys of buckets`,
+      (signal) => listBucketKeys(name, cluster, s3, signal),
+      getKeyState,
     ),
   ];
   return (await Promise.all(looks)).flat();
 }
 
-/** Those that Rekindle itself reads and writes; Velero's is Velero's. */
+/** The buckets that Rekindle writes to. */
 function usedBuckets(
   name: string,
   { artefacts, etcd, etcdEncryption }: Cluster['buckets'],

@@ -1,28 +1,50 @@
 import type { AutoScalingRegion } from '../../activities/autoscaling/port.ts';
+import type { EksApi } from '../../activities/eks/port.ts';
 import { type QuotaRegion, standardVcpus } from '../../activities/quotas/port.ts';
+import { quote } from '../../contracts/shell-quote.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
+export interface ClusterGroups {
+  /** The name in the tag `kubernetes.io/cluster/<name>`. */
+  readonly awsName: string;
+  readonly inventoryGroups: readonly string[];
+  /** Null for a cluster without `eks.name`. */
+  readonly eks: Pick<EksApi, 'listNodeGroups'> | null;
+}
+
 /**
- * Whether the groups of the inventory are there, and whether everything can be read that decides on dead nodes. What changes a group
- * cannot be asked for without being done: Auto Scaling knows no dry run.
+ * Checks that the groups exist, can be read, and have the tag that the IAM policy requires. Auto Scaling has no dry run, so the
+ * permission to change a group cannot be tested.
  */
 export function lookAtGroups(
   cluster: string,
-  names: readonly string[],
+  { awsName, inventoryGroups, eks }: ClusterGroups,
   region: AutoScalingRegion,
 ): Promise<readonly Finding[]> {
   const check = `cluster ${cluster}: Auto Scaling groups`;
-  const mend = 'Grant ReadMachinesAndGroups of deploy/iam/orchestrator.json to the role of the worker.';
+  const mend = 'Attach deploy/iam/orchestrator.json to the role of the cluster.';
   return look(check, mend, async (signal) => {
+    const managed = (await eks?.listNodeGroups())?.flatMap(({ autoScalingGroups }) => autoScalingGroups) ?? [];
+    const names = [...new Set([...inventoryGroups, ...managed])];
     if (names.length === 0) {
-      return [
-        warn(check, 'none are named', `Name them in clusters.${cluster}.autoScalingGroups to have nodes replaced.`),
-      ];
+      if (eks !== null) return [ok(check, 'none are named, and the cluster has no managed node group')];
+      const fix = `If nodes belong to groups, name them in clusters.${cluster}.autoScalingGroups to have them replaced.`;
+      return [warn(check, 'none are named', fix)];
     }
     const groups = await region.groups(names, signal);
     const unknown = names.filter((name) => !groups.some((group) => group.name === name));
     if (unknown.length > 0) {
       return [fail(check, `unknown here: ${unknown.join(', ')}`, `Correct clusters.${cluster}.autoScalingGroups.`)];
+    }
+    const tag = `kubernetes.io/cluster/${awsName}`;
+    const untagged = groups.filter(({ tags }) => tags[tag] !== 'owned').map(({ name }) => name);
+    if (untagged.length > 0) {
+      const tags = untagged.map((name) =>
+        quote(`ResourceId=${name},ResourceType=auto-scaling-group,Key=${tag},Value=owned,PropagateAtLaunch=true`),
+      );
+      const found = `${untagged.join(', ')}: no tag ${tag}=owned, so deploy/iam denies every change`;
+      const fix = `If AWS knows the cluster by another name, set clusters.${cluster}.eks.name. Otherwise: aws autoscaling create-or-update-tags --region ${region.region} --tags ${tags.join(' ')}`;
+      return [fail(check, found, fix)];
     }
     const members = groups.flatMap((group) => group.members.map(({ instanceId }) => instanceId));
     await Promise.all([

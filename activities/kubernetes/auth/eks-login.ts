@@ -81,6 +81,13 @@ async function explainRejection(
   });
 }
 
+/** The IAM user or role that logs in. Without `role`, the ARN lacks the role's path. */
+export async function getPrincipalArn(access: AwsAccess, clusterName: string): Promise<string> {
+  if (access.role !== null) return access.role.roleArn;
+  const { getCallerArn } = await signEksToken({ clusterName, ...access, credentials: credentialsFor(access) });
+  return toPrincipalArn(await getCallerArn());
+}
+
 /** An access entry names the role, not its session. */
 function toPrincipalArn(callerArn: string): string {
   return callerArn.replace(/:sts::(\d+):assumed-role\/([^/]+)\/.*$/, ':iam::$1:role/$2');

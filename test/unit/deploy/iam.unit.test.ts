@@ -13,7 +13,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** The two workers, and the systems whose calls each of them makes. */
 const systemsOf = {
-  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'aws'],
+  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'aws'],
   'host-agent': ['s3'],
 } as const;
 type Role = keyof typeof systemsOf;
@@ -46,7 +46,6 @@ const behindTheCall: readonly string[] = [
   'ec2:CreateTags',
   'kms:CreateGrant',
   'kms:Decrypt',
-  'kms:DescribeKey',
   'kms:GenerateDataKey',
   'kms:GenerateDataKeyWithoutPlaintext',
   'kms:ReEncryptFrom',
@@ -118,7 +117,7 @@ describe.each(roles)('the IAM policy of the %s', (role) => {
       const ofOneKind = list(Resource).filter((arn) => arn.endsWith('/*') && !/CLUSTER|EKS_NAME|_BUCKET/.test(arn));
       const changing = list(Action).filter((action) => !action.includes(':Describe'));
       expect(everything.length > 0 ? changing : []).toEqual([]);
-      expect(Condition === undefined ? ofOneKind : []).toEqual([]);
+      expect(Condition === undefined && changing.length > 0 ? ofOneKind : []).toEqual([]);
     },
   );
 

@@ -6,8 +6,8 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { lookAtGroups, lookAtQuota } from '../../../worker/doctor/look-at-nodes.ts';
 import { neededRights } from '../../../worker/doctor/permissions.ts';
 
-const group = (suspended: readonly string[] = []) =>
-  ({ name: 'workers', members: [{ instanceId: 'i-1' }], suspended }) as unknown as Group;
+const group = (suspended: readonly string[] = [], tags = { 'kubernetes.io/cluster/Shop_Prod': 'owned' }) =>
+  ({ name: 'workers', members: [{ instanceId: 'i-1' }], suspended, tags }) as unknown as Group;
 
 function region(more: Partial<AutoScalingRegion> = {}): AutoScalingRegion {
   return {
@@ -30,14 +30,30 @@ describe('the doctor on Auto Scaling groups', () => {
     ['none is named', [], region(), 'warn', /none are named/],
     ['one is unknown', ['workers', 'gone'], region(), 'fail', /unknown here: gone/],
     ['launches are suspended', ['workers'], region({ groups: async () => [group(['Launch'])] }), 'warn', /\(Launch\)/],
+    [
+      'the tag has the inventory name',
+      ['workers'],
+      region({ groups: async () => [group([], { 'kubernetes.io/cluster/prod': 'owned' })] }),
+      'fail',
+      /workers: no tag kubernetes.io\/cluster\/Shop_Prod=owned/,
+    ],
     ['groups may not be read', ['workers'], region({ groups: denied('Describe') }), 'fail', /AccessDenied/],
     ['hooks may not be read', ['workers'], region({ launchHooks: denied('Hooks') }), 'fail', /Hooks: AccessDenied/],
     ['machines may not be read', ['workers'], region({ machines: denied('Status') }), 'fail', /Status: AccessDenied/],
   ] as const)('says so when %s', async (_what, names, asked, state, found) => {
-    const findings = await lookAtGroups('prod', names, asked);
+    const findings = await lookAtGroups('prod', { awsName: 'Shop_Prod', inventoryGroups: names, eks: null }, asked);
     expect(findings).toMatchObject([{ check: 'cluster prod: Auto Scaling groups', state }]);
     expect(findings[0]?.found).toMatch(found);
     expect(findings[0]?.mend === '').toBe(state === 'ok');
+  });
+
+  it.each([
+    [['workers'], /1 with 1 instances/],
+    [[], /no managed node group/],
+  ])('includes the managed node groups %j', async (autoScalingGroups, found) => {
+    const eks = { listNodeGroups: async () => autoScalingGroups.map((name) => ({ autoScalingGroups: [name] })) };
+    const findings = await lookAtGroups('prod', { awsName: 'Shop_Prod', inventoryGroups: [], eks }, region());
+    expect(findings).toMatchObject([{ state: 'ok', found: expect.stringMatching(found) }]);
   });
 });
 
