@@ -54,7 +54,7 @@ if (!installed()) {
 }
 
 const checks = [
-  ['tsc', ['--noEmit']],
+  ['tsc', ['--project', 'tsconfig.source.json']],
   ['biome', ['ci', '.']],
   // `test/fuzz/` would add ten seconds, and is left to `npm test`.
   ['vitest', ['run', '--project', 'unit', 'test/unit/']],
