@@ -45,7 +45,13 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   const modifiers = [...input.modifiers, ...rules, ...mergeRules(moved)];
   const { survey, claims } = await planSaved(
     deps,
-    { ...input, modifiers, holdBack: outward, zones: input.neutralising.zones },
+    {
+      ...input,
+      modifiers,
+      holdBack: outward,
+      zones: input.neutralising.zones,
+      isOtherAccount: input.listSnapshots ?? false,
+    },
     opened,
     null,
     { modifiers: input.modifiers, storageClasses: input.neutralising.storageClasses },

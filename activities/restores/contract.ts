@@ -199,6 +199,8 @@ export interface SurveyInput extends VeleroPlace, RecoveryIdentity, RestoreSelec
   readonly veleroVersion?: string;
   /** Whether this recovery makes volumes from their snapshots by itself; default no. */
   readonly ownVolumes?: boolean;
+  /** The snapshots of the backup may belong to another AWS account, which does not share their tags. */
+  readonly isOtherAccount?: boolean;
   /** Whether the answer names the file-system backups. */
   readonly listFiles?: boolean;
   /** `server`: each creation is tried as a dry run. */

@@ -55,6 +55,7 @@ export const selection = {
   listFiles: z.exactOptional(z.boolean()),
   veleroVersion: z.exactOptional(text),
   holdBack: z.exactOptional(z.boolean()),
+  isOtherAccount: z.exactOptional(z.boolean()),
 } as const;
 
 /** Which backup is looked for. */

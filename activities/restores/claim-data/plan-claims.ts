@@ -260,6 +260,9 @@ async function planVolumeSettings(
     const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
     const defects = [
       ...listPluginShortfalls(one.saved, snapshot, attributes),
+      ...(input.isOtherAccount && Object.keys(inherited).length === 0
+        ? ["none of the tags that the EBS driver's IAM policy requires"]
+        : []),
       ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
     ];
     const settings = { ...(attributes && { attributes }), ...(awsClusterName && { awsClusterName }) };

@@ -309,6 +309,13 @@ describe('a volume from a snapshot', () => {
     expect(warnings.join()).toContain('the backup does not record the IOPS of the io2a volume');
   });
 
+  it('is not left to Velero if the snapshot is of another account, which hides its tags', async () => {
+    ec2.known.clear();
+    saveTuned({});
+    const { newVolumes, warnings } = await plan({ isOtherAccount: true });
+    expect([newVolumes?.length, warnings]).toEqual([1, [expect.stringContaining('none of the tags')]]);
+  });
+
   it("gets the target's EKS name in every cluster tag, and keeps its other tags", async () => {
     const tags = { 'ebs.csi.aws.com/cluster-name': 'old', 'kubernetes.io/cluster/old': 'owned', team: 'shop' };
     snapshotId = ec2.addSnapshot({ volumeId: savedId, tags }).snapshotId;
