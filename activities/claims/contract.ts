@@ -1,8 +1,7 @@
 import type { AttributesClasses } from '../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Code } from '../../errors/codes.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
-import type { KubernetesObject } from '../kubernetes/port.ts';
+import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../kubernetes/objects.ts';
 import type { ImportSnapshotInput } from '../snapshots/contract.ts';
 import type {
   Consumer,

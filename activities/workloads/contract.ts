@@ -1,6 +1,6 @@
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { DetectedDatabase } from '../databases/contract.ts';
-import type { KubernetesObject } from '../kubernetes/port.ts';
+import type { KubernetesObject } from '../kubernetes/objects.ts';
 
 export const reconcilerKinds = [
   'HorizontalPodAutoscaler',
