@@ -39,10 +39,10 @@ it('names a missing access entry, untagged groups and a disabled key, and reads 
     sandboxS3(endpoint),
     new KMSClient({ endpoint, region: homeRegion, credentials: sandboxCredentials }),
   ];
-  const KeyId = (await kms.send(new CreateKeyCommand({}))).KeyMetadata.Arn;
+  const { KeyId, Arn } = (await kms.send(new CreateKeyCommand({}))).KeyMetadata;
   await s3.send(new CreateBucketCommand({ Bucket: name }));
   await s3.send(new PutObjectCommand({ Bucket: name, Key: 'eks/backups/daily/velero-backup.json', Body: '{}' }));
-  const Rules = [{ ApplyServerSideEncryptionByDefault: { SSEAlgorithm: 'aws:kms', KMSMasterKeyID: KeyId } }];
+  const Rules = [{ ApplyServerSideEncryptionByDefault: { SSEAlgorithm: 'aws:kms', KMSMasterKeyID: Arn } }];
   await s3.send(new PutBucketEncryptionCommand({ Bucket: name, ServerSideEncryptionConfiguration: { Rules } }));
   await kms.send(new DisableKeyCommand({ KeyId }));
   s3.destroy();
@@ -60,7 +60,7 @@ it('names a missing access entry, untagged groups and a disabled key, and reads 
     'cluster prod: EKS': `ok: ${name} is ACTIVE`,
     'cluster prod: access entry': expect.stringMatching(/^fail: arn:aws:iam::.* has none/),
     'cluster prod: Auto Scaling groups': expect.stringMatching(`^fail: .*no tag kubernetes.io/cluster/${name}=owned`),
-    'cluster prod: KMS keys of buckets': `fail: key ${KeyId} of bucket ${name} is Disabled`,
+    'cluster prod: KMS keys of buckets': `fail: key ${Arn} of bucket ${name} is Disabled`,
     'cluster prod: KMS keys of volumes': expect.stringMatching(/^ok/),
     'cluster prod: bucket velero': expect.stringMatching(/^ok: .*holds 1 backups/),
   });
