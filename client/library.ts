@@ -1,15 +1,15 @@
 import { resolve } from 'node:path';
-import { readEnvironment } from '../config/environment.ts';
+import { readEnvironment } from '../config/environment/environment.ts';
 import { loadSettings } from '../config/settings.ts';
 import type { Slug } from '../contracts/catalogue.ts';
 import type { RecoveryInput } from '../contracts/recovery/input.ts';
 import type { Progress } from '../contracts/recovery/progress.ts';
 import type { Report } from '../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../contracts/recovery/result.ts';
-import type { ScenarioInputs, StartInputs } from './scenario-input.ts';
+import type { ScenarioInputs, StartInputs } from './recoveries/scenario-input.ts';
 
 export type { Plan } from '../contracts/recovery/plan.ts';
-export { ClientError, type ClientErrorCode } from './client-error.ts';
+export { ClientError, type ClientErrorCode } from './recoveries/client-error.ts';
 export type { Progress, RecoveryInput, RecoveryResult, Report, ScenarioInputs, Slug };
 
 export interface ConnectOptions {
@@ -53,9 +53,9 @@ export interface Started {
 export async function connect({ inventory, actor }: ConnectOptions = {}): Promise<Rekindle> {
   // These modules load the scenarios with top-level await. A static import would break `require('rekindle/client')`.
   const { checkedInput, findScenario } = await import('./cli/read-input.ts');
-  const { openSession } = await import('./cli/session.ts');
+  const { openSession } = await import('./session.ts');
   const { follow } = await import('./cli/follow.ts');
-  const { Steering } = await import('./steering.ts');
+  const { Steering } = await import('./recoveries/steering.ts');
   const environment = readEnvironment();
   const settings = loadSettings({
     ...environment,

@@ -1,11 +1,9 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { ConfigError } from './config-error.ts';
-import { baseFolder, expandPath } from './expand-path.ts';
-import { checkFileFormat } from './file-format.ts';
+import { baseFolder, expandPath, TextFileError } from './files/text-file.ts';
+import { checkFileFormat, readYamlFile } from './files/yaml-file.ts';
 import type { Inventory } from './schema.ts';
-import { TextFileError } from './text-file.ts';
-import { readYamlFile } from './yaml-file.ts';
 
 const path = z.string().min(1, 'a path');
 

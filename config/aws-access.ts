@@ -1,4 +1,5 @@
 import type { Cluster } from './schema/cluster.ts';
+import type { Inventory } from './schema.ts';
 
 interface ClusterAccess {
   readonly region: string;
@@ -24,4 +25,17 @@ export function findNativeLogin(cluster: Cluster): string | null {
 export function describeLogin(cluster: Cluster): string {
   const eksName = findNativeLogin(cluster);
   return eksName === null ? `context ${cluster.context}` : `EKS cluster ${eksName}`;
+}
+
+/** AWS accounts by bucket, as far as the inventory names them. */
+export function bucketOwners({ clusters }: Pick<Inventory, 'clusters'>): ReadonlyMap<string, string> {
+  return new Map(
+    Object.values(clusters).flatMap(({ buckets: { account, artefacts, etcd, velero } }) =>
+      account === undefined
+        ? []
+        : [artefacts, etcd, velero].flatMap((bucket): [string, string][] =>
+            bucket === undefined ? [] : [[bucket, account]],
+          ),
+    ),
+  );
 }

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
+import { fittingSentences } from './config-error.ts';
 import { explainIssues, type InputProblem } from './explain-issues.ts';
-import { fittingSentences } from './fitting-sentences.ts';
 
 export type CheckedInput =
   | { readonly ok: true; readonly input: Record<string, unknown> }

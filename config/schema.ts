@@ -4,8 +4,13 @@ import { alertsSchema } from './schema/alerts.ts';
 import { clusterSchema } from './schema/cluster.ts';
 import { path } from './schema/names.ts';
 import { notificationsSchema } from './schema/notifications.ts';
-import { approvalSchema, contactSchema, refuseUnknownChannels } from './schema/people.ts';
-import { refuseProofWithoutKeys, serverSchema } from './schema/server.ts';
+import {
+  approvalSchema,
+  contactSchema,
+  refuseProofWithoutKeys,
+  refuseUnknownChannels,
+  serverSchema,
+} from './schema/people.ts';
 import { codecSchema, refuseQueuesWithoutCluster, temporalSchema } from './schema/temporal.ts';
 
 /**

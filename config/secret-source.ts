@@ -1,4 +1,4 @@
-import { PrivateFileError, readPrivateFile } from './private-file.ts';
+import { PrivateFileError, readPrivateFile } from './files/private-file.ts';
 
 /** Where a secret is: the inventory never holds it, since its parts travel through Temporal's history. */
 export interface SecretSource {

@@ -2,7 +2,7 @@
  * The catalogue of scenarios: one line each, in the order in which people read them. The name is the only one that a scenario has: its
  * folder below `workflows/`, its command, route and schedule, the beginning of its workflow ids, its folders of tests.
  *
- * Everything else is found in the scenario's folder by the names of its files: `workflows/scenarios.ts` loads contracts and schemas for
+ * Everything else is found in the scenario's folder by the names of its files: `workflows/scenarios/index.ts` loads contracts and schemas for
  * the command line, the API, schedules and admission; `worker/workflow-index.ts` lists the workflows for the worker.
  */
 export const catalogue = {

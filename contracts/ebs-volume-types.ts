@@ -1,6 +1,7 @@
 /** EBS volume types, and the type and performance that a PVC requests. Pure. */
+
+import { quoted } from '../lib/shell-quote.ts';
 import { ebsDriver } from './ebs-driver.ts';
-import { quoted } from './shell-quote.ts';
 
 /** What EC2 accepts for a type of volume. */
 interface VolumeTypeLimits {

@@ -17,3 +17,6 @@ export const marks = {
   /** On a Schedule, ConfigMap or Backup: the policy of the inventory. */
   backupPolicy: 'rekindle.io/backup-policy',
 } as const;
+
+/** On every namespace of a drill, with the recovery's id: the policies of the drill know each other's namespaces by it. */
+export const drillLabel = 'rekindle.io/drill';

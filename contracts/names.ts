@@ -2,7 +2,7 @@
  * Names and addresses as their own systems define them: one place for inputs, the inventory, the agent and the activities. Pure: the zod
  * forms are in `name-schemas.ts`. Every rule bounds the length before it looks at a pattern, and every pattern takes linear time.
  */
-import { showsWhole } from './shown-text.ts';
+import { showsWhole } from '../lib/shown-text.ts';
 
 export interface NameRule {
   /** What is allowed, as an error says it. */

@@ -1,3 +1,4 @@
+import { quote } from '../lib/shell-quote.ts';
 /** The runbook of a cluster as it is stored beside the reports. */
 export interface RunbookFiles {
   readonly cluster: string;
@@ -20,4 +21,10 @@ export interface RunbookStanding {
   readonly state: 'current' | 'outdated' | 'altered' | 'missing' | 'unknown';
   /** Where it is, or what is wrong and what to do. */
   readonly detail: string;
+}
+
+/** The command that a result advises. `rekindle run` takes the same arguments, and prints it with its own name. */
+export function formatStartCommand(scenario: string, cluster: string, input?: object): string {
+  const option = input === undefined ? '' : ` --input ${quote(JSON.stringify(input))}`;
+  return `rekindle start ${scenario} --cluster ${quote(cluster)}${option}`;
 }

@@ -1,6 +1,10 @@
-import { readPem } from '../config/certificate-file.ts';
-import { readPrivateFile } from '../config/private-file.ts';
+import type { ConnectionOptions } from '@temporalio/client';
+import { isGrpcServiceError } from '@temporalio/client';
+import type { NativeConnectionOptions } from '@temporalio/worker';
+import { type OutgoingProxy, readProxy } from '../config/environment/proxy.ts';
+import { readPem, readPrivateFile } from '../config/files/private-file.ts';
 import type { Inventory } from '../config/schema.ts';
+import { vendorMessage } from '../lib/vendor-message.ts';
 
 /** What both kinds of connection take. The API key is read again at each start; it is never logged. */
 export interface TemporalConnectionOptions {
@@ -30,4 +34,49 @@ function tlsOptions({ serverName, caFile, certFile, keyFile }: NonNullable<Inven
       ? {}
       : { clientCertPair: { crt: readPem(certFile), key: readPem(keyFile, readPrivateFile) } }),
   };
+}
+
+// A process has two connections to Temporal, by two libraries. Both go through the proxy, or neither does.
+
+export function forWorker(options: TemporalConnectionOptions, proxy = readProxy()): NativeConnectionOptions {
+  const tunnel = tunnelOf(options, proxy);
+  return tunnel === null ? options : { ...options, proxy: { type: 'http-connect', ...tunnel } };
+}
+
+export function forClient(options: TemporalConnectionOptions, proxy = readProxy()): ConnectionOptions {
+  // gRPC would read the environment by rules of its own.
+  const direct = { 'grpc.enable_http_proxy': 0 };
+  const tunnel = tunnelOf(options, proxy);
+  if (tunnel === null) return { ...options, channelArgs: direct };
+  const { targetHost, basicAuth } = tunnel;
+  const channelArgs = {
+    ...direct,
+    'grpc.http_connect_target': `dns:${options.address}`,
+    'grpc.default_authority': options.address,
+    ...(basicAuth && { 'grpc.http_connect_creds': `${basicAuth.username}:${basicAuth.password}` }),
+  };
+  return { ...options, address: targetHost, channelArgs };
+}
+
+function tunnelOf({ address, tls }: TemporalConnectionOptions, proxy: OutgoingProxy | null) {
+  const colon = address.lastIndexOf(':');
+  if (tls === undefined || !proxy?.carries(address.slice(0, colon), Number(address.slice(colon + 1)))) return null;
+  const { hostname, port, username, password } = proxy.url;
+  const basicAuth = { username: decodeURIComponent(username), password: decodeURIComponent(password) };
+  return { targetHost: `${hostname}:${port || 80}`, ...(username !== '' && { basicAuth }) };
+}
+
+/** PERMISSION_DENIED and UNAUTHENTICATED (https://grpc.io/docs/guides/status-codes/). */
+const denials: readonly number[] = [7, 16];
+
+export const afterDenial =
+  'Check the key in temporal.apiKeyFile and the certificate in temporal.tls of the inventory: one may have expired, or lack the rights.';
+
+/**
+ * Temporal's own words where it has answered and refused the caller; null for any other error. The SDK calls that a failure to connect,
+ * and keeps the status in the cause. Pure.
+ */
+export function denialOf(error: unknown): string | null {
+  const status = [error, error instanceof Error ? error.cause : null].find(isGrpcServiceError);
+  return status !== undefined && denials.includes(status.code) ? vendorMessage(status.details) : null;
 }

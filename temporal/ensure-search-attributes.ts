@@ -2,9 +2,9 @@ import { type Connection, isGrpcServiceError } from '@temporalio/client';
 import { SearchAttributeType } from '@temporalio/common';
 import proto from '@temporalio/proto';
 import { recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
-import { quote } from '../contracts/shell-quote.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
-import { denialOf } from './denial.ts';
+import { quote } from '../lib/shell-quote.ts';
+import { denialOf } from './connection-options.ts';
 
 const { IndexedValueType } = proto.temporal.api.enums.v1;
 const valueTypes = {

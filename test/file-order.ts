@@ -1,5 +1,5 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { grouped } from '../contracts/grouped.ts';
+import { grouped } from '../lib/objects.ts';
 
 /** Vitest's own order, the longest file first, stays within each project. */
 export class FileOrder extends BaseSequencer {

@@ -1,30 +1,31 @@
-import { autoscalingInputs } from '../activities/autoscaling/input-schema.ts';
-import { backupStoreInputs } from '../activities/backup-stores/input-schema.ts';
-import { backupToolInputs } from '../activities/backup-tools/input-schema.ts';
-import { backupInputs } from '../activities/backups/input-schema.ts';
-import { checkpointInputs } from '../activities/checkpoints/input-schema.ts';
-import { claimInputs } from '../activities/claims/input-schema.ts';
-import { configurationInputs } from '../activities/configuration/input-schema.ts';
-import { coordinationInputs } from '../activities/coordination/input-schema.ts';
-import { databaseInputs } from '../activities/databases/input-schema.ts';
-import { drillInputs } from '../activities/drills/input-schema.ts';
-import { ec2Inputs } from '../activities/ec2/input-schema.ts';
-import { etcdInputs } from '../activities/etcd/input-schema.ts';
-import { inventoryInputs } from '../activities/inventory/input-schema.ts';
-import { karpenterInputs } from '../activities/karpenter/input-schema.ts';
-import { kastenInputs, kastenRestoreInputs } from '../activities/kasten/input-schema.ts';
-import { lossInputs } from '../activities/losses/input-schema.ts';
-import { nodeInputs } from '../activities/nodes/input-schema.ts';
-import { notificationInputs } from '../activities/notifications/input-schema.ts';
-import { outcomeInputs } from '../activities/outcome/input-schema.ts';
-import { quotaInputs } from '../activities/quotas/input-schema.ts';
-import { restoreInputs } from '../activities/restores/input-schema.ts';
-import { runbookInputs } from '../activities/runbooks/input-schema.ts';
-import { s3Inputs } from '../activities/s3/input-schema.ts';
-import { snapshotSharingInputs } from '../activities/snapshot-sharing/input-schema.ts';
-import { snapshotInputs } from '../activities/snapshots/input-schema.ts';
-import { stagingInputs } from '../activities/staging/input-schema.ts';
-import { veleroInputs } from '../activities/velero/input-schema.ts';
+import { inventoryInputs } from '../activities/admission/contract.ts';
+import { ec2Inputs } from '../activities/aws/ec2/contract.ts';
+import { quotaInputs } from '../activities/aws/quotas/contract.ts';
+import { snapshotSharingInputs } from '../activities/aws/snapshot-sharing/contract.ts';
+import { backupToolInputs } from '../activities/backup-tools/contract.ts';
+import { coordinationInputs } from '../activities/coordination/contract.ts';
+import { databaseInputs } from '../activities/databases/contract.ts';
+import { drillInputs } from '../activities/drills/contract.ts';
+import { etcdInputs } from '../activities/etcd/cluster/contract.ts';
+import { kastenInputs, kastenRestoreInputs } from '../activities/kasten/contract.ts';
+import { snapshotInputs } from '../activities/kubernetes/csi-snapshots/contract.ts';
+import { karpenterInputs } from '../activities/kubernetes/karpenter/contract.ts';
+import { lossInputs } from '../activities/kubernetes/lost-volumes/contract.ts';
+import { autoscalingInputs } from '../activities/kubernetes/node-groups/contract.ts';
+import { nodeInputs } from '../activities/kubernetes/nodes/contract.ts';
+import { outcomeInputs } from '../activities/kubernetes/outcome/contract.ts';
+import { claimInputs } from '../activities/kubernetes/volumes/contract.ts';
+import { notificationInputs } from '../activities/notifications/contract.ts';
+import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
+import { restoreInputs } from '../activities/restore/input-schema.ts';
+import { type InputSchemas, withCheckedInputs } from '../activities/runtime/checked-inputs.ts';
+import { checkpointInputs } from '../activities/storage/checkpoints/contract.ts';
+import { configurationInputs } from '../activities/storage/config-archives/contract.ts';
+import { s3Inputs } from '../activities/storage/reports/contract.ts';
+import { runbookInputs } from '../activities/storage/runbooks/contract.ts';
+import { veleroInputs } from '../activities/velero/api/contract.ts';
+import { backupInputs } from '../activities/velero/backup/input-schema.ts';
+import { stagingInputs } from '../activities/volume-staging/contract.ts';
 
 /** What each activity of a worker takes, by system. */
 export const activityInputs = {
@@ -57,3 +58,29 @@ export const activityInputs = {
   runbooks: runbookInputs,
   s3: s3Inputs,
 } as const;
+
+/** The activities of a system by name. */
+export type Activities = Readonly<Record<string, (...input: never[]) => Promise<unknown>>>;
+
+/**
+ * All systems' activities in one object; their names are Temporal's activity types, so no two may share one. Each runs only on what its
+ * schema lets through, since whoever can write to Temporal can ask for any of them.
+ */
+export function mergeActivities<Systems extends Readonly<Record<string, object>>>(
+  systems: Systems,
+  inputs: { readonly [Name in keyof Systems]: InputSchemas<Systems[Name]> },
+): Activities {
+  const merged: Record<string, Activities[string]> = {};
+  const owners = new Map<string, string>();
+  for (const [system, activities] of Object.entries(systems)) {
+    const schemas = inputs[system];
+    if (schemas === undefined) throw new Error(`the system ${system} has no schemas for its inputs`);
+    for (const [name, activity] of Object.entries(withCheckedInputs(activities, schemas) as Activities)) {
+      const owner = owners.get(name);
+      if (owner !== undefined) throw new Error(`the systems ${owner} and ${system} both have an activity ${name}`);
+      owners.set(name, system);
+      merged[name] = activity;
+    }
+  }
+  return merged;
+}

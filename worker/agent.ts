@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from '@temporalio/worker';
-import { createHostActivities } from '../activities/hosts/activities.ts';
-import { findMissingRestoreFlags } from '../activities/hosts/facts.ts';
-import { isHeld, maxHoldMs } from '../activities/hosts/restore-hold.ts';
-import { getS3Options } from '../activities/s3/bucket-access.ts';
-import { awsS3Regions } from '../activities/s3/client.ts';
+import { getS3Options } from '../activities/aws/s3/bucket-access.ts';
+import { awsS3Regions } from '../activities/aws/s3/client.ts';
+import { createHostActivities } from '../activities/etcd/agent/activities.ts';
+import { findMissingRestoreFlags } from '../activities/etcd/agent/data/facts.ts';
+import { isHeld, maxHoldMs } from '../activities/etcd/agent/host/restore-hold.ts';
 import { type AgentSettings, childEnvironment, loadAgentSettings, placesOf } from '../config/agent.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';

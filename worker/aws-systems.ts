@@ -1,11 +1,15 @@
-import { awsAutoScalingRegions } from '../activities/autoscaling/client.ts';
-import { clusterRoles } from '../activities/aws/cluster-scope.ts';
-import { awsEc2Regions } from '../activities/ec2/client.ts';
-import { awsQuotaRegions } from '../activities/quotas/client.ts';
-import { bucketRoles, getS3Options } from '../activities/s3/bucket-access.ts';
-import { awsS3Regions } from '../activities/s3/client.ts';
-import { awsSnapshotPermissions } from '../activities/snapshot-sharing/client.ts';
-import type { Inventory } from '../config/schema.ts';
+import { awsAutoScalingRegions } from '../activities/aws/autoscaling/client.ts';
+import { clusterRoles } from '../activities/aws/core/cluster-scope.ts';
+import { awsEc2Regions } from '../activities/aws/ec2/client.ts';
+import { awsQuotaRegions } from '../activities/aws/quotas/client.ts';
+import { bucketRoles, getS3Options } from '../activities/aws/s3/bucket-access.ts';
+import { awsS3Regions } from '../activities/aws/s3/client.ts';
+import { awsSnapshotPermissions } from '../activities/aws/snapshot-sharing/client.ts';
+import type { ClusterAddress } from '../activities/kubernetes/client/client.ts';
+import type { BackupStore } from '../activities/velero/api/contract.ts';
+import { findNativeLogin, getAwsAccess } from '../config/aws-access.ts';
+import type { Cluster, Inventory } from '../config/schema.ts';
+import { ownValue } from '../lib/objects.ts';
 
 /** The AWS clients for all clusters of the inventory. Call them within `withAwsCluster(name, ...)` to get those of one cluster. */
 export function connectAws(inventory: Inventory) {
@@ -17,4 +21,29 @@ export function connectAws(inventory: Inventory) {
     snapshotPermissions: awsSnapshotPermissions(getRole),
     s3: awsS3Regions({ ...getS3Options(inventory), getRole: bucketRoles(inventory) }),
   };
+}
+
+/** Where the inventory has the backups of a cluster; with a bucket, where any cluster has backups there. Null: it names none. */
+export function backupStoresOf({ clusters }: Pick<Inventory, 'clusters'>) {
+  return (cluster: string, bucket?: string): BackupStore | null => {
+    const own = ownValue(clusters, cluster);
+    const all = bucket === undefined ? [] : Object.values(clusters);
+    const holder = [own, ...all].find(
+      (one) => one?.buckets.velero !== undefined && (bucket ?? one.buckets.velero) === one.buckets.velero,
+    );
+    if (holder?.buckets.velero === undefined) return null;
+    const { velero, veleroPrefix, veleroRegion: region = holder.region } = holder.buckets;
+    return { region, bucket: velero, ...(veleroPrefix !== undefined && { prefix: veleroPrefix }) };
+  };
+}
+
+/** How each cluster of the inventory is reached. */
+export function clusterAddresses({ clusters }: Inventory): Record<string, ClusterAddress> {
+  return Object.fromEntries(Object.entries(clusters).map(([name, cluster]) => [name, getAddress(name, cluster)]));
+}
+
+function getAddress(name: string, cluster: Cluster): ClusterAddress {
+  const eksName = findNativeLogin(cluster);
+  if (eksName !== null) return { eks: { name: eksName, access: getAwsAccess(cluster) } };
+  return { context: cluster.context ?? name, kubeconfig: cluster.kubeconfig ?? null };
 }

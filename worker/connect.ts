@@ -2,9 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { NativeConnection } from '@temporalio/worker';
 import type { Settings } from '../config/settings.ts';
 import { connectClient, type TemporalClient } from '../temporal/client.ts';
-import { connectionOptions } from '../temporal/connection-options.ts';
-import { denialOf } from '../temporal/denial.ts';
-import { forWorker } from '../temporal/proxy-options.ts';
+import { connectionOptions, denialOf, forWorker } from '../temporal/connection-options.ts';
 import type { Logger } from './logger.ts';
 
 export interface TemporalConnections {

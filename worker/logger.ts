@@ -1,7 +1,7 @@
 import { DefaultLogger, type LogLevel as TemporalLevel, type Logger as TemporalLogger } from '@temporalio/worker';
 import { type Logger, pino } from 'pino';
-import type { LogLevel } from '../config/environment.ts';
-import { vendorWords, withoutSecrets } from '../contracts/vendor-words.ts';
+import type { LogLevel } from '../config/environment/environment.ts';
+import { vendorMessage, withoutSecrets } from '../lib/vendor-message.ts';
 
 export type { Logger };
 
@@ -42,11 +42,11 @@ const levels = { DEBUG: 'debug', INFO: 'info', WARN: 'warn', ERROR: 'error' } as
 /** Name, code, first line and causes of an error; its other properties may quote requests and answers. */
 export function describeError(error: unknown): unknown {
   if (!(error instanceof Error))
-    return typeof error === 'string' ? vendorWords(error.split('\n')[0] ?? '') : typeof error;
+    return typeof error === 'string' ? vendorMessage(error.split('\n')[0] ?? '') : typeof error;
   const { type, code, cause, stack } = error as Error & { type?: unknown; code?: unknown };
   return {
     name: error.name,
-    message: vendorWords(error.message.split('\n')[0] ?? ''),
+    message: vendorMessage(error.message.split('\n')[0] ?? ''),
     ...(typeof type === 'string' && { type }),
     ...((typeof code === 'string' || typeof code === 'number') && { code }),
     ...(cause !== undefined && { cause: describeError(cause) }),

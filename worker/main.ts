@@ -1,6 +1,7 @@
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { formatWarning, redirectWarnings } from '../config/warnings.ts';
-import { startHealthServer } from './health.ts';
 import { createLogger } from './logger.ts';
 import { createOrchestrator, type OrchestratorOptions } from './orchestrator.ts';
 import { installRuntime } from './runtime.ts';
@@ -37,4 +38,28 @@ export async function runWorker(settings: Settings = loadSettings(), overrides: 
   } finally {
     health?.close();
   }
+}
+
+/** `/healthz` answers while the process lives; `/readyz` answers 200 only while the worker takes tasks. */
+async function startHealthServer(address: string, ready: () => boolean): Promise<{ url: string; close(): void }> {
+  const server: Server = createServer((request, response) => {
+    const ok = request.url === '/healthz' || (request.url === '/readyz' && ready());
+    const known = request.url === '/healthz' || request.url === '/readyz';
+    response.writeHead(ok ? 200 : known ? 503 : 404, { 'content-type': 'text/plain' });
+    response.end(ok ? 'ok\n' : known ? 'not ready\n' : 'not found\n');
+  });
+  const colon = address.lastIndexOf(':');
+  const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', reject);
+    server.listen(Number(address.slice(colon + 1)), host, resolve);
+  });
+  const { port } = server.address() as AddressInfo;
+  return {
+    url: `http://${host}:${port}`,
+    close: () => {
+      server.closeAllConnections();
+      server.close();
+    },
+  };
 }

@@ -5,9 +5,12 @@ import {
   type WorkerOptions,
   type WorkflowBundleOption,
 } from '@temporalio/worker';
-import type { WorkerDeployment } from '../config/environment.ts';
+import type { WorkerDeployment } from '../config/environment/environment.ts';
+import type { Inventory } from '../config/schema.ts';
 import type { Settings } from '../config/settings.ts';
 import { minHeartbeatIntervalMs, resolveHeartbeat } from '../contracts/heartbeat.ts';
+import { queuesOf } from '../contracts/task-queues.ts';
+import { RekindleError } from '../errors/rekindle-error.ts';
 import type { TemporalClient } from '../temporal/client.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
 import { ensureSearchAttributes } from '../temporal/ensure-search-attributes.ts';
@@ -17,7 +20,6 @@ import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
 import { heartbeatInterceptor, heartbeatTimeoutInterceptor } from './interceptors/heartbeat.ts';
 import type { Logger } from './logger.ts';
-import { polledQueues } from './polled-queues.ts';
 import { openTraces } from './traces/open.ts';
 import { builtWorkflows } from './workflow-bundle.ts';
 
@@ -120,7 +122,19 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
   };
 }
 
-/** What ends says itself that it ends on its build (`workflows/recovery/ends-on-its-build.ts`). The rest moves on. */
+/** What ends says itself that it ends on its build (`workflows/engine/pin-to-build.ts`). The rest moves on. */
 function ofBuild(version: WorkerDeployment): WorkerDeploymentOptions {
   return { version, useWorkerVersioning: true, defaultVersioningBehavior: 'AUTO_UPGRADE' };
+}
+
+/** The task queues of `rekindle worker --clusters`; without the option, all. Pure. */
+export function polledQueues(temporal: Inventory['temporal'], clusters?: readonly string[]): string[] {
+  const { taskQueue, ownQueues = [] } = temporal;
+  if (clusters === undefined) return [taskQueue, ...queuesOf(temporal, ownQueues)];
+  const sharing = clusters.find((cluster) => !ownQueues.includes(cluster));
+  if (sharing === undefined) return queuesOf(temporal, clusters);
+  throw new RekindleError(
+    'precondition-unmet',
+    `--clusters: got ${JSON.stringify(sharing)}, expected clusters that temporal.ownQueues of the inventory names (now: ${ownQueues.join(', ') || 'none'})`,
+  );
 }

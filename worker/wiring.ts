@@ -1,58 +1,60 @@
 import { tmpdir } from 'node:os';
 import { Context } from '@temporalio/activity';
-import { createAutoscalingActivities } from '../activities/autoscaling/activities.ts';
-import { withAccountCheck } from '../activities/aws/account-check.ts';
-import { createBackupStoreActivities } from '../activities/backup-stores/activities.ts';
+import { createInventoryActivities } from '../activities/admission/activities.ts';
+import { createEc2Activities } from '../activities/aws/ec2/activities.ts';
+import { connectEks } from '../activities/aws/eks/client.ts';
+import type { EksApi, ManagedNodeGroup } from '../activities/aws/eks/port.ts';
+import { createQuotaActivities } from '../activities/aws/quotas/activities.ts';
+import { createSnapshotSharingActivities } from '../activities/aws/snapshot-sharing/activities.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
-import { createBackupActivities } from '../activities/backups/activities.ts';
-import { createCheckpointActivities } from '../activities/checkpoints/activities.ts';
-import { createClaimActivities } from '../activities/claims/activities.ts';
-import { createConfigurationActivities } from '../activities/configuration/activities.ts';
-import { ageFiles } from '../activities/configuration/client.ts';
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
 import { createLeaseClient, knowsRun } from '../activities/coordination/client.ts';
 import { createDatabaseActivities } from '../activities/databases/activities.ts';
 import { createDrillActivities, defaultProbeImage } from '../activities/drills/activities.ts';
-import { createEc2Activities } from '../activities/ec2/activities.ts';
-import { createEtcdActivities } from '../activities/etcd/activities.ts';
-import { createInventoryActivities } from '../activities/inventory/activities.ts';
-import { createKarpenterActivities } from '../activities/karpenter/activities.ts';
+import { createEtcdActivities } from '../activities/etcd/cluster/activities.ts';
 import { createKastenActivities, createKastenRestoreActivities } from '../activities/kasten/activities.ts';
-import { connectKubernetes } from '../activities/kubernetes/client.ts';
-import { createLossActivities } from '../activities/losses/activities.ts';
-import { createNodeActivities } from '../activities/nodes/activities.ts';
+import { connectKubernetes } from '../activities/kubernetes/client/client.ts';
+import { createSnapshotActivities } from '../activities/kubernetes/csi-snapshots/activities.ts';
+import { createKarpenterActivities } from '../activities/kubernetes/karpenter/activities.ts';
+import { createLossActivities } from '../activities/kubernetes/lost-volumes/activities.ts';
+import { createAutoscalingActivities } from '../activities/kubernetes/node-groups/activities.ts';
+import { withAccountCheck } from '../activities/kubernetes/nodes/account-check.ts';
+import { createNodeActivities } from '../activities/kubernetes/nodes/activities.ts';
+import { createOutcomeActivities } from '../activities/kubernetes/outcome/activities.ts';
+import { createClaimActivities } from '../activities/kubernetes/volumes/activities.ts';
 import { createNotificationActivities } from '../activities/notifications/activities.ts';
 import { outbox } from '../activities/notifications/client.ts';
-import { createOutcomeActivities } from '../activities/outcome/activities.ts';
-import { createQuotaActivities } from '../activities/quotas/activities.ts';
-import { createRestoreActivities } from '../activities/restores/activities.ts';
-import { tarArchives } from '../activities/restores/client.ts';
-import { KeptContents } from '../activities/restores/saved/kept-contents.ts';
-import { createRunbookActivities } from '../activities/runbooks/activities.ts';
-import { createS3Activities } from '../activities/s3/activities.ts';
-import { createSnapshotSharingActivities } from '../activities/snapshot-sharing/activities.ts';
-import { createSnapshotActivities } from '../activities/snapshots/activities.ts';
-import { createStagingActivities } from '../activities/staging/activities.ts';
-import { createVeleroActivities } from '../activities/velero/activities.ts';
-import { httpSignedFiles } from '../activities/velero/client.ts';
+import { createRestoreActivities } from '../activities/restore/activities.ts';
+import { tarArchives } from '../activities/restore/archive/client.ts';
+import { KeptContents } from '../activities/restore/archive/read-tarball.ts';
+import { createBackupStoreActivities } from '../activities/restore/cross-cluster/activities.ts';
+import { createCheckpointActivities } from '../activities/storage/checkpoints/activities.ts';
+import { createConfigurationActivities } from '../activities/storage/config-archives/activities.ts';
+import { ageFiles } from '../activities/storage/config-archives/client.ts';
+import { createS3Activities } from '../activities/storage/reports/activities.ts';
+import { createRunbookActivities } from '../activities/storage/runbooks/activities.ts';
+import { createVeleroActivities } from '../activities/velero/api/activities.ts';
+import { httpSignedFiles } from '../activities/velero/api/client.ts';
+import { createBackupActivities } from '../activities/velero/backup/activities.ts';
+import { createStagingActivities } from '../activities/volume-staging/activities.ts';
+import { getAwsAccess, getAwsClusterName } from '../config/aws-access.ts';
+import { PrivateFileError, readPrivateFile } from '../config/files/private-file.ts';
+import { blankCommentLines } from '../config/files/text-file.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import type { KeyRing } from '../config/keys/key-ring.ts';
 import { readSigningKey } from '../config/keys/report-signature.ts';
 import { inventoryDigest } from '../config/load.ts';
+import type { Inventory } from '../config/schema.ts';
 import type { Settings } from '../config/settings.ts';
 import { resolveHeartbeat } from '../contracts/heartbeat.ts';
-import { ownValue } from '../contracts/own-value.ts';
+import { RekindleError } from '../errors/rekindle-error.ts';
+import { ownValue } from '../lib/objects.ts';
 import type { TemporalClient } from '../temporal/client.ts';
 import { createTolerantClient } from '../temporal/codec/tolerant-client.ts';
 import { findTaskFailure } from '../temporal/run-checks.ts';
-import { inputSchemas } from '../workflows/scenarios.ts';
-import { activityInputs } from './activity-inputs.ts';
-import { ageIdentities } from './age-identities.ts';
-import { connectAws } from './aws-systems.ts';
-import { backupStoresOf } from './backup-stores-of.ts';
-import { clusterAddresses } from './cluster-addresses.ts';
-import { createNodeGroupLister } from './managed-node-groups.ts';
-import { mergeActivities } from './merge-activities.ts';
+import { inputSchemas } from '../workflows/scenarios/index.ts';
+import { activityInputs, mergeActivities } from './activity-inputs.ts';
+import { backupStoresOf, clusterAddresses, connectAws } from './aws-systems.ts';
 
 /** Every activity of the orchestrator by its Temporal name, on the real systems. The one place where systems meet activities. */
 export function createAllActivities(
@@ -177,4 +179,28 @@ export function createAllActivities(
     }),
   };
   return mergeActivities(systems, activityInputs);
+}
+
+/** The identities of a file as `age-keygen` writes it; null where none is configured. No error quotes the file. */
+export function ageIdentities(file: string | undefined): readonly string[] | null {
+  if (file === undefined) return null;
+  try {
+    return readPrivateFile(file, { blankComments: blankCommentLines })
+      .split(/[\r\n]/)
+      .map((line) => line.trim())
+      .filter((line) => line !== '' && !line.startsWith('#'));
+  } catch (error) {
+    if (!(error instanceof PrivateFileError)) throw error;
+    throw new RekindleError('precondition-unmet', error.message, { details: { file } });
+  }
+}
+
+/** Lists a cluster's managed node groups through the EKS API. A cluster without `eks.name` has none. */
+function createNodeGroupLister(inventory: Inventory): (cluster: string) => Promise<readonly ManagedNodeGroup[]> {
+  const clients = new Map<string, EksApi>();
+  for (const [name, cluster] of Object.entries(inventory.clusters)) {
+    if (cluster.kind !== 'eks' || cluster.eks === undefined) continue;
+    clients.set(name, connectEks(getAwsAccess(cluster), getAwsClusterName(name, cluster)));
+  }
+  return async (cluster) => (await clients.get(cluster)?.listNodeGroups()) ?? [];
 }

@@ -14,7 +14,7 @@ const recoveryInterceptors = [
   'interceptors/abandoned-attempts.ts',
   'interceptors/heartbeat-timeout.ts',
   'interceptors/live-page.ts',
-].map((file) => join(repository, 'workflows', 'recovery', file));
+].map((file) => join(repository, 'workflows', 'engine', file));
 
 /**
  * The SDK records a stack trace for every promise by constructing `globalThis.Error`, and records none where that yields no stack. The bundle

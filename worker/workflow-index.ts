@@ -2,13 +2,13 @@ import { join } from 'node:path';
 import { slugs, workflowTypeOf } from '../contracts/catalogue.ts';
 
 /** The lease of a cluster outlives every build of the worker, and moves on with it. */
-const lasting = [['lease', 'clusterLease']] as const;
+const lasting = [['services/lease', 'clusterLease']] as const;
 const others = [
-  ['readiness', 'clusterReadiness'],
-  ['backups', 'clusterBackups'],
-  ['notifications', 'recoveryNotifications'],
-  ['runbook', 'clusterRunbook'],
-  ['watch', 'clusterWatch'],
+  ['services/readiness', 'clusterReadiness'],
+  ['services/restore-points', 'clusterBackups'],
+  ['services/notifications', 'recoveryNotifications'],
+  ['services/runbook', 'clusterRunbook'],
+  ['services/readiness-alerts', 'clusterWatch'],
 ] as const;
 
 /**
@@ -17,11 +17,11 @@ const others = [
  */
 export function workflowIndex(workflows: string): string {
   const path = (...names: string[]) => JSON.stringify(join(workflows, ...names));
-  const ending = [...slugs.map((slug) => [slug, workflowTypeOf(slug)] as const), ...others];
+  const ending = [...slugs.map((slug) => [`scenarios/${slug}`, workflowTypeOf(slug)] as const), ...others];
   return [
-    `import { endsOnItsBuild } from ${path('recovery', 'ends-on-its-build.ts')};`,
+    `import { pinToWorkerBuild } from ${path('engine', 'pin-to-build.ts')};`,
     ...[...ending, ...lasting].map(([folder, name]) => `import { ${name} } from ${path(folder, 'workflow.ts')};`),
-    `for (const workflow of [${ending.map(([, name]) => name).join(', ')}]) endsOnItsBuild(workflow);`,
+    `for (const workflow of [${ending.map(([, name]) => name).join(', ')}]) pinToWorkerBuild(workflow);`,
     `export { ${[...ending, ...lasting].map(([, name]) => name).join(', ')} };`,
     '',
   ].join('\n');

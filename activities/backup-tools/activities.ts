@@ -1,19 +1,27 @@
 import { type BackupTool, backupTools } from '../../contracts/backup-tools.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
-import { isLoginFailure } from '../kubernetes/auth/credentials.ts';
-import { kinds } from '../kubernetes/kinds.ts';
-import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
-import { activityPace, type Pace } from '../pace.ts';
+import {
+  type CephCluster,
+  type KastenPolicy,
+  type SnapshotSchedule,
+  toolKinds,
+} from '../kubernetes/api/backup-tool-kinds.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import { isLoginFailure } from '../kubernetes/client/credentials.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { BackupToolActivities, InstalledTool } from './contract.ts';
-import { type CephCluster, type KastenPolicy, type SnapshotSchedule, toolKinds } from './kinds.ts';
-import { kastenK10, mirroredPool, rookCeph, snapscheduler, volumeSnapshots } from './translate.ts';
 
 export type { BackupToolActivities } from './contract.ts';
 
+import { fieldsOf } from '../../lib/objects.ts';
+import { vendorMessage } from '../../lib/vendor-message.ts';
+import type { MirroredPool } from './contract.ts';
+
 export interface BackupToolDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
-  readonly pace?: Pace;
+  readonly pace?: ActivityRuntime;
 }
 
 type Look = (cluster: KubernetesPort, signal: AbortSignal) => Promise<readonly InstalledTool[]>;
@@ -49,7 +57,7 @@ async function kastenTrouble(cluster: KubernetesPort, signal: AbortSignal): Prom
 
 export function createBackupToolActivities({
   clusters,
-  pace = activityPace,
+  pace = activityRuntime,
 }: BackupToolDependencies): BackupToolActivities {
   return {
     /** Safe to retry: reads only. */
@@ -72,4 +80,56 @@ export function createBackupToolActivities({
       return { tools, unread };
     },
   };
+}
+
+type SnapshotClass = KubernetesObject & { readonly driver?: string };
+
+const mostNamed = 5;
+
+/** Pure, as all of these. */
+function volumeSnapshots(classes: readonly SnapshotClass[]): InstalledTool {
+  const drivers = [...new Set(classes.flatMap(({ driver }) => driver ?? []))].sort();
+  const detail =
+    drivers.length === 0
+      ? 'there is no VolumeSnapshotClass, so no driver takes any'
+      : `classes for ${drivers.slice(0, mostNamed).join(', ')}`;
+  return { tool: 'volume-snapshots', version: null, healthy: drivers.length === 0 ? false : null, detail };
+}
+
+function snapscheduler(schedules: readonly SnapshotSchedule[]): InstalledTool {
+  const active = schedules.filter(({ spec }) => spec?.disabled !== true);
+  const detail = `${active.length} of ${schedules.length} schedules take snapshots`;
+  return { tool: 'snapscheduler', version: null, healthy: null, detail };
+}
+
+function rookCeph({ metadata, status = {} }: CephCluster): InstalledTool {
+  const health = status.ceph?.health ?? null;
+  const said = status.message === undefined ? '' : `: ${vendorMessage(status.message, 200)}`;
+  return {
+    tool: 'rook-ceph',
+    version: status.version?.version ?? null,
+    healthy: health === null ? null : health === 'HEALTH_OK',
+    detail: `${metadata.namespace}/${metadata.name} is ${vendorMessage(health ?? 'without a word on its health', 100)}${said}`,
+  };
+}
+
+/** None for a pool without mirroring. */
+export function mirroredPool({ metadata, spec, status }: KubernetesObject): MirroredPool[] {
+  const { name = metadata.name, mirroring } = fieldsOf(spec);
+  const { enabled, mode = 'unknown' } = fieldsOf(mirroring);
+  if (enabled !== true) return [];
+  const { summary, lastChecked = 'never' } = fieldsOf(fieldsOf(status).mirroringStatus);
+  const { health = 'unknown', states } = fieldsOf(summary);
+  const images = Object.entries(fieldsOf(states))
+    .map(([state, count]) => `${count} ${state}`)
+    .join(', ');
+  const detail = `mode ${mode}, health ${health}, images: ${images || 'none reported'}; last checked: ${lastChecked}`;
+  return [{ pool: `${metadata.namespace}/${name}`, healthy: health === 'OK', detail: vendorMessage(detail) }];
+}
+
+/** `trouble`: what its own API server answered instead of restore points; null where it answered. */
+function kastenK10(policies: readonly KastenPolicy[], trouble: string | null): InstalledTool {
+  const active = policies.filter(({ spec }) => spec?.paused !== true);
+  const detail = trouble ?? `${active.length} of ${policies.length} policies are active`;
+  return { tool: 'kasten-k10', version: null, healthy: trouble === null, detail };
 }

@@ -1,4 +1,7 @@
+import { z } from 'zod';
 import type { BackupTool } from '../../contracts/backup-tools.ts';
+import { inputsOf } from '../runtime/checked-inputs.ts';
+import { ofCluster } from '../runtime/input-fields.ts';
 
 export interface InstalledTool {
   readonly tool: BackupTool;
@@ -27,3 +30,8 @@ export interface BackupToolActivities {
   findMirroredPools(input: { readonly cluster: string }): Promise<readonly MirroredPool[]>;
   findBackupTools(input: { readonly cluster: string }): Promise<FoundTools>;
 }
+
+export const backupToolInputs = inputsOf<BackupToolActivities>()({
+  findMirroredPools: z.strictObject(ofCluster),
+  findBackupTools: z.strictObject(ofCluster),
+});

@@ -1,7 +1,7 @@
 import { Context } from '@temporalio/activity';
 import { settleMs } from '../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
-import { activityPace, type Pace } from '../pace.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { CoordinationActivities } from './contract.ts';
 import type { LeaseClient } from './port.ts';
 
@@ -9,13 +9,13 @@ export interface CoordinationDependencies {
   readonly leases: LeaseClient;
   /** How late the activities of a terminated run learn of its end. */
   readonly heartbeatIntervalMs?: number;
-  readonly pace?: Pace;
+  readonly pace?: ActivityRuntime;
 }
 
 export function createCoordinationActivities({
   leases,
   heartbeatIntervalMs = 0,
-  pace = activityPace,
+  pace = activityRuntime,
 }: CoordinationDependencies): CoordinationActivities {
   return {
     acquireScopes: ({ cluster, ...request }) => leases.acquire(cluster, request, ownUpdateId('acquire')),

@@ -1,5 +1,8 @@
+import { z } from 'zod';
 import type { AcquireAnswer, AcquireRequest } from '../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import { inputsOf } from '../runtime/checked-inputs.ts';
+import { ofCluster, text, texts, workflowId } from '../runtime/input-fields.ts';
 
 export interface CoordinationActivities {
   /**
@@ -30,3 +33,13 @@ export interface EndedHoldersRequest {
    */
   readonly unknownIsEnded: boolean;
 }
+
+/** Also one that was read in a cluster, where another Temporal may have written it. */
+const holder = z.object({ workflowId, recoveryId: text });
+const claimed = z.strictObject({ ...ofCluster, scopes: texts, holder });
+
+export const coordinationInputs = inputsOf<CoordinationActivities>()({
+  acquireScopes: claimed.extend({ within: z.array(workflowId).exactOptional() }),
+  releaseScopes: claimed,
+  endedHolders: z.strictObject({ holders: z.array(holder), unknownIsEnded: z.boolean() }),
+});

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { KubernetesPort } from '../kubernetes/port.ts';
-import type { Pace } from '../pace.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 
 const runner = readFileSync(new URL('./scripts/detached.sh', import.meta.url), 'utf8');
 
@@ -43,7 +43,7 @@ export function questionId(recoveryId: string, ...parts: readonly string[]): str
 export async function askDetached(
   cluster: KubernetesPort,
   { namespace, pod, container, id, script, args }: DetachedScript,
-  pace: Pace,
+  pace: ActivityRuntime,
   until: number,
 ): Promise<DetachedAnswer> {
   const command = ['sh', '-c', runner, 'rekindle-check', id, String(waitSeconds), script, ...args];

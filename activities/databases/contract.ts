@@ -1,27 +1,18 @@
-export const databaseKinds = ['postgresql', 'mysql', 'mariadb', 'mongodb', 'redis'] as const;
-export type DatabaseKind = (typeof databaseKinds)[number];
-
-/** What runs in a pod's container, as far as it can be recognised from outside: see `detection.ts`. */
-export interface DetectedDatabase {
-  readonly kind: DatabaseKind;
-  readonly container: string;
-  /** What gave it away: `annotation rekindle.io/database`, `label app.kubernetes.io/name`, `image postgres:16`, `inventory`. */
-  readonly basis: string;
-}
-
-/** The part of a pod that detection reads. */
-export interface PodDescription {
-  readonly name: string;
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly annotations?: Readonly<Record<string, string>>;
-  readonly containers: readonly { readonly name: string; readonly image: string }[];
-}
-
-export interface DetectDatabaseInput {
-  readonly pod: PodDescription;
-  /** Kind that the inventory's consistency checks give for this workload, if any; it wins. */
-  readonly declared?: DatabaseKind | null;
-}
+import { z } from 'zod';
+import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
+import { databaseKinds } from '../kubernetes/workloads/contract.ts';
+import { inputsOf } from '../runtime/checked-inputs.ts';
+import {
+  count,
+  name,
+  objectName,
+  ofCluster,
+  recoveryId,
+  seconds,
+  store,
+  text,
+  texts,
+} from '../runtime/input-fields.ts';
 
 export type CheckKind = DatabaseKind | 'http' | 'tcp' | 'command';
 
@@ -146,3 +137,26 @@ export interface DatabaseActivities {
   saveBaseline(input: SaveBaselineInput): Promise<{ readonly uri: string }>;
   findBaseline(input: FindBaselineInput): Promise<FoundBaseline>;
 }
+
+const check = z.strictObject({
+  name: text,
+  declared: z.boolean(),
+  kind: z.enum([...databaseKinds, 'http', 'tcp', 'command']),
+  namespace: name,
+  pod: objectName.nullable(),
+  container: objectName.nullable(),
+  port: count.max(65_535).nullable(),
+  claims: z.array(objectName),
+  because: text.nullable(),
+  tolerancePercent: z.number().min(0).max(100),
+});
+
+const named = z.strictObject({ namespace: name, name: text });
+const figures = named.extend({ figures: z.record(text, z.number()) });
+
+export const databaseInputs = inputsOf<DatabaseActivities>()({
+  locateChecks: z.strictObject({ ...ofCluster, namespaces: z.array(name).nullable(), checks: texts.nullable() }),
+  runCheck: z.strictObject({ ...ofCluster, recoveryId, check, limitSeconds: seconds }),
+  saveBaseline: z.strictObject({ ...ofCluster, ...store, recoveryId, checks: z.array(figures) }),
+  findBaseline: z.strictObject({ ...ofCluster, ...store, before: text.nullable(), checks: z.array(named) }),
+});

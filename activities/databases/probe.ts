@@ -4,9 +4,9 @@ import type { Duplex } from 'node:stream';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { ConsistencyCheck } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { KubernetesPort } from '../kubernetes/port.ts';
-import type { Pace } from '../pace.ts';
-import { finding, judged } from './answers/answer-lines.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+import { finding, judged } from './answer-lines.ts';
 import type { CheckAnswer, CheckFinding, LocatedCheck } from './contract.ts';
 
 type HttpCheck = Extract<ConsistencyCheck, { kind: 'http' }>;
@@ -27,7 +27,11 @@ export interface ProbeQuestion {
 }
 
 /** Asks once. No connection, or one that brings nothing, is `unknown`; whoever waits asks again. */
-export async function probe(cluster: KubernetesPort, question: ProbeQuestion, pace: Pace): Promise<CheckAnswer> {
+export async function probe(
+  cluster: KubernetesPort,
+  question: ProbeQuestion,
+  pace: ActivityRuntime,
+): Promise<CheckAnswer> {
   const { check, options } = question;
   const server = options.kind;
   try {

@@ -1,15 +1,16 @@
 import { readFileSync } from 'node:fs';
 import type { ConsistencyCheck } from '../../config/schema.ts';
-import type { KubernetesPort } from '../kubernetes/port.ts';
-import type { Pace } from '../pace.ts';
-import { AnswerLines, finding } from './answers/answer-lines.ts';
-import { judgeCommand } from './answers/command.ts';
-import { judgeMongodb } from './answers/mongodb.ts';
-import { judgeMysql } from './answers/mysql.ts';
-import { judgePostgresql } from './answers/postgresql.ts';
-import { judgeRedis } from './answers/redis.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
+import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+import { AnswerLines, decimal, finding, named } from './answer-lines.ts';
+import type { DetachedAnswer } from './ask-detached.ts';
 import { askDetached, questionId } from './ask-detached.ts';
-import type { CheckAnswer, DatabaseKind, LocatedCheck } from './contract.ts';
+import type { CheckAnswer, LocatedCheck } from './contract.ts';
+import { judgeMongodb } from './mongodb.ts';
+import { judgeMysql } from './mysql.ts';
+import { judgePostgresql } from './postgresql.ts';
+import { judgeRedis } from './redis.ts';
 
 const readScript = (name: string) => readFileSync(new URL(`./scripts/${name}.sh`, import.meta.url), 'utf8');
 const script = (name: string) => `${readScript('preamble')}\n${readScript(name)}`;
@@ -45,7 +46,7 @@ export interface PodQuestion {
 export async function runInPod(
   cluster: KubernetesPort,
   { check, options, recoveryId, round }: PodQuestion,
-  pace: Pace,
+  pace: ActivityRuntime,
   until: number,
 ): Promise<CheckAnswer> {
   const { namespace, pod, container, name, kind } = check;
@@ -81,4 +82,30 @@ function argumentsOf(
     return [database, defaultsFile, String(seconds), ...Object.entries(figures).flat()];
   }
   return engine === 'mongodb' ? [String(seconds)] : [];
+}
+
+const must = { decides: true } as const;
+
+/** A command of the inventory: exit 0 proves its claim. Lines `name=number` of its output are figures; nothing else of it is kept. */
+export function judgeCommand(answer: DetachedAnswer): CheckAnswer {
+  const server = 'command';
+  if (answer.kind === 'unknown')
+    return { server, findings: [finding('command', 'unknown', answer.why, must)], figures: {} };
+  const figures = Object.fromEntries(
+    answer.text.split('\n').flatMap((line) => {
+      const [, name, value = ''] = /^([\w.-]{1,63})=(.+)$/.exec(line) ?? [];
+      const number = decimal(value);
+      return name === undefined || number === null ? [] : [[`figure ${name}`, number]];
+    }),
+  );
+  const told = Object.entries(figures).map(([name, value]) => `${name} ${value}`);
+  const detail = `exit ${answer.exitCode}${told.length === 0 ? '' : `; ${named(told)}`}`;
+  // 126 and 127 are the shell's own: the program was not run.
+  const ran = answer.exitCode !== 126 && answer.exitCode !== 127;
+  const outcome = answer.exitCode === 0 ? 'proved' : ran ? 'disproved' : 'unknown';
+  return {
+    server,
+    findings: [finding('command', outcome, ran ? detail : `${detail}: it could not be run`, must)],
+    figures,
+  };
 }

@@ -1,18 +1,22 @@
-import type { AutoScalingRegions } from '../autoscaling/port.ts';
+import type { AutoScalingRegions } from '../aws/autoscaling/port.ts';
+import type { Ec2Regions } from '../aws/ec2/port.ts';
 import type { DatabaseDependencies } from '../databases/activities.ts';
-import type { Ec2Regions } from '../ec2/port.ts';
-import { activityPace, type Pace } from '../pace.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import { breakCluster, resumeReplacement, unmarked } from './break-cluster.ts';
-import { checkData } from './check-data.ts';
+
 import type { DrillActivities } from './contract.ts';
 import { findEarlier } from './earlier-drills.ts';
-import { findRemains } from './find-remains.ts';
 import { isolate } from './isolate.ts';
 import { type ProbeSettings, probeProduction } from './probe.ts';
-import { removeRemains } from './remove-remains.ts';
+import { findRemains, removeRemains } from './remove-remains.ts';
 import { surveyGround } from './survey-ground.ts';
 
 export { defaultProbeImage } from './probe.ts';
+
+import type { ConsistencyCheck } from '../../config/schema.ts';
+import { ownValue } from '../../lib/objects.ts';
+import { createDatabaseActivities } from '../databases/activities.ts';
+import type { CheckDataInput, CheckedData } from './contract.ts';
 
 export interface DrillDependencies {
   readonly databases: DatabaseDependencies;
@@ -22,7 +26,7 @@ export interface DrillDependencies {
   /** Whether the inventory marks the cluster as one that drills may break on purpose. */
   readonly mayBreak: (cluster: string) => boolean;
   readonly machines: AutoScalingRegions;
-  readonly pace?: Pace;
+  readonly pace?: ActivityRuntime;
 }
 
 export function createDrillActivities({
@@ -31,7 +35,7 @@ export function createDrillActivities({
   probing,
   mayBreak,
   machines,
-  pace = activityPace,
+  pace = activityRuntime,
 }: DrillDependencies): DrillActivities {
   const open = (name: string) => databases.clusters.cluster(name);
   return {
@@ -82,4 +86,26 @@ export function createDrillActivities({
      */
     removeDrillRemains: (input) => removeRemains(open(input.cluster), input, pace),
   };
+}
+
+/** The checks that the inventory names for the source, asked of what came back in the drill cluster. */
+async function checkData(
+  databases: DatabaseDependencies,
+  { source, cluster, namespaces, recoveryId, limitSeconds }: CheckDataInput,
+): Promise<readonly CheckedData[]> {
+  const declared = databases.checksOf(source).flatMap((check): ConsistencyCheck[] => {
+    const namespace = ownValue(namespaces, check.namespace);
+    return namespace === undefined ? [] : [{ ...check, namespace }];
+  });
+  if (declared.length === 0) return [];
+  const moved = createDatabaseActivities({ ...databases, checksOf: () => declared });
+  const located = await moved.locateChecks({ cluster, namespaces: Object.values(namespaces), checks: null });
+  const named = located.checks.filter((check) => check.declared);
+  return Promise.all(
+    named.map(async (check) => {
+      const answer = await moved.runCheck({ cluster, recoveryId, check, limitSeconds });
+      const [from = check.namespace] = Object.keys(namespaces).filter((name) => namespaces[name] === check.namespace);
+      return { check: { ...check, namespace: from }, answer };
+    }),
+  );
 }

@@ -1,13 +1,13 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { AutoScalingRegion } from '../autoscaling/port.ts';
-import { ebsVolumeOf } from '../claims/volume-state.ts';
-import type { Ec2Region } from '../ec2/port.ts';
-import { kinds } from '../kubernetes/kinds.ts';
-import { madeBy } from '../kubernetes/marks.ts';
-import type { PersistentVolume } from '../kubernetes/objects.ts';
-import type { KubernetesPort } from '../kubernetes/port.ts';
-import type { Pace } from '../pace.ts';
-import { poll } from '../polling.ts';
+import type { AutoScalingRegion } from '../aws/autoscaling/port.ts';
+import type { Ec2Region } from '../aws/ec2/port.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import { madeBy } from '../kubernetes/api/marks.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import { ebsVolumeOf } from '../kubernetes/volumes/volume-state.ts';
+import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+import { poll } from '../runtime/polling.ts';
 import type { BreakInput } from './contract.ts';
 import { workerOf } from './survey-ground.ts';
 
@@ -31,7 +31,7 @@ export async function breakCluster(
   drill: KubernetesPort,
   { machines, volumes }: Cloud,
   { groups, instanceIds, namespaces, volumeIds, recoveryId }: BreakInput,
-  pace: Pace,
+  pace: ActivityRuntime,
 ): Promise<string> {
   if (instanceIds.length + groups.length > 0) await requireOwnMachines(drill, machines, { instanceIds, groups }, pace);
   for (const name of groups) await machines.suspend(name, replacement);
@@ -69,7 +69,7 @@ async function requireOwnMachines(
   drill: KubernetesPort,
   machines: AutoScalingRegion,
   { instanceIds, groups }: Pick<BreakInput, 'instanceIds' | 'groups'>,
-  pace: Pace,
+  pace: ActivityRuntime,
 ): Promise<void> {
   const [nodes, seen] = await Promise.all([
     drill.list(kinds.node, {}, pace.signal()),
@@ -90,7 +90,7 @@ async function requireOwnVolumes(
   drill: KubernetesPort,
   volumeIds: readonly string[],
   recoveryId: string,
-  pace: Pace,
+  pace: ActivityRuntime,
 ): Promise<void> {
   const [all, namespaces] = await Promise.all([
     drill.list<PersistentVolume>(kinds.volume, {}, pace.signal()),
@@ -107,7 +107,7 @@ function notOfDrill(what: string): RekindleError {
 }
 
 /** EC2 deletes no volume that is attached. */
-async function loseVolume(ec2: Ec2Region, volumeId: string, pace: Pace): Promise<void> {
+async function loseVolume(ec2: Ec2Region, volumeId: string, pace: ActivityRuntime): Promise<void> {
   await poll(pace, goneSeconds, 'not-yet', async () => {
     const seen = await ec2.volume(volumeId, pace.signal());
     if ('notFound' in seen || seen.state === 'deleted') return { done: true };

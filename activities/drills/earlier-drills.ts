@@ -5,8 +5,8 @@ import type { KeyRing } from '../../config/keys/key-ring.ts';
 import { judgeReport, objectOf } from '../../config/keys/report-code.ts';
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
 import { checkFormat, isUnsupportedFormat } from '../../errors/formats.ts';
-import { newestFirst, s3Uri } from '../s3/keys.ts';
-import type { S3Regions } from '../s3/port.ts';
+import { newestFirst, s3Uri } from '../aws/s3/keys.ts';
+import type { S3Regions } from '../aws/s3/port.ts';
 import type { EarlierDrills, FindEarlierInput } from './contract.ts';
 
 /** Five years of quarterly drills. */

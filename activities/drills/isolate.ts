@@ -1,10 +1,18 @@
 import { isIP } from 'node:net';
+import { drillLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { kinds } from '../kubernetes/kinds.ts';
-import { madeBy, recoveryMarks } from '../kubernetes/marks.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
+import { kind, kinds } from '../kubernetes/api/kinds.ts';
+import { madeBy, recoveryMarks } from '../kubernetes/api/marks.ts';
+import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { IsolateInput } from './contract.ts';
-import { drillKinds, drillLabel, policyName } from './names.ts';
+
+const policyName = 'rekindle-drill';
+export const probePod = 'rekindle-drill-probe';
+
+export const drillKinds = {
+  networkPolicy: kind('networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'),
+  endpointSlice: kind('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices'),
+} as const;
 
 /** An address of the drill cluster's own API server. */
 export interface ApiAddress {

@@ -1,15 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { isLoginFailure } from '../kubernetes/auth/credentials.ts';
-import { kinds } from '../kubernetes/kinds.ts';
-import { recoveryMarks } from '../kubernetes/marks.ts';
-import type { Pod } from '../kubernetes/objects.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
-import { endOfWait, type Pace } from '../pace.ts';
-import { isReady } from '../restores/workload-standing.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import { recoveryMarks } from '../kubernetes/api/marks.ts';
+import type { Pod } from '../kubernetes/api/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import { isLoginFailure } from '../kubernetes/client/credentials.ts';
+import { isReady } from '../kubernetes/workloads/workload-status.ts';
+import { type ActivityRuntime, endOfWait } from '../runtime/activity-runtime.ts';
 import type { ProbeAnswer, ProbeInput } from './contract.ts';
-import { apiAddresses } from './isolate.ts';
-import { probePod } from './names.ts';
+import { apiAddresses, probePod } from './isolate.ts';
 
 const script = readFileSync(new URL('./scripts/reach.sh', import.meta.url), 'utf8');
 
@@ -43,7 +42,7 @@ export async function probeProduction(
   drill: KubernetesPort,
   input: ProbeInput,
   settings: ProbeSettings,
-  pace: Pace,
+  pace: ActivityRuntime,
 ): Promise<ProbeAnswer> {
   const until = endOfWait(pace, pace.began(), input.limitSeconds);
   const [control] = (await apiAddresses(drill, pace.signal())).toReversed();
@@ -87,7 +86,7 @@ async function firstAnswer(
   namespace: string,
   pods: readonly string[],
   questions: readonly string[],
-  pace: Pace,
+  pace: ActivityRuntime,
 ): Promise<Answer> {
   for (const pod of pods) {
     const command = ['sh', '-c', script, 'rekindle-reach', ...questions];
@@ -118,7 +117,11 @@ async function firstAnswer(
   return null;
 }
 
-async function restoredPods(drill: KubernetesPort, { namespace }: ProbeInput, pace: Pace): Promise<readonly string[]> {
+async function restoredPods(
+  drill: KubernetesPort,
+  { namespace }: ProbeInput,
+  pace: ActivityRuntime,
+): Promise<readonly string[]> {
   const pods = await drill.list<Pod>(kinds.pod, { namespace }, pace.signal());
   return pods
     .filter((pod) => pod.metadata.name !== probePod && isReady(pod))

@@ -1,15 +1,21 @@
+import { drillLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { ingressClassKind } from '../backup-stores/ingress-class.ts';
-import { isShared } from '../backup-stores/location.ts';
-import { type Kind, kinds } from '../kubernetes/kinds.ts';
-import { recoveryMarks } from '../kubernetes/marks.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
-import type { Pace } from '../pace.ts';
-import { poll } from '../polling.ts';
-import { veleroKinds } from '../velero/kinds.ts';
-import type { BackupObject, StorageLocationObject } from '../velero/objects.ts';
-import type { DrillVolume, RemoveRemainsInput } from './contract.ts';
-import { probePod } from './names.ts';
+import type { Ec2Region } from '../aws/ec2/port.ts';
+import { folderOf } from '../aws/s3/keys.ts';
+import type { S3Region } from '../aws/s3/port.ts';
+import { type Kind, kinds } from '../kubernetes/api/kinds.ts';
+import { madeBy, recoveryMarks } from '../kubernetes/api/marks.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import { ebsVolumeOf } from '../kubernetes/volumes/volume-state.ts';
+import { findUnusedIngressClass, ingressClassKind } from '../restore/cross-cluster/ingress-class.ts';
+import { isShared } from '../restore/cross-cluster/location.ts';
+import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+import { poll } from '../runtime/polling.ts';
+import type { BackupObject, StorageLocationObject } from '../velero/api/objects.ts';
+import { veleroKinds } from '../velero/api/objects.ts';
+import type { DrillRemains, DrillVolume, RemainsInput, RemoveRemainsInput } from './contract.ts';
+import { probePod } from './isolate.ts';
 
 const provisionedBy = 'pv.kubernetes.io/provisioned-by';
 /** Those that recreate pods; what they own goes with them. */
@@ -30,7 +36,11 @@ const podsSeconds = 90;
  * free the volumes; the volumes by their own driver. Each object by its uid: one of the same name that somebody has made meanwhile stays.
  * @throws RekindleError `not-yet` for what is still there at the limit
  */
-export async function removeRemains(drill: KubernetesPort, input: RemoveRemainsInput, pace: Pace): Promise<string> {
+export async function removeRemains(
+  drill: KubernetesPort,
+  input: RemoveRemainsInput,
+  pace: ActivityRuntime,
+): Promise<string> {
   const { remains, veleroNamespace } = input;
   const began = pace.began();
   await Promise.all(remains.volumes.map((volume) => releaseVolume(drill, volume, input)));
@@ -58,7 +68,7 @@ async function releaseVolume(
   await unlessGone(() => drill.patch(kinds.volume, { name }, body, { uid }));
 }
 
-async function endPods(drill: KubernetesPort, { remains }: RemoveRemainsInput, pace: Pace): Promise<void> {
+async function endPods(drill: KubernetesPort, { remains }: RemoveRemainsInput, pace: ActivityRuntime): Promise<void> {
   for (const { name: namespace, uid } of remains.namespaces) {
     // One that somebody else has recreated meanwhile is not ours.
     const there = await drill.read(kinds.namespace, { name: namespace }, pace.signal());
@@ -86,13 +96,17 @@ interface Attachment extends KubernetesObject {
   readonly spec: { readonly source: { readonly persistentVolumeName?: string } };
 }
 
-async function attachedTo(drill: KubernetesPort, volumes: readonly DrillVolume[], pace: Pace): Promise<number> {
+async function attachedTo(
+  drill: KubernetesPort,
+  volumes: readonly DrillVolume[],
+  pace: ActivityRuntime,
+): Promise<number> {
   const names = new Set(volumes.map(({ name }) => name));
   const all = await drill.list<Attachment>(kinds.attachment, {}, pace.signal());
   return all.filter(({ spec }) => names.has(spec.source.persistentVolumeName ?? '')).length;
 }
 
-async function leftOf(drill: KubernetesPort, { remains }: RemoveRemainsInput, pace: Pace) {
+async function leftOf(drill: KubernetesPort, { remains }: RemoveRemainsInput, pace: ActivityRuntime) {
   const left: string[] = [];
   const look = async (kind: Kind, objects: readonly { readonly name: string; readonly uid: string }[]) => {
     for (const { name, uid } of objects) {
@@ -110,7 +124,7 @@ async function forgetLocation(
   drill: KubernetesPort,
   { veleroNamespace: namespace }: RemoveRemainsInput,
   name: string,
-  pace: Pace,
+  pace: ActivityRuntime,
 ): Promise<void> {
   const ref = { namespace, name };
   const location = await drill.read<StorageLocationObject>(veleroKinds.storageLocation, ref, pace.signal());
@@ -135,4 +149,64 @@ async function unlessGone(change: () => Promise<unknown>): Promise<void> {
   } catch (error) {
     if (!(error instanceof RekindleError && (error.code === 'not-found' || error.code === 'conflict'))) throw error;
   }
+}
+
+const restoreLabel = 'velero.io/restore-name';
+const mostNamed = 20;
+const goneStates: readonly string[] = ['deleting', 'deleted'];
+
+/** Everything that carries the mark of the drill, or belongs to a namespace that does. What anybody else made is never among it. */
+export async function findRemains(
+  drill: KubernetesPort,
+  ec2: Ec2Region,
+  backups: S3Region,
+  { veleroNamespace, recoveryId, volumeIds, store }: RemainsInput,
+  signal: AbortSignal,
+): Promise<DrillRemains> {
+  const inVelero = { namespace: veleroNamespace };
+  const [namespaces, volumes, definitions, restores, locations, configMaps] = await Promise.all([
+    drill.list(kinds.namespace, {}, signal),
+    drill.list<PersistentVolume>(kinds.volume, {}, signal),
+    drill.list(kinds.definition, { labelSelector: restoreLabel }, signal),
+    drill.list(veleroKinds.restore, inVelero, signal),
+    drill.list<StorageLocationObject>(veleroKinds.storageLocation, inVelero, signal),
+    drill.list(kinds.configMap, inVelero, signal),
+  ]);
+  const ours = (object: KubernetesObject) => madeBy(object) === recoveryId;
+  const own = namespaces.filter((one) => ours(one) && one.metadata.labels?.[drillLabel] === recoveryId);
+  const names = new Set(own.map(({ metadata }) => metadata.name));
+  const restored = ({ metadata }: KubernetesObject) =>
+    metadata.labels?.[restoreLabel]?.startsWith(`rekindle-${recoveryId}-`) === true;
+  const ingressClass = await findUnusedIngressClass(drill, recoveryId, names, signal);
+  return {
+    ...(ingressClass !== undefined && { ingressClasses: [named(ingressClass)] }),
+    namespaces: own.map(named),
+    volumes: volumes
+      .filter((one) => names.has(one.spec.claimRef?.namespace ?? '') || ours(one) || restored(one))
+      .map((volume) => volumeOf(volume, names)),
+    definitions: definitions.filter(restored).map(named),
+    restores: restores.filter(ours).map(({ metadata }) => metadata.name),
+    locations: locations.filter((one) => ours(one) && !isShared(one)).map(({ metadata }) => metadata.name),
+    configMaps: configMaps.filter(ours).map(({ metadata }) => metadata.name),
+    ec2Volumes: await stillThere(ec2, volumeIds, signal),
+    // Velero stores the results of a restore beside its backup, whatever the location says, unless its credentials cannot.
+    bucketObjects: (await backups.list(store.bucket, `${folderOf(store, 'restores')}rekindle-${recoveryId}`, signal))
+      .map(({ key }) => key)
+      .slice(0, mostNamed),
+  };
+}
+
+function named({ metadata }: KubernetesObject): { readonly name: string; readonly uid: string } {
+  return { name: metadata.name, uid: metadata.uid ?? '' };
+}
+
+function volumeOf(volume: PersistentVolume, namespaces: ReadonlySet<string>): DrillVolume {
+  const { csi, claimRef: { namespace = '', name = '' } = {} } = volume.spec;
+  const claim = namespaces.has(namespace) ? { namespace, name } : null;
+  return { ...named(volume), driver: csi?.driver ?? null, volumeId: ebsVolumeOf(volume), claim };
+}
+
+async function stillThere(ec2: Ec2Region, ids: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+  const seen = await Promise.all(ids.map((id) => ec2.volume(id, signal)));
+  return seen.flatMap((one) => ('notFound' in one || goneStates.includes(one.state) ? [] : [one.volumeId]));
 }

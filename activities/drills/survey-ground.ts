@@ -1,8 +1,8 @@
-import { kinds } from '../kubernetes/kinds.ts';
-import { madeBy, workflowAnnotation } from '../kubernetes/marks.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
+import { drillLabel } from '../../contracts/marks.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import { madeBy, workflowAnnotation } from '../kubernetes/api/marks.ts';
+import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { DrillGround, Leftover, SurveyGroundInput, WorkerNode } from './contract.ts';
-import { drillLabel } from './names.ts';
 
 const mostNamed = 20;
 const mostWorkers = 500;

@@ -1,24 +1,34 @@
-import { toolKinds } from '../backup-tools/kinds.ts';
-import type { KubernetesClusters, KubernetesObject } from '../kubernetes/port.ts';
-import { activityPace, type Pace } from '../pace.ts';
-import type { S3Regions } from '../s3/port.ts';
-import { cancelAction, watchAction } from './action-state.ts';
+import type { S3Regions } from '../aws/s3/port.ts';
+import { toolKinds } from '../kubernetes/api/backup-tool-kinds.ts';
+import type { KubernetesClusters, KubernetesObject } from '../kubernetes/api/port.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { KastenActivities, KastenRestoreActivities } from './contract.ts';
-import { withHeldClaims } from './held-claims.ts';
 import { actionKinds, kastenKinds, profileKind } from './kinds.ts';
-import { policyFacts, startRun } from './policies.ts';
-import { findRestored, startRestore } from './restore-action.ts';
+
+import { cancelAction, findRestored, startRestore, watchAction } from './restore-action.ts';
 import { surveyRestore } from './survey.ts';
 import { kastenPoints } from './translate.ts';
 
 export type { KastenActivities } from './contract.ts';
 
+import { createHash } from 'node:crypto';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { limitConcurrency } from '../../lib/concurrency.ts';
+import { fieldsOf, objectsOf, ownValue } from '../../lib/objects.ts';
+import { vendorMessage } from '../../lib/vendor-message.ts';
+import { brokenAlone } from '../kubernetes/api/discovery.ts';
+import { recoveryMarks } from '../kubernetes/api/marks.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import { isLoginFailure } from '../kubernetes/client/credentials.ts';
+import { claims, readHoldings } from './artifacts.ts';
+import type { KastenPoint, KastenPolicyFacts, KastenRunInput } from './contract.ts';
+
 export interface KastenDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
-  readonly pace?: Pace;
+  readonly pace?: ActivityRuntime;
 }
 
-export function createKastenActivities({ clusters, pace = activityPace }: KastenDependencies): KastenActivities {
+export function createKastenActivities({ clusters, pace = activityRuntime }: KastenDependencies): KastenActivities {
   return {
     /** Safe to retry: reads only. */
     async listKastenPoints(input) {
@@ -46,7 +56,7 @@ export function createKastenActivities({ clusters, pace = activityPace }: Kasten
 export function createKastenRestoreActivities({
   clusters,
   regions,
-  pace = activityPace,
+  pace = activityRuntime,
 }: KastenDependencies & { readonly regions: S3Regions }): KastenRestoreActivities {
   const deps = { clusters, regions, pace };
   return {
@@ -61,4 +71,107 @@ export function createKastenRestoreActivities({
     /** Safe to retry: reads only. */
     findKastenRestored: (input) => findRestored(deps, input),
   };
+}
+
+/** Each is a call whose answer has every object of a namespace. */
+const mostRead = 200;
+/** Their names pass through the history. */
+const mostClaims = 2_000;
+const inTurn = limitConcurrency(4);
+
+/**
+ * Adds their claims to the newest usable snapshot and the newest usable export of each namespace. `points`: newest first. A point whose
+ * details are forbidden, broken or not understood stays without `claims`.
+ */
+export async function withHeldClaims(
+  cluster: KubernetesPort,
+  points: readonly KastenPoint[],
+  signal: AbortSignal,
+): Promise<KastenPoint[]> {
+  const asked = new Set<string>();
+  const held = await Promise.all(
+    points.map(({ namespace, exported, imported, obstacle, content }) => {
+      const group = `${namespace} ${exported}`;
+      if (content === null || imported || obstacle !== undefined || asked.has(group) || asked.size >= mostRead)
+        return null;
+      asked.add(group);
+      return inTurn(cluster.cluster, () => claimsOf(cluster, content, signal));
+    }),
+  );
+  let room = mostClaims;
+  return points.map((point, index) => {
+    const names = held[index];
+    if (!names || names.length > room) return point;
+    room -= names.length;
+    return { ...point, claims: names };
+  });
+}
+
+async function claimsOf(cluster: KubernetesPort, content: string, signal: AbortSignal): Promise<string[] | null> {
+  try {
+    const { artifacts } = await readHoldings(cluster, content, signal);
+    return artifacts.filter(({ resource }) => resource === claims).map(({ name }) => name);
+  } catch (error) {
+    const broken = brokenAlone(kastenKinds.restorePointContent.apiVersion, error) !== null;
+    if (broken || (error instanceof RekindleError && !error.retryable && !isLoginFailure(error))) return null;
+    throw error;
+  }
+}
+
+// Policies of K10: whether they keep their frequency, and a run on demand. K10 makes ExportActions and ImportActions for the run of a policy.
+
+const hourMs = 3_600_000;
+/** The longest that each frequency allows between two runs. */
+const hoursOf = { '@hourly': 1, '@daily': 24, '@weekly': 7 * 24, '@monthly': 31 * 24, '@yearly': 366 * 24 } as const;
+/** A run takes its time. */
+const graceHours = 1;
+
+/** Pure; `points` newest first, `now` in milliseconds since the epoch. */
+export function policyFacts(policy: KubernetesObject, points: readonly KastenPoint[], now: number): KastenPolicyFacts {
+  const { metadata, spec, status } = policy;
+  const { frequency, paused, actions: listed } = fieldsOf(spec);
+  const name = `${metadata.namespace}/${metadata.name}`;
+  const actions = objectsOf(listed).map((one) => vendorMessage(String(fieldsOf(one).action), 40));
+  const hours = paused === true ? undefined : ownValue<number>(hoursOf, String(frequency));
+  const last = points.find((point) => point.policy === name && !point.imported)?.takenAt ?? metadata.creationTimestamp;
+  const due = Date.parse(last ?? '') + (hours ?? Infinity) * hourMs;
+  return {
+    ...{ name, digest: digestOf(policy), actions, valid: fieldsOf(status).validation === 'Success' },
+    intervalSeconds: hours === undefined ? null : hours * 3_600,
+    overdueSince: actions.includes('backup') && now > due + graceHours * hourMs ? new Date(due).toISOString() : null,
+  };
+}
+
+function digestOf({ metadata, spec }: KubernetesObject): string {
+  return createHash('sha256')
+    .update(JSON.stringify([metadata.uid, spec]))
+    .digest('hex');
+}
+
+async function startRun(cluster: KubernetesPort, input: KastenRunInput, pace: ActivityRuntime): Promise<string> {
+  const { namespace, name, policy } = input;
+  const run =
+    (await cluster.read(actionKinds.run, { namespace, name }, pace.signal())) ??
+    (await createRun(cluster, input, pace));
+  if (fieldsOf(fieldsOf(run.spec).subject).name !== policy)
+    throw new RekindleError('drifted', `RunAction ${namespace}/${name} exists, and does not run policy ${policy}`);
+  return run.metadata.creationTimestamp ?? new Date(pace.now()).toISOString();
+}
+
+async function createRun(
+  cluster: KubernetesPort,
+  input: KastenRunInput,
+  pace: ActivityRuntime,
+): Promise<KubernetesObject> {
+  const { namespace, name, policy, digest, ttlHours } = input;
+  const { apiVersion, kind } = toolKinds.kastenPolicy;
+  const subject = { apiVersion, kind, namespace, name: policy };
+  const found = await cluster.read(toolKinds.kastenPolicy, subject, pace.signal());
+  if (found === null || digestOf(found) !== digest)
+    throw new RekindleError('drifted', `K10 policy ${namespace}/${policy} has changed since the plan was made`);
+  return cluster.create<KubernetesObject>(actionKinds.run, {
+    metadata: { namespace, name, annotations: recoveryMarks(input) },
+    // The retention of the policy does not cover a run on demand.
+    spec: { subject, expiresAt: new Date(pace.now() + ttlHours * hourMs).toISOString() },
+  });
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { objectName } from '../../contracts/name-schemas.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { KubernetesPort } from '../kubernetes/port.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { kastenKinds, withDetails } from './kinds.ts';
 
 export const claims = 'persistentvolumeclaims';

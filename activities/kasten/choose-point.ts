@@ -1,13 +1,12 @@
-import { ownValue } from '../../contracts/own-value.ts';
-import { vendorWords } from '../../contracts/vendor-words.ts';
 import { isRefusal } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { KubernetesPort } from '../kubernetes/port.ts';
+import { ownValue } from '../../lib/objects.ts';
+import { vendorMessage } from '../../lib/vendor-message.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { type Artifact, readHoldings } from './artifacts.ts';
 import type { ChosenPoint, KastenPoint, KastenSurveyInput, PassedPoint } from './contract.ts';
 import { kastenKinds, profileKind } from './kinds.ts';
-import { usableProfile } from './profiles.ts';
-import { everyPoint, labels } from './translate.ts';
+import { everyPoint, labels, usableProfile } from './translate.ts';
 
 /** Five backups, each as a snapshot and as an export. */
 const mostLooks = 10;
@@ -45,7 +44,7 @@ export async function choosePoint(
       name: `of ${namespace}`,
       takenAt: null,
       code: 'backup-unreadable',
-      why: vendorWords(why),
+      why: vendorMessage(why),
     }),
   );
   for (const point of wanted.sort(bestFirst).slice(0, mostLooks)) {

@@ -1,8 +1,27 @@
 /** Kasten K10 as its API shows it. It serves its kinds itself, and only lists, reads, creates and deletes them: nothing here is watched or changed. */
+
+import { z } from 'zod';
+import { kastenTransforms } from '../../contracts/kasten-schemas.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import type { KastenTransform } from '../../contracts/restore-selection.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
-import type { MismatchedClaim } from '../restores/claim-data/contract.ts';
-import type { ListedObjectsInput, ListPlace, RestoreSurvey } from '../restores/contract.ts';
+import type { ListedObjectsInput, ListPlace, RestoreSurvey } from '../restore/core/contract.ts';
+import type { MismatchedClaim } from '../restore/core/volume-data-contract.ts';
+import { storedList } from '../restore/input-schema.ts';
+import { inputsOf } from '../runtime/checked-inputs.ts';
+import {
+  count,
+  identity,
+  labels,
+  name,
+  objectName,
+  ofCluster,
+  seconds,
+  sha256,
+  store,
+  text,
+  texts,
+} from '../runtime/input-fields.ts';
 
 export interface KastenPoint {
   /** That was saved, and that the restore point lies in. */
@@ -64,19 +83,6 @@ export interface KastenActivities {
   /** Returns when the RunAction was created, by the clock of the cluster. */
   startKastenRun(input: KastenRunInput): Promise<string>;
   watchKastenRun(input: ActionInput): Promise<ActionState>;
-}
-
-/** A change that K10 makes to objects on their way. */
-export interface KastenTransform {
-  readonly name: string;
-  readonly subject: { readonly [Field in 'group' | 'version' | 'resource' | 'name']?: string };
-  readonly json: readonly {
-    readonly op: 'test' | 'add' | 'remove' | 'copy' | 'move' | 'replace';
-    readonly path: string;
-    readonly from?: string;
-    readonly value?: unknown;
-    readonly regex?: string;
-  }[];
 }
 
 export interface KastenSurveyInput extends RecoveryIdentity {
@@ -168,3 +174,36 @@ export interface KastenRestoreActivities {
   cancelKastenRestore(input: ActionInput & RecoveryIdentity): Promise<ActionState>;
   findKastenRestored(input: ListedObjectsInput & { readonly namespace: string }): Promise<Presence>;
 }
+
+const action = { ...ofCluster, namespace: name, name: objectName, limitSeconds: seconds } as const;
+
+export const kastenInputs = inputsOf<KastenActivities>()({
+  listKastenPoints: z.strictObject({ ...ofCluster, withClaims: z.boolean().exactOptional() }),
+  startKastenRun: z.strictObject({
+    ...ofCluster,
+    ...identity,
+    namespace: name,
+    name: objectName,
+    policy: objectName,
+    digest: sha256,
+    ttlHours: count.max(876_000),
+  }),
+  watchKastenRun: z.strictObject(action),
+});
+
+const listed = { ...ofCluster, ...identity, lists: z.object(store), list: storedList } as const;
+const point = z.object({
+  ...{ from: name, target: name, name: objectName, content: objectName, digest: sha256, takenAt: text },
+  profile: z.object({ namespace: name, name: objectName }).nullable(),
+});
+
+export const kastenRestoreInputs = inputsOf<KastenRestoreActivities>()({
+  surveyKastenRestore: z.strictObject({
+    ...{ ...ofCluster, ...identity, backup: text, namespaces: z.array(name), namespaceMapping: labels },
+    ...{ resources: texts.nullable(), selector: text.nullable(), profile: text.nullable(), lists: z.object(store) },
+  }),
+  startKastenRestore: z.strictObject({ ...listed, name: objectName, point, transforms: kastenTransforms }),
+  watchKastenRestore: z.strictObject(action),
+  cancelKastenRestore: z.strictObject({ ...action, ...identity }),
+  findKastenRestored: z.strictObject({ ...listed, namespace: name }),
+});

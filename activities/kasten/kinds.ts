@@ -1,4 +1,4 @@
-import { type Kind, kind } from '../kubernetes/kinds.ts';
+import { type Kind, kind } from '../kubernetes/api/kinds.ts';
 
 const served = 'apps.kio.kasten.io/v1alpha1';
 

@@ -4,20 +4,24 @@
  * 2. It is never made with an empty list, which to K10 means everything.
  * 3. Every claim that exists is excluded by name as well, so that none comes along with its workload.
  */
-import { fieldsOf } from '../../contracts/plain-objects.ts';
+
+import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { ensureNamespace } from '../backup-stores/ensure-namespace.ts';
-import { kinds } from '../kubernetes/kinds.ts';
-import { recoveryMarks } from '../kubernetes/marks.ts';
-import type { KubernetesObject, KubernetesPort } from '../kubernetes/port.ts';
-import type { ListedObjectsInput, PlannedObject } from '../restores/contract.ts';
-import type { PlanDependencies } from '../restores/dependencies.ts';
-import { LiveKinds } from '../restores/objects/live-kinds.ts';
-import { nameOf } from '../restores/objects/summarize.ts';
-import { readList } from '../restores/stored-list.ts';
+import { fieldsOf } from '../../lib/objects.ts';
+import { vendorMessage } from '../../lib/vendor-message.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import { recoveryMarks } from '../kubernetes/api/marks.ts';
+import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import type { PlanDependencies } from '../restore/archive/dependencies.ts';
+import type { ListedObjectsInput, PlannedObject } from '../restore/core/contract.ts';
+import { ensureNamespace } from '../restore/core/ensure-namespace.ts';
+import { LiveKinds } from '../restore/core/live-kinds.ts';
+import { nameOf } from '../restore/core/saved-objects.ts';
+import { readList } from '../restore/core/stored-list.ts';
+import { poll } from '../runtime/polling.ts';
 import { claims, readHoldings } from './artifacts.ts';
-import type { Presence, StartKastenInput } from './contract.ts';
-import { actionKinds, kastenKinds } from './kinds.ts';
+import type { ActionInput, ActionState, Presence, StartKastenInput } from './contract.ts';
+import { actionKinds, kastenKinds, withDetails } from './kinds.ts';
 
 export async function startRestore(deps: PlanDependencies, input: StartKastenInput): Promise<void> {
   const { name, point, transforms } = input;
@@ -132,4 +136,94 @@ export async function findRestored(
     samples: objects.slice(0, 10).map(nameOf),
   });
   return { present: counted(present), missing: counted(missing) };
+}
+
+// How an action stands. K10 offers no watch, so it is polled.
+
+/** Any other state may still change, `AttemptFailed` too: K10 tries three times. */
+const endings: readonly unknown[] = ['Complete', 'Failed', 'Cancelled', 'Skipped'];
+/** Of problems, and of the causes of one. */
+const most = 8;
+
+/** Pure. */
+export function actionState(action: KubernetesObject | null): ActionState {
+  if (action === null) return { state: 'Gone', ended: true, percent: null, problems: ['K10 has no such action'] };
+  const { state, progress, error, exceptions, actionDetails } = fieldsOf(action.status);
+  // The phases of a complete action include those of attempts that failed before it.
+  const phases = state === 'Complete' ? [] : listOf(fieldsOf(actionDetails).phases).map(fieldsOf);
+  const problems = [
+    ...phases
+      .filter((phase) => /^failed$/i.test(textOf(phase.state)))
+      .map(({ name }) => `phase "${textOf(name)}" failed`),
+    ...[...(error ? [error] : []), ...listOf(exceptions)].map(
+      (one) => causesOf(one).join(': ') || 'an error without a message',
+    ),
+  ];
+  return {
+    state: vendorMessage(textOf(state), 40) || 'Pending',
+    ended: endings.includes(state),
+    percent: typeof progress === 'number' ? progress : null,
+    problems: [...new Set(problems)].slice(0, most).map((line) => vendorMessage(line)),
+  };
+}
+
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+/** A cause is an object, the same as JSON text, or a sentence. */
+function causesOf(error: unknown, depth = 0): string[] {
+  if (!error || depth === most) return [];
+  try {
+    const { message, cause } = fieldsOf(typeof error === 'string' ? JSON.parse(error) : error);
+    return [textOf(message), ...causesOf(cause, depth + 1)].filter((line) => line !== '');
+  } catch {
+    return [textOf(error)];
+  }
+}
+
+/** Waits for the end; at the limit, answers with the last state that was seen, `Unreachable` where none was. */
+export async function watchAction(
+  { clusters, pace }: Omit<PlanDependencies, 'regions'>,
+  input: ActionInput,
+  of = actionKinds.restore,
+): Promise<ActionState> {
+  const cluster = clusters.cluster(input.cluster);
+  let last: ActionState = { state: 'Unreachable', ended: false, percent: null, problems: [] };
+  try {
+    return await poll(pace, input.limitSeconds, 'not-yet', async () => {
+      const action = await cluster.read(of, input, pace.signal());
+      last = actionState(action);
+      if (!last.ended) return { missing: `${input.name} is ${last.state}` };
+      if (last.state !== 'Failed') return { done: last };
+      return {
+        done: actionState((await cluster.read(withDetails(of), input, pace.signal())) ?? action),
+      };
+    });
+  } catch (error) {
+    if (error instanceof RekindleError && error.code === 'not-yet') return last;
+    throw error;
+  }
+}
+
+/** K10 cancels as best it can: the answer says whether the action has really ended. */
+export async function cancelAction(
+  deps: PlanDependencies,
+  input: ActionInput & RecoveryIdentity,
+): Promise<ActionState> {
+  const { namespace, name } = input;
+  const cluster = deps.clusters.cluster(input.cluster);
+  const look = async () => actionState(await cluster.read(actionKinds.restore, input, deps.pace.signal()));
+  const before = await look();
+  if (before.ended) return before;
+  const { apiVersion, kind } = actionKinds.restore;
+  try {
+    await cluster.create<KubernetesObject>(actionKinds.cancel, {
+      metadata: { namespace, name, annotations: recoveryMarks(input) },
+      spec: { subject: { apiVersion, kind, namespace, name } },
+    });
+  } catch (error) {
+    const askedBefore = error instanceof RekindleError && error.code === 'already-exists';
+    if (!askedBefore && !(await look()).ended) throw error;
+  }
+  return watchAction(deps, input);
 }

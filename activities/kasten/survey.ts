@@ -1,19 +1,26 @@
 import type { RefusalCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { brokenAlone } from '../kubernetes/discovery.ts';
-import type { PlannedObject } from '../restores/contract.ts';
-import type { PlanDependencies } from '../restores/dependencies.ts';
-import { parseSelector, selects } from '../restores/objects/label-selector.ts';
-import { LiveKinds, resourceOf } from '../restores/objects/live-kinds.ts';
-import { namespaceStates, ofEveryNamespace } from '../restores/objects/namespaces.ts';
-import { summarize } from '../restores/objects/summarize.ts';
-import { expectedOf } from '../restores/readiness.ts';
-import { storeList } from '../restores/stored-list.ts';
+import { fieldsOf, objectsOf } from '../../lib/objects.ts';
+import { brokenAlone } from '../kubernetes/api/discovery.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import { parseSelector, selects } from '../kubernetes/api/label-selector.ts';
+import { workflowAnnotation } from '../kubernetes/api/marks.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import type { KubernetesObject } from '../kubernetes/api/port.ts';
+import type { PlanDependencies } from '../restore/archive/dependencies.ts';
+import type { PlannedObject } from '../restore/core/contract.ts';
+import { LiveKinds, resourceOf } from '../restore/core/live-kinds.ts';
+import { summarize } from '../restore/core/saved-objects.ts';
+import { storeList } from '../restore/core/stored-list.ts';
+import type { MismatchedClaim } from '../restore/core/volume-data-contract.ts';
+import { namespaceStates, ofEveryNamespace } from '../restore/plan/namespaces.ts';
+import { expectedOf } from '../restore/verify/readiness.ts';
+import { isRetained } from '../restore/volumes/lineage.ts';
 import type { Artifact } from './artifacts.ts';
+import { claims } from './artifacts.ts';
 import { type Chosen, choosePoint } from './choose-point.ts';
-import { findMismatchedClaims, findRetainedVolumes } from './claim-data.ts';
-import type { KastenSurvey, KastenSurveyInput, PassedPoint } from './contract.ts';
-import { kastenKinds } from './kinds.ts';
+import type { KastenPlan, KastenSurvey, KastenSurveyInput, PassedPoint } from './contract.ts';
+import { actionKinds, kastenKinds } from './kinds.ts';
 
 /** So many points that were passed over are named. */
 const mostNamed = 20;
@@ -121,4 +128,78 @@ async function planned(live: LiveKinds, { from, target }: Chosen['point'], artif
   const exists = (await live.find(resource, target, name)) !== null;
   if (kind === null || live.silence(resource) !== null) return { ...object, action: 'unserved' };
   return { ...object, action: exists ? 'keep' : 'create' };
+}
+
+// Where the data of the saved PVCs is now. K10 does not show which volume it saved, so the PVC's history decides.
+
+const maxListed = 50;
+
+async function findMismatchedClaims(live: LiveKinds, chosen: readonly Chosen[]): Promise<MismatchedClaim[]> {
+  const mismatched: MismatchedClaim[] = [];
+  for (const { point, artifacts } of chosen) {
+    let actions: readonly KubernetesObject[] | undefined;
+    for (const artifact of artifacts.filter(({ resource }) => resource === claims)) {
+      const claim = await live.find(claims, point.target, artifact.name);
+      if (claim === null || isSavedClaim(claim, artifact, point)) continue;
+      if (claim.metadata.annotations?.[workflowAnnotation]?.startsWith('volume-rebind/')) continue;
+      actions ??= await live.list(actionKinds.restore, { namespace: point.target });
+      if (actions.some((action) => wasCreatedDuring(claim, action))) continue;
+      mismatched.push({
+        claim: `${point.target}/${artifact.name}`,
+        detail: `is not the PVC that restore point ${point.name} saved, and no RestoreAction in the namespace created it`,
+        remedy: point.from === point.target ? 'rebind' : 'none',
+      });
+    }
+  }
+  return mismatched.slice(0, maxListed);
+}
+
+/** K10 always provisions a new volume, and would pass over these newer ones. */
+async function findRetainedVolumes(
+  live: LiveKinds,
+  chosen: readonly Chosen[],
+  planned: readonly PlannedObject[],
+): Promise<NonNullable<KastenPlan['retained']>> {
+  const missing = planned.filter(
+    (one) => one.resource === claims && one.action === 'create' && one.from === one.namespace,
+  );
+  if (missing.length === 0) return [];
+  const volumes = (await live.list(kinds.volume, {})) as readonly PersistentVolume[];
+  const released = volumes.filter((volume) => isRetained(volume) && volume.status?.phase === 'Released');
+  const retained = missing.flatMap(({ namespace, name }) => {
+    const { artifacts = [] } = chosen.find(({ point }) => point.target === namespace) ?? {};
+    const { uid, volumeName } = artifacts.find((one) => one.resource === claims && one.name === name)?.identity ?? {};
+    return released
+      .filter(({ spec: { claimRef } }) => claimRef?.namespace === namespace && claimRef.name === name)
+      .filter(({ metadata, spec }) => !uid || spec.claimRef?.uid === uid || metadata.name === volumeName)
+      .map(({ metadata }) => ({ claim: `${namespace}/${name}`, volumeName: metadata.name }));
+  });
+  return retained.slice(0, maxListed);
+}
+
+function isSavedClaim({ metadata, spec }: KubernetesObject, { identity }: Artifact, point: Chosen['point']): boolean {
+  const { uid, volumeName } = identity ?? {};
+  if (volumeName && volumeName === fieldsOf(spec).volumeName) return true;
+  if (uid) return uid === metadata.uid;
+  return point.from === point.target && !(Date.parse(metadata.creationTimestamp ?? '') > Date.parse(point.takenAt));
+}
+
+/** An action that excluded the PVC by name, as ours do with existing ones, did not create it. */
+function wasCreatedDuring(
+  { metadata: claim }: KubernetesObject,
+  { metadata, spec, status }: KubernetesObject,
+): boolean {
+  const { state, endTime } = fieldsOf(status);
+  const { excludeResources } = fieldsOf(fieldsOf(spec).filters);
+  const isExcluded = objectsOf(excludeResources).some(
+    ({ resource, name }) => resource === claims && name === claim.name,
+  );
+  const seconds = (time: unknown) => Math.floor(Date.parse(String(time)) / 1000);
+  const created = seconds(claim.creationTimestamp);
+  return (
+    state === 'Complete' &&
+    !isExcluded &&
+    created >= seconds(metadata.creationTimestamp) &&
+    !(created > seconds(endTime))
+  );
 }

@@ -1,10 +1,12 @@
 import { z } from 'zod';
 import { label, objectName } from '../../contracts/name-schemas.ts';
-import type { KubernetesObject } from '../kubernetes/port.ts';
-import { newestOfEach } from '../newest-of-each.ts';
-import { readableMembers } from '../readable-members.ts';
-import type { KastenPoint, KastenPoints } from './contract.ts';
-import { profileObstacle } from './profiles.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { newestOfEach } from '../../lib/newest-of-each.ts';
+import { fieldsOf } from '../../lib/objects.ts';
+import { readableMembers } from '../../lib/readable-members.ts';
+import { vendorMessage } from '../../lib/vendor-message.ts';
+import type { KubernetesObject } from '../kubernetes/api/port.ts';
+import type { ChosenPoint, KastenPoint, KastenPoints } from './contract.ts';
 
 /** Of each namespace, exported and not. */
 const mostOfNamespace = 5;
@@ -101,3 +103,31 @@ function isExported(content: z.output<typeof pointContent> | undefined): boolean
 }
 
 const nameOf = (kind: string) => (object: KubernetesObject) => `${kind} ${String(object.metadata?.name).slice(0, 100)}`;
+
+/** Pure. @throws RekindleError `kasten-profile-unusable` */
+export function usableProfile(
+  wanted: string | undefined,
+  profiles: readonly KubernetesObject[],
+): ChosenPoint['profile'] {
+  const unusable = (why: string) => new RekindleError('kasten-profile-unusable', vendorMessage(why));
+  if (!wanted) throw unusable('the export does not name its profile');
+  const fullName = ({ metadata }: KubernetesObject) => `${metadata.namespace}/${metadata.name}`;
+  const [found, another] = profiles.filter((one) => [one.metadata.name, fullName(one)].includes(wanted));
+  if (found === undefined)
+    throw unusable(`profile ${wanted} does not exist; there is: ${profiles.map(fullName).join(', ') || 'none'}`);
+  if (another !== undefined) throw unusable(`profile ${wanted} may be ${fullName(found)} or ${fullName(another)}`);
+  const { validation = 'not done' } = fieldsOf(found.status);
+  if (validation !== 'Success') throw unusable(`the validation of profile ${fullName(found)} is ${validation}`);
+  return { namespace: found.metadata.namespace ?? '', name: found.metadata.name };
+}
+
+/** Why a restore through it would be refused; null where it would not. Pure. */
+function profileObstacle(wanted: string | undefined, profiles: readonly KubernetesObject[]): string | null {
+  try {
+    usableProfile(wanted, profiles);
+    return null;
+  } catch (error) {
+    if (error instanceof RekindleError) return error.message;
+    throw error;
+  }
+}

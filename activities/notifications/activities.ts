@@ -1,19 +1,15 @@
 import type { Inventory, NotificationChannel } from '../../config/schema.ts';
 import { readSecret } from '../../config/secret-source.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { activityPace, type Pace } from '../pace.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { NotificationActivities, NotificationRequest } from './contract.ts';
+import { createPagerDutyEvents, letterOf, signedNotice, slackMessage, written } from './messages.ts';
 import { MailRefused, type Outbox } from './port.ts';
-import { letterOf } from './render/letter.ts';
-import { createPagerDutyEvents } from './render/pagerduty.ts';
-import { slackMessage } from './render/slack.ts';
-import { signedNotice } from './render/webhook.ts';
-import { written } from './render/words.ts';
 
 export interface NotificationDependencies {
   readonly notifications: Inventory['notifications'];
   readonly outbox: Outbox;
-  readonly pace?: Pace;
+  readonly pace?: ActivityRuntime;
 }
 
 /** The body is not what the receiver takes, and the next attempt has the same. Whatever else it says may change: secrets are renewed. */
@@ -22,7 +18,7 @@ const forGood: readonly number[] = [400, 413, 422];
 export function createNotificationActivities({
   notifications,
   outbox,
-  pace = activityPace,
+  pace = activityRuntime,
 }: NotificationDependencies): NotificationActivities {
   return {
     async sendNotification(request) {
@@ -49,7 +45,7 @@ async function send(
   outbox: Outbox,
   channel: NotificationChannel,
   { notice, emails, supersedes = [] }: NotificationRequest,
-  { consoleUrl, pace }: { readonly consoleUrl: string | undefined; readonly pace: Pace },
+  { consoleUrl, pace }: { readonly consoleUrl: string | undefined; readonly pace: ActivityRuntime },
 ): Promise<void> {
   const words = written(notice, consoleUrl);
   const post = async (url: string, body: string, headers: Readonly<Record<string, string>> = {}) => {

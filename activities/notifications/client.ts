@@ -1,6 +1,6 @@
 import { createTransport } from 'nodemailer';
-import { isOutgoing } from '../../contracts/outgoing-address.ts';
-import { confirmAttempt } from '../attempt-fence.ts';
+import { isOutgoing } from '../../lib/outgoing-address.ts';
+import { confirmAttempt } from '../runtime/attempt-fence.ts';
 import { type Letter, MailRefused, type MailServer, type Outbox } from './port.ts';
 
 /** Shorter than an attempt of the activity, so that the reason is ours and not that Temporal gave up; longer than a slow receiver takes. */

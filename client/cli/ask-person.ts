@@ -1,13 +1,12 @@
+import { createInterface } from 'node:readline/promises';
 import type { Decision, Progress } from '../../contracts/recovery/progress.ts';
-import { shownLine } from '../../contracts/shown-text.ts';
-import { ClientError } from '../client-error.ts';
-import type { Steering } from '../steering.ts';
-import { askLine } from './ask-line.ts';
-import { printAside } from './output.ts';
-import { renderPlan } from './render/plan.ts';
-import { printable } from './render/printable.ts';
-import { removeServiceCommands } from './run-advice.ts';
-import { styleOf } from './terminal.ts';
+import { shownLine } from '../../lib/shown-text.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import type { Steering } from '../recoveries/steering.ts';
+import { removeServiceCommands } from './ended.ts';
+import { printAside, styleOf } from './output.ts';
+import { printable } from './render/format.ts';
+import { renderPlan } from './render/progress.ts';
 
 /**
  * Asks at the terminal what a recovery waits for: an answer to its plan, a decision about a step, or the end of a pause. Whether it was
@@ -60,4 +59,17 @@ function questionOf(progress: Progress, steering: Steering, actor: string): Ques
     words: 'Go on?',
     answers: { yes: () => steering.resume(workflowId, { actor }) },
   };
+}
+
+/** One line that a person types, trimmed; null where nobody can be asked, or was not willing (Ctrl-C, Ctrl-D). */
+export async function askLine(words: string): Promise<string | null> {
+  if (process.stdin.isTTY !== true) return null;
+  const line = createInterface({ input: process.stdin, output: process.stderr });
+  line.on('SIGINT', () => line.close());
+  const closed = new Promise<null>((resolve) => line.once('close', () => resolve(null)));
+  try {
+    return (await Promise.race([line.question(words), closed]))?.trim() ?? null;
+  } finally {
+    line.close();
+  }
 }

@@ -1,6 +1,6 @@
 import tab from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
-import { scenarios } from '../../workflows/scenarios.ts';
+import { scenarios } from '../../workflows/scenarios/index.ts';
 import { withRecoveries } from './reach.ts';
 
 /** A shell waits for it at each press of the key. */

@@ -1,14 +1,15 @@
+import type { approvalFor } from '../../config/warnings.ts';
+import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { exitCodes, leftRunning, type RecoveryStatus } from '../../contracts/recovery/result.ts';
-import { ClientError } from '../client-error.ts';
-import type { RunReader } from '../recovery-source.ts';
-import { isUnreadable } from '../unreadable-error.ts';
+import { ClientError, isUnreadable } from '../recoveries/client-error.ts';
+import type { RunReader } from '../recoveries/recovery-source.ts';
+import { commands } from './commands.ts';
 import { type FollowLimits, follow, passes } from './follow.ts';
-import { type OutputOptions, printAside, printJson, printText } from './output.ts';
+import { type OutputOptions, printAside, printJson, printText, styleOf } from './output.ts';
 import { painterFor, type Screen } from './painters.ts';
-import { printable } from './render/printable.ts';
-import { renderResult } from './render/result.ts';
-import { styleOf } from './terminal.ts';
+import { printable } from './render/format.ts';
+import { renderResult } from './render/progress.ts';
 
 /** How often a report is asked for, since the worker that ended the recovery may be gone for a moment. */
 const reportAttempts = 3;
@@ -85,4 +86,39 @@ export function screenOn(stream: NodeJS.WriteStream): Screen {
     size: () => (stream.isTTY === true ? { columns: stream.columns || 80, rows: stream.rows || 24 } : null),
     write: (text) => stream.write(text),
   };
+}
+
+// The Temporal of `rekindle run` exists only inside that command, so its advice cannot name `approve`, `show` or `worker`.
+
+const worksWithoutTemporal: readonly string[] = ['run', 'init', 'doctor', 'config', 'runbook', 'host-files'];
+const others = Object.keys(commands).filter((name) => !worksWithoutTemporal.includes(name));
+
+/** Matches a command that needs a Temporal service. */
+export const serviceCommand = new RegExp(`\\brekindle (?:${others.join('|')})\\b`);
+
+/** The message without the sentences and clauses that name such a command. */
+export function removeServiceCommands(message: string): string {
+  if (!serviceCommand.test(message)) return message;
+  const kept = message.split(/(?<=[.;])\s+/).filter((clause) => !serviceCommand.test(clause));
+  return kept.join(' ').replace(/;$/, '.');
+}
+
+/** A result or report with `run` in place of `start` in the commands that it advises. */
+export function withRunCommands<T>(value: T): T {
+  return JSON.parse(JSON.stringify(value).replaceAll(/\brekindle start (?=[a-z-]+ --cluster )/g, 'rekindle run ')) as T;
+}
+
+/** What to do about a recovery that `run` leaves waiting for an operator. */
+export function describeNextStep(
+  standstill: Progress['standstill'],
+  { requireProof, fourEyes }: Pick<ReturnType<typeof approvalFor>, 'requireProof' | 'fourEyes'>,
+): string {
+  const again = 'run the same command in a terminal';
+  if (standstill === 'paused') return `${again} to resume the recovery`;
+  if (standstill !== 'awaiting-approval') return `${again} to decide about the step`;
+  if (requireProof) {
+    return `\`run\` cannot approve a plan while the inventory sets approval.requireProof. To reject the plan, ${again}`;
+  }
+  if (fourEyes) return `a second operator must ${again}, with their own --actor, to approve or reject the plan`;
+  return `${again} to approve or reject the plan`;
 }

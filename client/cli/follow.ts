@@ -1,9 +1,12 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { leftRunning, RecoveryResult } from '../../contracts/recovery/result.ts';
-import { ClientError } from '../client-error.ts';
-import type { RunReader } from '../recovery-source.ts';
-import { explainUnreadable, isUnreadable } from '../unreadable-error.ts';
-import type { Painter } from './painters.ts';
+import { ClientError, explainUnreadable, isUnreadable } from '../recoveries/client-error.ts';
+import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
+import type { RecoverySource, RunReader } from '../recoveries/recovery-source.ts';
+import type { Painter, Screen } from './painters.ts';
+import { printable } from './render/format.ts';
+import { renderList, stateOf } from './render/list.ts';
 
 /** Between two looks, milliseconds. */
 const interval = 500;
@@ -78,7 +81,7 @@ export async function follow(
       left.abort();
       return { kind: 'left', why: why ?? (awaitsPerson(last) ? 'person' : 'timeout'), last };
     }
-    await Promise.race([settled, pause(interval)]);
+    await Promise.race([settled, delay(interval)]);
   }
   const final = await look(recoveries, workflowId, runId).catch(() => null);
   painter.finish(final instanceof Error ? null : final);
@@ -102,7 +105,7 @@ async function end(
     } catch (error) {
       if (left.aborted) break;
       if (!passes(error)) throw error;
-      await pause(patience);
+      await delay(patience);
     }
   }
   // Nobody waits for it any more, and asking again would keep the process alive.
@@ -123,6 +126,50 @@ export function passes(error: unknown): error is ClientError {
   return error instanceof ClientError && (error.code === 'no-worker' || error.code === 'unreachable');
 }
 
-function pause(milliseconds: number): Promise<void> {
+function delay(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
+}
+
+const intervalMs = 2_000;
+/** More do not fit on a screen; those that wait for a person come first. */
+const most = 200;
+
+/** Shows everything that is under way until the deadline, or for ever: redrawn on a terminal, a line for each change elsewhere. */
+export async function watchAll(
+  recoveries: Pick<RecoverySource, 'list'>,
+  screen: Screen,
+  deadline: number | null,
+): Promise<void> {
+  let drawn = 0;
+  let before = new Map<string, string>();
+  while (deadline === null || Date.now() < deadline) {
+    const found = await listed(recoveries);
+    if (found instanceof ClientError) {
+      if (screen.size() === null) screen.write(`${printable(found.message)}\n`);
+    } else if (screen.size() === null) {
+      const now = new Map(found.map((one) => [one.workflowId, stateOf(one)]));
+      const changed = [...now]
+        .filter(([id, state]) => before.get(id) !== state)
+        .map(([id, state]) => `${id}: ${state}`);
+      const gone = [...before.keys()].filter((id) => !now.has(id)).map((id) => `${id}: over`);
+      if (changed.length + gone.length > 0) screen.write(`${printable([...changed, ...gone]).join('\n')}\n`);
+      before = now;
+    } else {
+      const lines = found.length === 0 ? ['nothing is under way'] : renderList(printable(found), Date.now());
+      const fitting = lines.slice(0, Math.max(2, (screen.size()?.rows ?? 24) - 1));
+      screen.write(`${drawn > 0 ? `\u001b[${drawn}A\u001b[0J` : ''}${fitting.join('\n')}\n`);
+      drawn = fitting.length;
+    }
+    await pause(Math.min(intervalMs, deadline === null ? intervalMs : Math.max(1, deadline - Date.now())));
+  }
+}
+
+async function listed(recoveries: Pick<RecoverySource, 'list'>): Promise<readonly ListedRecovery[] | ClientError> {
+  try {
+    const found = await recoveries.list({ running: true, limit: most });
+    return found.toSorted((one, other) => Number(other.waitingFor !== null) - Number(one.waitingFor !== null));
+  } catch (error) {
+    if (passes(error)) return error;
+    throw error;
+  }
 }

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
-import { shownJson } from '../../contracts/shown-text.ts';
-import { printable } from './render/printable.ts';
+import { terminalWishes } from '../../config/environment/environment.ts';
+import { shownJson } from '../../lib/shown-text.ts';
+import { coloured, plain, printable, type Style } from './render/format.ts';
 
 export interface OutputOptions {
   readonly output: 'text' | 'json';
@@ -26,4 +27,14 @@ export function printAside(text: string): void {
 
 export function printWarning(message: string): void {
   printAside(printable(`rekindle: warning: ${message}`));
+}
+
+/** Colours only for a terminal, and not where NO_COLOR asks for none (https://no-color.org). */
+export function styleOf(stream: { readonly isTTY?: boolean }): Style {
+  return stream.isTTY === true && terminalWishes().colour ? coloured : plain;
+}
+
+/** The command cannot be done as it was given. The message is complete: what was given, what is allowed, what to do next. */
+export class UsageError extends Error {
+  override readonly name = 'UsageError';
 }

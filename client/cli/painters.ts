@@ -1,9 +1,7 @@
 import type { Progress } from '../../contracts/recovery/progress.ts';
-import { changes, heartbeat } from './render/changes.ts';
-import { fitToScreen, type ScreenSize } from './render/fit.ts';
-import { printable } from './render/printable.ts';
-import { renderProgress } from './render/progress.ts';
-import type { Style } from './render/style.ts';
+import type { Style } from './render/format.ts';
+import { fitToScreen, printable, type ScreenSize } from './render/format.ts';
+import { changes, heartbeat, renderProgress } from './render/progress.ts';
 
 /** Where a followed recovery is shown. */
 export interface Screen {

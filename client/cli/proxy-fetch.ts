@@ -1,5 +1,5 @@
 import { Agent, ProxyAgent, setGlobalDispatcher } from 'undici';
-import type { OutgoingProxy } from '../../config/proxy.ts';
+import type { OutgoingProxy } from '../../config/environment/proxy.ts';
 
 /** Sends every `fetch` of the process by the proxy's rules: notifications, Velero's files, the identity provider, `--server`. */
 export function proxyFetch(proxy: OutgoingProxy): void {

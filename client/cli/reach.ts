@@ -1,12 +1,17 @@
-import { readRemoteServer } from '../../config/remote-server.ts';
+import { readEnvironment } from '../../config/environment/environment.ts';
+import { readRemoteServer } from '../../config/environment/server-environment.ts';
 import { loadSettings, type Settings } from '../../config/settings.ts';
-import { type DeferredSummary, listDeferredStarts, summarizeDeferredStart } from '../alerts/deferred-starts.ts';
-import type { HistorySource, RecoverySource, Steerer } from '../recovery-source.ts';
-import { RemoteRecoveries } from '../remote/remote-recoveries.ts';
-import { RemoteSteering } from '../remote/remote-steering.ts';
+import {
+  type DeferredSummary,
+  listDeferredStarts,
+  summarizeDeferredStart,
+} from '../../server/alerts/deferred-starts.ts';
+import type { HistorySource, RecoverySource, Steerer } from '../recoveries/recovery-source.ts';
+import { Steering } from '../recoveries/steering.ts';
+import { RemoteRecoveries, RemoteSteering } from '../remote/remote-recoveries.ts';
 import { ServerClient } from '../remote/server-client.ts';
-import { Steering } from '../steering.ts';
-import { withLocalHistory, withSession } from './session.ts';
+import { withLocalHistory, withSession } from '../session.ts';
+import { UsageError } from './output.ts';
 
 export interface Reached {
   readonly recoveries: RecoverySource;
@@ -38,4 +43,17 @@ export function withHistory<T>(work: (history: HistorySource) => Promise<T>): Pr
   return server === null
     ? withLocalHistory(work, loadSettings())
     : work(new RemoteRecoveries(new ServerClient(server)));
+}
+
+/** Who acts: `--actor`, else REKINDLE_ACTOR, else user@host. */
+export function actorOf(option: string | undefined): string {
+  return requester(option, readEnvironment().actor).requestedBy;
+}
+
+/** The same for the input of a start; `actor` is there only where it was given, so that it can be held against the input. */
+export function requester(option: string | undefined, otherwise: string): { requestedBy: string; actor?: string } {
+  if (option === undefined) return { requestedBy: otherwise };
+  const actor = option.trim();
+  if (actor === '') throw new UsageError('--actor: got nothing, expected who acts, such as jo@example.com.');
+  return { requestedBy: actor, actor };
 }

@@ -2,15 +2,13 @@ import { existsSync } from 'node:fs';
 import { checkInput } from '../../config/check-input.ts';
 import { closestName } from '../../config/closest-name.ts';
 import { ConfigError } from '../../config/config-error.ts';
-import { expandPath } from '../../config/expand-path.ts';
-import { JsonError, JsonSyntaxError, maxInputLength, parseStrictJson } from '../../config/strict-json.ts';
-import { readBytes, readDescriptor, TextFileError } from '../../config/text-file.ts';
-import { unknownCluster } from '../../config/unknown-cluster.ts';
-import { decodeYaml, type ParsedYaml, parseYaml } from '../../config/yaml-file.ts';
-import { label } from '../../contracts/names.ts';
+import { JsonError, JsonSyntaxError, maxInputLength, parseStrictJson } from '../../config/files/strict-json.ts';
+import { expandPath, readBytes, readDescriptor, TextFileError } from '../../config/files/text-file.ts';
+import { decodeYaml, type ParsedYaml, parseYaml } from '../../config/files/yaml-file.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
-import { type StartableScenario, scenarios } from '../../workflows/scenarios.ts';
-import { UsageError } from './usage-error.ts';
+import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
+import { unknownClusters } from '../recoveries/scenario-input.ts';
+import { UsageError } from './output.ts';
 
 /** What the options of `start` say beside the input. */
 export interface InputOptions {
@@ -142,16 +140,4 @@ function contradictions(input: Record<string, unknown>, fields: Record<string, u
         `${name}: the input says ${JSON.stringify(input[name])}, ${optionNames[name] ?? `--${name}`} says ` +
         `${JSON.stringify(value)}. Say it once.`,
     );
-}
-
-/** Fields of any scenario that name a cluster of the inventory. */
-export const clusterFields: readonly string[] = ['cluster', 'fromCluster', 'toCluster', 'drillCluster'];
-
-export function unknownClusters(input: Record<string, unknown>, known: readonly string[] | undefined): string[] {
-  if (known === undefined) return [];
-  return clusterFields.flatMap((field) => {
-    const cluster = input[field];
-    if (typeof cluster !== 'string' || !label.accepts(cluster) || known.includes(cluster)) return [];
-    return [unknownCluster(cluster, known, field)];
-  });
 }

@@ -1,8 +1,8 @@
-import { restoredWhole } from '../../contracts/restore-target.ts';
-import type { Proof } from '../../workflows/readiness/contract.ts';
-import type { ListedRecovery } from '../listed-recovery.ts';
-import type { Recoveries } from '../recoveries.ts';
-import type { HistorySource } from '../recovery-source.ts';
+import { restoredWhole } from '../../contracts/restore-point-key.ts';
+import type { Proof } from '../../workflows/services/readiness/contract.ts';
+import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
+import type { Recoveries } from '../recoveries/recoveries.ts';
+import type { HistorySource } from '../recoveries/recovery-source.ts';
 
 /** Far more than a quarter has; the newest come first. */
 const mostOfScenario = 1_000;

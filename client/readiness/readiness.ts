@@ -1,13 +1,16 @@
 import type { Client } from '@temporalio/client';
+import type { Inventory } from '../../config/schema.ts';
+import { unknownCluster } from '../../config/settings.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
 import {
   type ClusterReadiness,
   type ReadinessInput,
   workflowId,
   workflowType,
-} from '../../workflows/readiness/contract.ts';
-import { type Look, LookClient } from '../look-client.ts';
-import type { Recoveries } from '../recoveries.ts';
-import type { TemporalPlace } from '../translate.ts';
+} from '../../workflows/services/readiness/contract.ts';
+import { type Look, LookClient } from '../recoveries/look-client.ts';
+import type { Recoveries } from '../recoveries/recoveries.ts';
+import type { TemporalPlace } from '../recoveries/translate.ts';
 import { findProofs, type RestoreSources } from './proofs.ts';
 
 const readiness = (sources: RestoreSources): Look<string> => ({
@@ -26,4 +29,12 @@ export class ReadinessClient extends LookClient<string, ClusterReadiness> {
   constructor(client: Client, place: TemporalPlace, recoveries: Recoveries, history: RestoreSources['history']) {
     super(client, place, recoveries, readiness({ recoveries, history }));
   }
+}
+
+/** The one that was named, or all. Throws `unknown-cluster`. */
+export function namedClusters({ clusters }: Pick<Inventory, 'clusters'>, name: string | undefined): readonly string[] {
+  const known = Object.keys(clusters);
+  if (name === undefined) return known;
+  if (known.includes(name)) return [name];
+  throw new RekindleError('unknown-cluster', unknownCluster(name, known), { details: { cluster: name, known } });
 }

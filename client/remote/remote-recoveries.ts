@@ -2,15 +2,17 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import type { Acted, Approval, OperatorDecision } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import type { StartableScenario } from '../../workflows/scenarios.ts';
-import { ClientError } from '../client-error.ts';
-import type { HistoryFilter, HistoryPage } from '../history/history-listing.ts';
-import type { Warn } from '../history/recovery-history.ts';
-import type { ListedRecovery, ListFilter, StartedRecovery } from '../listed-recovery.ts';
-import type { HistorySource, RecoverySource } from '../recovery-source.ts';
+import type { StartableScenario } from '../../workflows/scenarios/index.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import type { ListedRecovery, ListFilter, StartedRecovery } from '../recoveries/listed-recovery.ts';
+import type { HistorySource, RecoverySource, Steerer } from '../recoveries/recovery-source.ts';
+import type { TerminationRecord } from '../recoveries/termination-record.ts';
+import type { HistoryFilter, HistoryPage } from '../reports/history-listing.ts';
+import type { Warn } from '../reports/recovery-history.ts';
 import type { ServerClient } from './server-client.ts';
 
 /** Between two looks at whether a recovery is over. */
@@ -140,4 +142,46 @@ function runOf(runId: string | undefined): string {
 
 function listed({ startedAt, closedAt, ...recovery }: Listed): ListedRecovery {
   return { ...recovery, startedAt: new Date(startedAt), closedAt: closedAt === null ? null : new Date(closedAt) };
+}
+
+/** Steers through `rekindle server`, which says who acts and vouches for it. */
+export class RemoteSteering implements Steerer {
+  readonly #server: ServerClient;
+
+  constructor(server: ServerClient) {
+    this.#server = server;
+  }
+
+  approve({ workflowId }: Progress, { decision, planHash, comment }: Approval): Promise<string> {
+    return this.#send(workflowId, decision, { planHash, comment });
+  }
+
+  decide({ workflowId }: Progress, { decision, stepId, comment }: OperatorDecision): Promise<string> {
+    return this.#send(workflowId, 'decide', { decision, stepId, comment });
+  }
+
+  pause(workflowId: string, { comment }: Acted): Promise<string> {
+    return this.#send(workflowId, 'pause', { comment });
+  }
+
+  resume(workflowId: string, { comment }: Acted): Promise<string> {
+    return this.#send(workflowId, 'resume', { comment });
+  }
+
+  cancel(workflowId: string, { comment }: Acted): Promise<string> {
+    return this.#send(workflowId, 'cancel', { comment });
+  }
+
+  async cancelThroughTemporal(): Promise<string> {
+    const message = '--through-temporal: the server does that by itself where no worker answers. Leave it out.';
+    throw new ClientError('rejected', message);
+  }
+
+  terminate(workflowId: string, { reason }: TerminationRecord): Promise<string> {
+    return this.#send(workflowId, 'terminate', { reason });
+  }
+
+  async #send(workflowId: string, verb: string, body: object): Promise<string> {
+    return (await this.#server.json<{ answer: string }>(`${pathOf(workflowId)}/${verb}`, { body })).answer;
+  }
 }

@@ -1,10 +1,10 @@
 import { unescape as percentDecode } from 'node:querystring';
 import { z } from 'zod';
-import type { RemoteServer } from '../../config/remote-server.ts';
-import { boundedBytes } from '../../contracts/bounded-bytes.ts';
+import type { RemoteServer } from '../../config/environment/server-environment.ts';
 import { isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { ClientError, clientErrorCodes } from '../client-error.ts';
+import { boundedBytes } from '../../lib/streams.ts';
+import { ClientError, clientErrorCodes } from '../recoveries/client-error.ts';
 
 /** Longer than the server waits for a worker. */
 const limitMs = 30_000;

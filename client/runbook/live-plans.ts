@@ -1,5 +1,5 @@
-import { markdown } from '../../contracts/shown-text.ts';
-import type { ClusterReadiness, Outcome } from '../../workflows/readiness/contract.ts';
+import { markdown } from '../../lib/shown-text.ts';
+import type { ClusterReadiness, Outcome } from '../../workflows/services/readiness/contract.ts';
 
 /** What dry runs found while the runbook was made, or why nobody could make them. */
 export type LivePlans = ClusterReadiness | { readonly silence: string };

@@ -1,10 +1,9 @@
 import { type Slug, slugs } from '../../contracts/catalogue.ts';
-import type { Procedure } from '../../workflows/runbook/by-hand/procedure.ts';
-
+import type { Procedure } from '../../workflows/shared/by-hand/procedure.ts';
 /** What the runbook says about each scenario: the `procedure` of its `by-hand.ts`. */
 export const procedures = Object.fromEntries(await Promise.all(slugs.map(load))) as Readonly<Record<Slug, Procedure>>;
 
 async function load(slug: Slug): Promise<readonly [Slug, Procedure]> {
-  const { procedure }: { readonly procedure: Procedure } = await import(`../../workflows/${slug}/by-hand.ts`);
+  const { procedure }: { readonly procedure: Procedure } = await import(`../../workflows/scenarios/${slug}/by-hand.ts`);
   return [slug, procedure];
 }

@@ -1,7 +1,6 @@
-import { quote } from '../../contracts/shell-quote.ts';
-import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
-import type { Procedure, Start, Step } from '../../workflows/runbook/by-hand/procedure.ts';
-import type { StartableScenario } from '../../workflows/scenarios.ts';
+import { quote } from '../../lib/shell-quote.ts';
+import type { StartableScenario } from '../../workflows/scenarios/index.ts';
+import type { NamedCluster, Procedure, Start, Step } from '../../workflows/shared/by-hand/procedure.ts';
 
 export function startCommand(slug: string, { cluster, input }: Start): string {
   const given = Object.keys(input).length === 0 ? '' : ` --input ${quote(JSON.stringify(input))}`;

@@ -1,11 +1,10 @@
 /** What a runbook needs of workers. Loaded only where it is asked for: the rest must work when Temporal does not. */
 import type { RunbookFiles, RunbookStanding } from '../../contracts/runbook.ts';
-import { workflowId, workflowType } from '../../workflows/runbook/contract.ts';
-import { tellLookingAt } from '../cli/looking-at.ts';
-import { withSession } from '../cli/session.ts';
-import { ClientError } from '../client-error.ts';
-import { type Look, LookClient } from '../look-client.ts';
+import { workflowId, workflowType } from '../../workflows/services/runbook/contract.ts';
 import { ReadinessClient } from '../readiness/readiness.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import { type Look, LookClient, tellLookingAt } from '../recoveries/look-client.ts';
+import { withSession } from '../session.ts';
 import type { LivePlans } from './live-plans.ts';
 
 const untilAnswered = { maxAgeMs: 0, deadline: null } as const;

@@ -1,7 +1,7 @@
 import type { ConsistencyCheck } from '../../config/schema.ts';
-import { quote, quoted } from '../../contracts/shell-quote.ts';
-import type { NamedCluster } from '../../workflows/runbook/by-hand/named-cluster.ts';
-import { inCode } from '../../workflows/runbook/by-hand/procedure.ts';
+import { quote, quoted } from '../../lib/shell-quote.ts';
+import type { NamedCluster } from '../../workflows/shared/by-hand/procedure.ts';
+import { inCode } from '../../workflows/shared/by-hand/procedure.ts';
 import { codeBlock } from './render-procedure.ts';
 
 /** What must be true before anybody says “recovered”. */

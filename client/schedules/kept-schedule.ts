@@ -1,6 +1,7 @@
 import type { ScheduleDescription } from '@temporalio/client';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import type { Unreadable } from '../../contracts/recovery/unreadable.ts';
+import { canonicalJson } from '../../lib/canonical-json.ts';
 import { findUndecodable } from '../../temporal/codec/tolerant-client.ts';
 import { madeBy, scheduleId } from './wanted.ts';
 
@@ -64,9 +65,5 @@ export function fingerprint({ spec, policies, action }: ScheduleDescription): st
 
 /** JSON that is equal for equal values, in whatever order their fields were written. */
 export function canonical(value: unknown): string {
-  return JSON.stringify(value, (_key, inner: unknown) =>
-    inner !== null && typeof inner === 'object' && !Array.isArray(inner) && !(inner instanceof Date)
-      ? Object.fromEntries(Object.entries(inner).sort(([left], [right]) => left.localeCompare(right)))
-      : inner,
-  );
+  return canonicalJson(value, (left, right) => left.localeCompare(right));
 }

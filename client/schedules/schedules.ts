@@ -4,14 +4,16 @@ import {
   type ScheduleDescription,
   ScheduleNotFoundError,
 } from '@temporalio/client';
+import { listScheduleWarnings, type ScheduleWarning } from '../../config/daylight-saving.ts';
+import type { Inventory } from '../../config/schema.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { checkFormat } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createTolerantClient } from '../../temporal/codec/tolerant-client.ts';
-import { ClientError } from '../client-error.ts';
-import { type TemporalPlace, translateClientError } from '../translate.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import { type TemporalPlace, translateClientError } from '../recoveries/translate.ts';
 import { fingerprint, type KeptSchedule, keptSchedule } from './kept-schedule.ts';
-import { madeBy, type WantedSchedule } from './wanted.ts';
+import { madeBy, type WantedSchedule, wantedSchedules } from './wanted.ts';
 
 export interface ScheduleChange {
   readonly id: string;
@@ -187,4 +189,31 @@ export class Schedules {
       throw translateClientError(error, { doing, workflowId: null, place: this.#place });
     }
   }
+}
+
+/** A schedule of the inventory, of Temporal, or of both. */
+export interface ShownSchedule {
+  readonly id: string;
+  /** As the inventory writes it; null when it is not in there. */
+  readonly when: string | null;
+  /** Null when Temporal does not have it. */
+  readonly kept: KeptSchedule | null;
+  /** Absent if there are none. */
+  readonly warnings?: readonly ScheduleWarning[];
+}
+
+/** Every schedule of the inventory and of Temporal, by id. */
+export async function shownSchedules(inventory: Inventory, schedules: Schedules): Promise<ShownSchedule[]> {
+  const wanted = wantedSchedules(inventory);
+  const kept = await schedules.list();
+  const ids = [...new Set([...wanted.map(({ id }) => id), ...kept.map(({ id }) => id)])].sort();
+  const warnings = listScheduleWarnings(inventory);
+  return ids.map((id) => ({
+    id,
+    when: wanted.find((one) => one.id === id)?.when ?? null,
+    kept: kept.find((one) => one.id === id) ?? null,
+    ...(warnings.some(({ schedule }) => schedule === id) && {
+      warnings: warnings.filter(({ schedule }) => schedule === id),
+    }),
+  }));
 }

@@ -1,18 +1,21 @@
-import type { ScheduleOptions } from '@temporalio/client';
-import { approvalFor } from '../../config/approval.ts';
+import type { CalendarSpec, ScheduleOptions } from '@temporalio/client';
 import { checkInput } from '../../config/check-input.ts';
 import { watchSlug } from '../../config/schema/schedules.ts';
 import type { Inventory, Schedule } from '../../config/schema.ts';
+import { approvalFor } from '../../config/warnings.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { queueOf } from '../../contracts/task-queues.ts';
 import { formats } from '../../errors/formats.ts';
-import { type StartableScenario, scenarios } from '../../workflows/scenarios.ts';
-import { type WatchInput, workflowId as watchId, workflowType as watchType } from '../../workflows/watch/contract.ts';
-import { ClientError } from '../client-error.ts';
-import { startOptions } from '../start-options.ts';
-import { blackoutDays } from './blackout-days.ts';
+import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
+import {
+  type WatchInput,
+  workflowId as watchId,
+  workflowType as watchType,
+} from '../../workflows/services/readiness-alerts/contract.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import { startOptions } from '../recoveries/start-options.ts';
 
 /** Who made a schedule, in its memo. Only schedules with this mark are ever changed or deleted. */
 export const madeBy = 'rekindle schedules apply';
@@ -159,4 +162,28 @@ const unit: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_
 
 function milliseconds(interval: string): number {
   return Number.parseInt(interval, 10) * (unit[interval.at(-1) ?? ''] ?? 0);
+}
+
+const months = [
+  ...(['JANUARY', 'FEBRUARY', 'MARCH', 'APRIL', 'MAY', 'JUNE'] as const),
+  ...(['JULY', 'AUGUST', 'SEPTEMBER', 'OCTOBER', 'NOVEMBER', 'DECEMBER'] as const),
+] as const;
+const always = { second: '*', minute: '*', hour: '*' } as const;
+
+/** Days of each year, `MM-DD`, both included, as Temporal takes them: month by month. Pure. */
+export function blackoutDays({ from, to }: { readonly from: string; readonly to: string }): CalendarSpec[] {
+  const [first, firstDay] = monthAndDay(from);
+  const [last, lastDay] = monthAndDay(to);
+  const wraps = from > to;
+  const count = wraps ? last + 12 - first : last - first;
+  return Array.from({ length: count + 1 }, (_, index): CalendarSpec => {
+    const month = months[(first + index) % 12] ?? 'JANUARY';
+    const dayOfMonth = { start: index === 0 ? firstDay : 1, end: index === count ? lastDay : 31 };
+    return { ...always, month, dayOfMonth };
+  });
+}
+
+/** The month from 0. */
+function monthAndDay(text: string): readonly [number, number] {
+  return [Number(text.slice(0, 2)) - 1, Number(text.slice(3))];
 }

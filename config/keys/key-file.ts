@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { checkFormat } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { explainIssues } from '../explain-issues.ts';
-import { PrivateFileError, readPrivateFile } from '../private-file.ts';
-import { locateJsonError } from '../strict-json.ts';
+import { PrivateFileError, readPrivateFile } from '../files/private-file.ts';
+import { locateJsonError } from '../files/strict-json.ts';
 import { KeyRing } from './key-ring.ts';
 
 const keyBytes = 32;

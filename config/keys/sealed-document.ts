@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { checkFormat } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { decryptFor, encryptFor, openGcm } from './derive.ts';
 import type { KeyRing } from './key-ring.ts';
+import { decryptFor, encryptFor, openGcm } from './key-ring.ts';
 
 const base64 = z.base64();
 const documentSchema = z.union([

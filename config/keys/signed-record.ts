@@ -1,5 +1,6 @@
-import { macFor, sameMac } from './derive.ts';
+import { canonicalJson } from '../../lib/canonical-json.ts';
 import type { KeyRing } from './key-ring.ts';
+import { macFor, sameMac } from './key-ring.ts';
 
 /** HMAC-SHA256 over a record and its place, by the key `keyId`. */
 export interface RecordMac {
@@ -27,7 +28,7 @@ export function signedRecord<Record extends object>(
 ): Record & { readonly mac?: RecordMac } {
   if (ring === null) return record;
   const { current } = ring;
-  return { ...record, mac: { keyId: current.id, value: macFor(current, 'record', place, canonical(record)) } };
+  return { ...record, mac: { keyId: current.id, value: macFor(current, 'record', place, canonicalJson(record)) } };
 }
 
 /** Of a record as it was parsed from JSON: fields that the reader does not know count as well. */
@@ -38,14 +39,5 @@ export function authenticityOf(ring: KeyRing | null, place: string, record: obje
   if (typeof keyId !== 'string' || typeof value !== 'string') return 'forged';
   const key = ring?.get(keyId) ?? null;
   if (key === null) return 'unsigned';
-  return sameMac(macFor(key, 'record', place, canonical(rest)), value) ? 'authentic' : 'forged';
-}
-
-/** Independent of the order of fields; what JSON leaves out is left out. */
-export function canonical(value: unknown): string {
-  return JSON.stringify(value, (_name, inner: unknown) =>
-    inner !== null && typeof inner === 'object' && !Array.isArray(inner)
-      ? Object.fromEntries(Object.entries(inner).sort(([left], [right]) => (left < right ? -1 : left > right ? 1 : 0)))
-      : inner,
-  );
+  return sameMac(macFor(key, 'record', place, canonicalJson(rest)), value) ? 'authentic' : 'forged';
 }

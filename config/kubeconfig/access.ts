@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import type { z } from 'zod';
 import { closestName } from '../closest-name.ts';
 import { ConfigError } from '../config-error.ts';
-import { readTextFile } from '../text-file.ts';
+import { readTextFile } from '../files/text-file.ts';
 import { warnOnce } from '../warnings.ts';
 import { type Entry, type Kubeconfig, parseFields } from './load.ts';
 import { type ClusterFields, clusterSchema, contextSchema, execSchema, type UserFields, userSchema } from './schema.ts';

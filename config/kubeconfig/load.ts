@@ -4,11 +4,11 @@ import { isIPv6 } from 'node:net';
 import { join, resolve } from 'node:path';
 import type { z } from 'zod';
 import { ConfigError } from '../config-error.ts';
-import { defaultKubeconfigs } from '../kubeconfig-files.ts';
-import { readPrivateFile } from '../private-file.ts';
-import { mebibyte } from '../text-file.ts';
-import { parseYaml } from '../yaml-file.ts';
-import { blankYamlComments } from '../yaml-tokens.ts';
+import { defaultKubeconfigs } from '../environment/environment.ts';
+import { readPrivateFile } from '../files/private-file.ts';
+import { mebibyte } from '../files/text-file.ts';
+import { parseYaml } from '../files/yaml-file.ts';
+import { blankYamlComments } from '../files/yaml-tokens.ts';
 import { fileSchema } from './schema.ts';
 
 /** A cluster, user or context that is not validated yet. */

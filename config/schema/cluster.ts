@@ -1,3 +1,4 @@
+import { bech32 } from '@scure/base';
 import { z } from 'zod';
 import {
   accountId,
@@ -5,6 +6,7 @@ import {
   bucketName,
   eksClusterName,
   externalId,
+  hostAndPort,
   hostName,
   instanceId,
   label,
@@ -14,13 +16,42 @@ import {
   roleArn,
   subdomain,
 } from '../../contracts/name-schemas.ts';
-import { ageRecipient } from './age-recipient.ts';
 import { policiesSchema } from './backups.ts';
 import { consistencyCheckSchema } from './consistency.ts';
-import { drillsSchema } from './drills.ts';
 import { minutes, path, text } from './names.ts';
 import { approvalSchema, contactSchema } from './people.ts';
 import { schedulesSchema } from './schedules.ts';
+
+const drillsSchema = z.strictObject({
+  outOfReach: z
+    .array(hostAndPort)
+    .max(50, 'at most 50 addresses')
+    .default([])
+    .describe(
+      'What no drill of this cluster’s loss may reach, such as a production database or a payment service, as host:port. Its API server is always among it.',
+    ),
+  probeImage: text
+    .optional()
+    .describe(
+      'Image with a shell and `nc`, for drills in this cluster and for pods that mount a restored copy; default: busybox of Docker Hub.',
+    ),
+});
+
+/** Bytes of the public key behind each prefix: X25519, and its hybrid with ML-KEM-768 (C2SP age specification). */
+const keyBytes: Readonly<Record<string, number>> = { age: 32, age1pq: 1216 };
+
+/** A recipient whose checksum holds: a mistyped one would lock everybody out of the archives, and nobody would notice before the day. */
+const ageRecipient = z
+  .string()
+  .max(4_096, 'at most 4096 characters')
+  .refine(isRecipient, 'an age recipient, age1..., whose checksum holds (one character may be mistyped)')
+  .meta({ pattern: '^age1[0-9a-z]+$' });
+
+function isRecipient(text: string): boolean {
+  const decoded = bech32.decodeUnsafe(text, false);
+  if (decoded === undefined || text !== text.toLowerCase()) return false;
+  return bech32.fromWordsUnsafe(decoded.words)?.length === keyBytes[decoded.prefix];
+}
 
 const hostSchema = z.strictObject({
   name: hostName.describe('Name of the host; its agent listens on the task queue host/<cluster>/<name>.'),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { hostAndPort, label, line } from '../../contracts/name-schemas.ts';
 import { noticeWishes } from '../../contracts/notifications/contract.ts';
-import { isOutgoing, outgoing } from '../../contracts/outgoing-address.ts';
+import { isOutgoing, outgoing } from '../../lib/outgoing-address.ts';
 import { path } from './names.ts';
 
 const variable = z.string().regex(/^[A-Za-z_]\w{0,99}$/, 'the name of a variable, such as SLACK_WEBHOOK');

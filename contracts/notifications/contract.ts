@@ -1,3 +1,4 @@
+import { defineSignal } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../recovery/identity.ts';
 import type { RecoveryStatus } from '../recovery/result.ts';
 
@@ -101,3 +102,14 @@ export function isSuperseded(earlier: Pick<Notice, 'kind'>, notice: Pick<Notice,
   // The question of an escalation is still unanswered.
   return notice.kind !== 'escalation';
 }
+
+/** To the notifications of a recovery: the next notice. */
+export const noticeSignal = defineSignal<[Notice]>('notice');
+
+/** To the recovery: every channel was tried once for a notice, and what its report must say about that. */
+export interface Delivered {
+  readonly recoveryId: string;
+  readonly noticeId: string;
+  readonly lines: readonly string[];
+}
+export const deliveredSignal = defineSignal<[Delivered]>('delivered');

@@ -1,4 +1,4 @@
-import type { Evidence } from './evidence.ts';
+import type { Evidence } from './result.ts';
 
 /** One question about the place where a drill happens, or about what it left there. */
 export interface DrillFinding extends Pick<Evidence, 'outcome' | 'detail'> {

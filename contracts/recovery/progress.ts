@@ -1,7 +1,6 @@
 import type { ActorProof } from './actor-proof.ts';
-import type { Evidence } from './evidence.ts';
 import type { Plan } from './plan.ts';
-import type { RecoveryResult } from './result.ts';
+import type { Evidence, RecoveryResult } from './result.ts';
 
 export type Phase =
   | 'admitting'

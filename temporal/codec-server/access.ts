@@ -57,3 +57,78 @@ function digest(text: string): Buffer {
 function hex(text: string): string {
   return digest(text).toString('hex');
 }
+
+/** So many wrong tokens are mistakes; after them each doubles the wait. */
+const freeGuesses = 5;
+const longestWaitSeconds = 15 * 60;
+/** Remembered at most: an attacker with a network of addresses must not fill the memory. */
+const mostAddresses = 10_000;
+
+/** Wrong tokens by address. While an address waits, no token of its is looked at, not even the right one. */
+export class LoginThrottle {
+  readonly #now: () => number;
+  readonly #wrong = new Map<string, { readonly count: number; readonly until: number }>();
+
+  constructor(now: () => number = Date.now) {
+    this.#now = now;
+  }
+
+  /** Seconds that the address has to wait; 0: it may try. */
+  waitSeconds(address: string): number {
+    const until = this.#wrong.get(network(address))?.until ?? 0;
+    return Math.max(0, Math.ceil((until - this.#now()) / 1000));
+  }
+
+  wrong(address: string): void {
+    const from = network(address);
+    const count = (this.#wrong.get(from)?.count ?? 0) + 1;
+    const seconds = count < freeGuesses ? 0 : Math.min(longestWaitSeconds, 2 ** (count - freeGuesses));
+    this.#wrong.delete(from);
+    this.#wrong.set(from, { count, until: this.#now() + seconds * 1000 });
+    const [oldest] = this.#wrong.keys();
+    if (this.#wrong.size > mostAddresses && oldest !== undefined) this.#wrong.delete(oldest);
+  }
+
+  right(address: string): void {
+    this.#wrong.delete(network(address));
+  }
+}
+
+/** Whoever has one IPv6 address has its whole network. */
+function network(address: string): string {
+  return address.includes('.') ? address : address.split(':').slice(0, 4).join(':');
+}
+
+export type LoginState = 'asked' | 'wrong' | 'waiting' | 'in';
+
+const sentences: Readonly<Record<LoginState, string>> = {
+  asked: 'Paste the token of this codec server, so that the Temporal UI in this browser can read encrypted recoveries.',
+  wrong: 'This is not the token. Read it from the file that the codec server was started with.',
+  waiting: 'Too many wrong tokens came from this address. Wait some minutes, then try again.',
+  in:
+    'This browser may read recoveries now. If the Temporal UI still shows them encrypted, open its codec settings (the glasses at the top ' +
+    'right): choose “Use my browser setting and ignore Cluster-level setting”, enter the address of this page without /login as the endpoint, ' +
+    'and switch on “include cross-origin credentials”. A UI server with TEMPORAL_CODEC_INCLUDE_CREDENTIALS=true needs none of this.',
+};
+
+/** A page without scripts; nothing of a request is repeated in it. */
+export function loginPage(state: LoginState): string {
+  const form =
+    state === 'in'
+      ? ''
+      : `<form method="post" action="/login">
+<label>Token <input type="password" name="token" autocomplete="off" required autofocus></label>
+<button>Log in</button>
+</form>`;
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<title>Rekindle codec server</title>
+<style>body{font:1rem/1.5 system-ui;margin:4rem auto;max-width:34rem;padding:0 1rem}input{font:inherit;width:100%}</style>
+<h1>Rekindle codec server</h1>
+<p>${sentences[state]}</p>
+${form}
+</html>
+`;
+}

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { PrivateFileError, readPrivateFile } from '../../config/private-file.ts';
+import { PrivateFileError, readPrivateFile } from '../../config/files/private-file.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 export interface ListenOptions {

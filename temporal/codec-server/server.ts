@@ -1,17 +1,15 @@
 import type { AddressInfo } from 'node:net';
+import type { Payload } from '@temporalio/common';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
-import { readCertificates, readPem } from '../../config/certificate-file.ts';
+import { z } from 'zod';
+import { readCertificates, readPem, readPrivateFile } from '../../config/files/private-file.ts';
+import { parseStrictJson } from '../../config/files/strict-json.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
-import { readPrivateFile } from '../../config/private-file.ts';
-import { parseStrictJson } from '../../config/strict-json.ts';
 import { isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { EncryptionCodec } from '../codec/encryption-codec.ts';
-import { Access, bearerOf } from './access.ts';
-import { Guesses } from './guesses.ts';
+import { Access, bearerOf, type LoginState, LoginThrottle, loginPage } from './access.ts';
 import { hostOf, type ListenOptions, listeningOf, readToken } from './listening.ts';
-import { type LoginState, loginPage } from './login-page.ts';
-import { fromJson, payloadsSchema, toJson } from './payload-json.ts';
 
 export interface CodecServerOptions extends ListenOptions {
   /** Key file of the payload codec. */
@@ -39,7 +37,7 @@ export async function startCodecServer(options: CodecServerOptions): Promise<Cod
   const codec = new EncryptionCodec(readKeyFile(options.keyFile), 'codec-server');
   const { host, origins, hosts } = listeningOf(options);
   const access = new Access(readToken(options.tokenFile), options.tls !== undefined);
-  const guesses = new Guesses();
+  const guesses = new LoginThrottle();
   const server = createServer(options.tls);
   answerHosts(server, hosts);
   answerOrigins(server, origins);
@@ -88,7 +86,7 @@ async function listen(server: FastifyInstance, host: string, port: number): Prom
 }
 
 /** Whether a token is right; how long the address has to wait when it guessed too often. */
-function judge(access: Access, guesses: Guesses, address: string, token: string) {
+function judge(access: Access, guesses: LoginThrottle, address: string, token: string) {
   const waitSeconds = guesses.waitSeconds(address);
   if (waitSeconds > 0) return { waitSeconds };
   if (access.accepts(token)) {
@@ -155,7 +153,7 @@ function answerOrigins(server: FastifyInstance, allowed: ReadonlySet<string>): v
   server.options('/*', async (_request, reply) => reply.code(404).send());
 }
 
-function addLogin(server: FastifyInstance, access: Access, guesses: Guesses): void {
+function addLogin(server: FastifyInstance, access: Access, guesses: LoginThrottle): void {
   const show = (reply: FastifyReply, state: LoginState) =>
     reply
       .type('text/html; charset=utf-8')
@@ -174,4 +172,30 @@ function addLogin(server: FastifyInstance, access: Access, guesses: Guesses): vo
     if (judged === 'right') return show(reply.header('set-cookie', access.login()), 'in');
     return judged === 'wrong' ? show(reply.code(401), 'wrong') : show(tooMany(reply, judged.waitSeconds), 'waiting');
   });
+}
+
+const base64 = z.string().regex(/^[A-Za-z0-9+/_-]*={0,2}$/, 'base64');
+
+/** A body of the remote codec protocol: the protobuf JSON form of payloads. */
+const payloadsSchema = z.object({
+  payloads: z.array(z.object({ metadata: z.record(z.string(), base64).optional(), data: base64.optional() })),
+});
+
+export type PayloadsJson = z.infer<typeof payloadsSchema>;
+
+function fromJson({ payloads }: PayloadsJson): Payload[] {
+  return payloads.map(({ metadata = {}, data }) => ({
+    metadata: Object.fromEntries(Object.entries(metadata).map(([key, value]) => [key, Buffer.from(value, 'base64')])),
+    ...(data !== undefined && { data: Buffer.from(data, 'base64') }),
+  }));
+}
+
+function toJson(payloads: readonly Payload[]): PayloadsJson {
+  const written = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64');
+  return {
+    payloads: payloads.map(({ metadata, data }) => ({
+      metadata: Object.fromEntries(Object.entries(metadata ?? {}).map(([key, value]) => [key, written(value)])),
+      ...(data && { data: written(data) }),
+    })),
+  };
 }

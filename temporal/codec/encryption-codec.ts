@@ -1,11 +1,10 @@
 import type { Payload, PayloadCodec, SerializationContext } from '@temporalio/common';
 import proto from '@temporalio/proto';
-import { decryptFor, encryptFor, openGcm } from '../../config/keys/derive.ts';
 import type { KeyRing, MasterKey } from '../../config/keys/key-ring.ts';
+import { decryptFor, encryptFor, openGcm } from '../../config/keys/key-ring.ts';
 import { wrapUnauthenticated } from '../../contracts/unauthenticated.ts';
 import { checkFormatVersion } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { placeOf, unplaced } from './place.ts';
 
 const PayloadMessage = proto.temporal.api.common.v1.Payload;
 const encrypted = 'binary/encrypted';
@@ -104,4 +103,18 @@ function jsonOf({ metadata, data }: Payload): unknown {
 
 function text(bytes: Uint8Array | null | undefined): string {
   return bytes ? Buffer.from(bytes).toString('utf8') : '';
+}
+
+/** Temporal adds the time to the workflow id of a scheduled run, after its input was encrypted; runs of a schedule also hand on results. */
+const addedBySchedule = /-\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z$/;
+
+/** Of what the SDK encodes without saying for whom: a schedule's own memo, and whatever the codec server encodes for the Temporal UI. */
+const unplaced = '';
+
+/** What a payload is bound to, as text that is different for any two places. */
+export function placeOf(context: SerializationContext | undefined): string {
+  if (context === undefined) return unplaced;
+  const { namespace, workflowId = '' } = context;
+  const activity = context.type === 'activity' ? [context.activityId ?? ''] : [];
+  return JSON.stringify([namespace, workflowId.replace(addedBySchedule, ''), ...activity]);
 }

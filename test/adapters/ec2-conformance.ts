@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Ec2Region, Ec2Volume, VolumeQuery, VolumeRequest } from '../../activities/ec2/port.ts';
+import type { Ec2Region, Ec2Volume, VolumeQuery, VolumeRequest } from '../../activities/aws/ec2/port.ts';
 
 /** What the suite needs of the EC2 under test beside the port. */
 export interface Ec2Stage {

@@ -1,4 +1,9 @@
-import type { SnapshotFetch, VolumeHealth, VolumeInitialization, VolumeState } from '../../activities/ec2/contract.ts';
+import type {
+  SnapshotFetch,
+  VolumeHealth,
+  VolumeInitialization,
+  VolumeState,
+} from '../../activities/aws/ec2/contract.ts';
 import type {
   Ec2Region,
   Ec2Regions,
@@ -7,7 +12,7 @@ import type {
   SnapshotQuery,
   VolumeQuery,
   VolumeRequest,
-} from '../../activities/ec2/port.ts';
+} from '../../activities/aws/ec2/port.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 /** How a test bends the fake. */

@@ -1,5 +1,5 @@
-import { type Discovery, groupOf } from '../../activities/kubernetes/discovery.ts';
-import { describeRef, type Kind, kinds, type ObjectRef, objectPath } from '../../activities/kubernetes/kinds.ts';
+import { type Discovery, groupOf } from '../../activities/kubernetes/api/discovery.ts';
+import { describeRef, type Kind, kinds, type ObjectRef, objectPath } from '../../activities/kubernetes/api/kinds.ts';
 import type {
   BulkClusters,
   Change,
@@ -13,7 +13,7 @@ import type {
   MergePatch,
   Precondition,
   Watched,
-} from '../../activities/kubernetes/port.ts';
+} from '../../activities/kubernetes/api/port.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 /** A cluster in memory: objects by path, and whatever a test answers to exec. Selectors are not understood. */

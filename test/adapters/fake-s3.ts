@@ -9,7 +9,7 @@ import type {
   S3Region,
   S3Regions,
   StoredObject,
-} from '../../activities/s3/port.ts';
+} from '../../activities/aws/s3/port.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 /**

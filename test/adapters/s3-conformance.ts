@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { NewObject, S3Region } from '../../activities/s3/port.ts';
+import type { NewObject, S3Region } from '../../activities/aws/s3/port.ts';
 
 /** What the real client and the fake must do alike. `run` makes the keys of this run unique. */
 export function s3Conformance(

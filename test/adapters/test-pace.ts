@@ -1,7 +1,7 @@
-import type { Pace } from '../../activities/pace.ts';
+import type { ActivityRuntime } from '../../activities/runtime/activity-runtime.ts';
 
 /** A pace whose time passes only while it sleeps, so that waits of minutes take none. */
-export class TestPace implements Pace {
+export class TestPace implements ActivityRuntime {
   readonly reports: string[] = [];
   readonly controller = new AbortController();
   #now: number;
@@ -38,7 +38,7 @@ export class TestPace implements Pace {
 }
 
 /** The real time, for tests against real parts outside of an activity. */
-export const realPace: Pace = {
+export const realPace: ActivityRuntime = {
   now: () => Date.now(),
   began: () => Date.now(),
   sleep: (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds)),

@@ -3,7 +3,11 @@ import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import { type Fleet, makeFleet, reached } from '../../sandbox/seed/fleet.ts';
-import { type NodeReplacementInput, workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
+import {
+  type NodeReplacementInput,
+  workflowId,
+  workflowType,
+} from '../../workflows/scenarios/node-replacement/contract.ts';
 import { auditSince, isOurs, isReading, timeOf } from '../worlds/audit-log.ts';
 import { resultOf, type StartedRecovery } from '../worlds/recovery-in-namespace.ts';
 import type { BenchGround } from './bench-ground.ts';

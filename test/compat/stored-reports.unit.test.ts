@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { reportPage } from '../../client/pages/report-page.ts';
-import { bucket, HistoryWorld } from '../unit/client/history/history-world.ts';
-import { elementsOf } from '../unit/pages/structure.ts';
+import { reportPage } from '../../client/reports/html/report-page.ts';
+import { bucket, HistoryWorld } from '../unit/client/reports/history-world.ts';
+import { elementsOf } from '../unit/client/reports/html/structure.ts';
 import { loadFixtures, releases } from './formats/fixtures.ts';
 
 describe.each(releases)('with an empty Temporal, the reports that %s stored', (release) => {

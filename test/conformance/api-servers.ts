@@ -4,8 +4,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connectKubernetes } from '../../activities/kubernetes/client.ts';
-import type { KubernetesPort } from '../../activities/kubernetes/port.ts';
+import type { KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../activities/kubernetes/client/client.ts';
 import { readyBehind } from '../../sandbox/cluster/api-server-health.ts';
 import { clusterServer, setUpKubeconfig } from '../../sandbox/cluster/cluster-directory.ts';
 import type { SandboxContext } from '../../sandbox/context.ts';

@@ -1,16 +1,16 @@
 /** Our side of the comparison: a backup is planned and applied from its bucket alone, as a recovery does it, without Temporal. */
 import { mkdirSync } from 'node:fs';
-import { applyObjects } from '../../activities/restores/apply/apply-objects.ts';
-import { linkOwners } from '../../activities/restores/apply/link-owners.ts';
-import { tarArchives } from '../../activities/restores/client.ts';
-import type { AppliedObject, PlannedObject } from '../../activities/restores/contract.ts';
-import type { RestoreDependencies } from '../../activities/restores/dependencies.ts';
-import { nameOf } from '../../activities/restores/objects/summarize.ts';
-import { KeptContents } from '../../activities/restores/saved/kept-contents.ts';
-import { readList } from '../../activities/restores/stored-list.ts';
-import { surveyRestore } from '../../activities/restores/survey.ts';
-import { awsS3Regions } from '../../activities/s3/client.ts';
-import { httpSignedFiles } from '../../activities/velero/client.ts';
+import { awsS3Regions } from '../../activities/aws/s3/client.ts';
+import { applyObjects } from '../../activities/restore/apply/apply-objects.ts';
+import { linkOwners } from '../../activities/restore/apply/link-owners.ts';
+import { tarArchives } from '../../activities/restore/archive/client.ts';
+import type { RestoreDependencies } from '../../activities/restore/archive/dependencies.ts';
+import { KeptContents } from '../../activities/restore/archive/read-tarball.ts';
+import type { AppliedObject, PlannedObject } from '../../activities/restore/core/contract.ts';
+import { nameOf } from '../../activities/restore/core/saved-objects.ts';
+import { readList } from '../../activities/restore/core/stored-list.ts';
+import { surveyRestore } from '../../activities/restore/survey.ts';
+import { httpSignedFiles } from '../../activities/velero/api/client.ts';
 import { buckets } from '../../sandbox/aws/account.ts';
 import type { SandboxContext } from '../../sandbox/context.ts';
 import { sandboxCredentials } from '../../sandbox/environment-file.ts';

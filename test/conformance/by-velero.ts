@@ -1,8 +1,9 @@
 /** The other side of the comparison: a Restore of the real Velero. */
-import type { KubernetesObject } from '../../activities/kubernetes/port.ts';
-import { parseSelector } from '../../activities/restores/objects/label-selector.ts';
-import { putModifiers } from '../../activities/restores/objects/modifiers.ts';
-import { veleroKinds } from '../../activities/velero/kinds.ts';
+
+import { parseSelector } from '../../activities/kubernetes/api/label-selector.ts';
+import type { KubernetesObject } from '../../activities/kubernetes/api/port.ts';
+import { putModifiers } from '../../activities/restore/activities.ts';
+import { veleroKinds } from '../../activities/velero/api/objects.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { restoreKind, veleroNamespace } from '../worlds/restores/restore-world.ts';
 import type { ApiServer } from './api-servers.ts';

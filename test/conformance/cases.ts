@@ -1,4 +1,4 @@
-import type { ModifierRule } from '../../activities/restores/contract.ts';
+import type { ModifierRule } from '../../activities/restore/core/contract.ts';
 
 /** One restore, said once for both sides. */
 export interface ConformanceCase {

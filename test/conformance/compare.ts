@@ -1,6 +1,6 @@
-import type { KubernetesObject } from '../../activities/kubernetes/port.ts';
-import { omit } from '../../activities/restores/prepared/fields.ts';
-import { fieldsOf, isObject, objectsOf } from '../../contracts/plain-objects.ts';
+import type { KubernetesObject } from '../../activities/kubernetes/api/port.ts';
+import { omit } from '../../activities/restore/transform/fields.ts';
+import { fieldsOf, isObject, objectsOf } from '../../lib/objects.ts';
 import type { ConformanceCase } from './cases.ts';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;

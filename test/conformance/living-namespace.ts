@@ -1,7 +1,7 @@
 /** A namespace in a cluster with controllers, in a form in which two restores of one backup can be compared. */
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { fieldsOf } from '../../contracts/plain-objects.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { fieldsOf } from '../../lib/objects.ts';
 import { everything } from '../worlds/restores/restore-world.ts';
 
 /** Velero restores some of these and we leave them to their controllers, which choose their names, nodes and addresses. */

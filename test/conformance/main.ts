@@ -1,8 +1,8 @@
 /** `npm run conformance:restores`: restores by Velero and by us, object by object, also of manifests that others have published. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KubernetesObject } from '../../activities/kubernetes/port.ts';
-import { fieldsOf, objectsOf } from '../../contracts/plain-objects.ts';
+import type { KubernetesObject } from '../../activities/kubernetes/api/port.ts';
+import { fieldsOf, objectsOf } from '../../lib/objects.ts';
 import { readOptions } from '../read-options.ts';
 import { conformanceCases } from './cases.ts';
 import { readManifests } from './objects.ts';

@@ -1,10 +1,10 @@
 /** What an API server holds, and manifests that are put into one. */
 import { CustomObjectsApi, KubeConfig } from '@kubernetes/client-node';
 import { parseAllDocuments } from 'yaml';
-import { groupOf } from '../../activities/kubernetes/discovery.ts';
-import type { Kind } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { resourceOf } from '../../activities/restores/objects/live-kinds.ts';
+import { groupOf } from '../../activities/kubernetes/api/discovery.ts';
+import type { Kind } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { resourceOf } from '../../activities/restore/core/live-kinds.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { ApiServer } from './api-servers.ts';
 

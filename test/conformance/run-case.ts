@@ -1,5 +1,5 @@
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
 import { configMapKind } from '../worlds/restores/restore-world.ts';
 import { type DirectEngine, openDirectEngine } from './by-engine.ts';
 import { restoreByVelero } from './by-velero.ts';

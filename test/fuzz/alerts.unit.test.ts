@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { notificationSchema, signalsOf } from '../../client/alerts/alertmanager.ts';
-import { awsEventSchema, signalOf } from '../../client/alerts/aws-event.ts';
-import { usableRules } from '../../client/alerts/rules.ts';
-import type { Signal } from '../../client/alerts/signal.ts';
-import { wishOf } from '../../client/alerts/wanted-start.ts';
-import { showsWhole } from '../../contracts/shown-text.ts';
-import { inventoryWith, lostClaim } from '../unit/client/alerts/inventory-with.ts';
+import { showsWhole } from '../../lib/shown-text.ts';
+import { notificationSchema, signalsOf } from '../../server/alerts/alertmanager.ts';
+import { usableRules } from '../../server/alerts/rules.ts';
+import type { Signal } from '../../server/alerts/signal.ts';
+import { awsEventSchema, signalOf } from '../../server/alerts/signal.ts';
+import { wishOf } from '../../server/alerts/wanted-start.ts';
+import { inventoryWith, lostClaim } from '../unit/server/alerts/inventory-with.ts';
 import { damaged, judgeEach } from './hostile-values.ts';
 
 const notification = {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkInput } from '../../config/check-input.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
-import { type StartableScenario, scenarios } from '../../workflows/scenarios.ts';
+import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 import { damaged, judgeEach } from './hostile-values.ts';
 
 /** Longest answer to a wrong input, characters. */

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { ZodError } from 'zod';
-import { parseSavedVolumes } from '../../activities/backups/saved-volumes.ts';
-import { parseRecord } from '../../activities/configuration/record.ts';
-import { parseSnapshotRecord } from '../../activities/etcd/snapshot-record.ts';
-import { parseNativeSnapshots, parseVolumeInfos } from '../../activities/restores/velero/volume-infos.ts';
-import { parseBackupList, parseResults } from '../../activities/velero/results.ts';
+import { parseSnapshotRecord } from '../../activities/etcd/cluster/snapshot-record.ts';
+import { parseNativeSnapshots, parseVolumeInfos } from '../../activities/restore/archive/volume-infos.ts';
+import { parseRecord } from '../../activities/storage/config-archives/stored-archives.ts';
+import { parseBackupList, parseResults } from '../../activities/velero/api/results.ts';
+import { parseSavedVolumes } from '../../activities/velero/backup/saved-volumes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { damaged, judgeEach } from './hostile-values.ts';
 

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { restoreProofs } from '../../client/backups/backups.ts';
-import { listedRecovery } from '../../client/listed-recovery.ts';
+import { restoreProofs } from '../../client/readiness/restore-points.ts';
+import { listedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
-import type { ClusterBackups, PointKind } from '../../workflows/backups/contract.ts';
+import type { ClusterBackups, PointKind } from '../../workflows/shared/restore-points/contract.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
 import { openRecoveryGround } from '../worlds/recovery-in-namespace.ts';
 import { describeProgress, within } from './lane.ts';

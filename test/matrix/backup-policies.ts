@@ -5,8 +5,8 @@ import { configured, kastenNamespace, served } from '../../sandbox/kasten/catalo
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { type LightWorkload, readMark } from '../../sandbox/seed/light-workloads.ts';
 import { whenBound } from '../../sandbox/seed/wait-for-workload.ts';
-import { workflowId, workflowType } from '../../workflows/cluster-backup/contract.ts';
-import type { ClusterReadiness } from '../../workflows/readiness/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/cluster-backup/contract.ts';
+import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
 import { stagingProblems } from '../worlds/claim-problems.ts';
 import { changedWorkload, markedSnapshot } from '../worlds/claim-sources.ts';
 import { kastenPolicy } from '../worlds/restores/kasten-world.ts';

@@ -1,5 +1,5 @@
 /** Drills that break the drill cluster on purpose. One after another, on a sandbox of their own: others would notice. */
-import { workflowType } from '../../workflows/recovery-drill/contract.ts';
+import { workflowType } from '../../workflows/scenarios/recovery-drill/contract.ts';
 import { rehearsing } from './rehearsing.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 

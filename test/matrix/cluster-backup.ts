@@ -1,6 +1,6 @@
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
-import { workflowId, workflowType } from '../../workflows/cluster-backup/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/cluster-backup/contract.ts';
 import { backupsOf, ensureFormerBackup } from '../worlds/restores/velero-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 

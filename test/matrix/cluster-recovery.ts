@@ -1,5 +1,5 @@
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
-import { workflowId, workflowType } from '../../workflows/cluster-recovery/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/cluster-recovery/contract.ts';
 import { recoveredProblems } from '../worlds/claim-problems.ts';
 import { lightWorld, lose, workflowIdOf } from '../worlds/claim-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';

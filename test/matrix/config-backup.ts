@@ -1,9 +1,9 @@
-import type { Kind } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
+import type { Kind } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
 import { reportQuery } from '../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
-import { workflowId, workflowType } from '../../workflows/config-backup/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/config-backup/contract.ts';
 import { resultOf } from '../worlds/recovery-in-namespace.ts';
 import { openPort } from '../worlds/restores/restore-world.ts';
 import type { BrokenWorld, ScenarioMatrix, Situation } from './scenario-matrix.ts';

@@ -3,7 +3,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { deployServer, fillMongodb, fillSql, mongodbScript, sqlQuery } from '../../sandbox/seed/servers.ts';
-import { workflowId, workflowType } from '../../workflows/consistency-check/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/consistency-check/contract.ts';
 import { databaseWorld } from '../worlds/claim-world.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
 

@@ -1,11 +1,11 @@
-import { ingressKind } from '../../activities/backup-stores/ingress-class.ts';
-import { kind, kinds } from '../../activities/kubernetes/kinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../activities/kubernetes/objects.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
+import { kind, kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../activities/kubernetes/api/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { ingressKind } from '../../activities/restore/cross-cluster/ingress-class.ts';
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, type LightWorkload, readMark } from '../../sandbox/seed/light-workloads.ts';
-import { workflowId, workflowType } from '../../workflows/cross-cluster-restore/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { openPort, restoresOf, takeBackup, webNamespace } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 

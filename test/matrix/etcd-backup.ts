@@ -1,4 +1,4 @@
-import { workflowId, workflowType } from '../../workflows/etcd-backup/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/etcd-backup/contract.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 import { withAgents } from './with-agents.ts';
 

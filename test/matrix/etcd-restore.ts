@@ -1,5 +1,5 @@
-import * as backup from '../../workflows/etcd-backup/contract.ts';
-import { workflowId, workflowType } from '../../workflows/etcd-restore/contract.ts';
+import * as backup from '../../workflows/scenarios/etcd-backup/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/etcd-restore/contract.ts';
 import type { Ground, ScenarioMatrix } from './scenario-matrix.ts';
 import { agentsCluster as cluster, withAgents } from './with-agents.ts';
 

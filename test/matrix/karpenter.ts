@@ -1,4 +1,4 @@
-import { workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/node-replacement/contract.ts';
 import { createKarpenterWorld } from '../worlds/nodes/karpenter-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 

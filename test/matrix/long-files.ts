@@ -8,16 +8,19 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
   'test/sandbox/cross-cluster-restore/second-account.faults.test.ts': 'test/unit/snapshot-sharing',
-  'test/sandbox/cross-cluster-restore/attributes.velero.test.ts': 'test/unit/restores/claim-data.unit.test.ts',
+  'test/sandbox/cross-cluster-restore/attributes.velero.test.ts':
+    'test/unit/activities/restore/volumes/claim-data.unit.test.ts',
   'test/sandbox/etcd-restore/fallback.velero.test.ts': 'test/workflow/etcd-restore/velero-fallback.workflow.test.ts',
   'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/cluster-backup',
   'test/sandbox/faults/cluster-recovery.faults.test.ts': 'test/sandbox/cluster-recovery/volumes.sandbox.test.ts',
   'test/sandbox/faults/consistency-check.faults.test.ts': 'test/unit/databases',
-  'test/sandbox/faults/cross-cluster-restore.velero.test.ts': 'test/unit/restores/planned-from-backup.unit.test.ts',
+  'test/sandbox/faults/cross-cluster-restore.velero.test.ts':
+    'test/unit/activities/restore/planned-from-backup.unit.test.ts',
   'test/sandbox/faults/etcd-backup.faults.test.ts': 'test/unit/etcd-backup',
-  'test/sandbox/faults/etcd-fence.faults.test.ts': 'test/unit/etcd/fence.unit.test.ts',
-  'test/sandbox/faults/etcd-host.faults.test.ts': 'test/unit/etcd/host-model.unit.test.ts',
-  'test/sandbox/faults/etcd-member.faults.test.ts': 'test/unit/etcd/member-changes.unit.test.ts',
+  'test/sandbox/faults/etcd-fence.faults.test.ts': 'test/unit/activities/etcd/cluster/fence.unit.test.ts',
+  'test/sandbox/faults/etcd-host.faults.test.ts': 'test/unit/activities/etcd/agent/host/host-model.unit.test.ts',
+  'test/sandbox/faults/etcd-member.faults.test.ts':
+    'test/unit/activities/etcd/agent/members/member-changes.unit.test.ts',
   'test/sandbox/faults/karpenter.faults.test.ts': 'test/workflow/node-replacement/karpenter.workflow.test.ts',
   'test/sandbox/faults/node-replacement.faults.test.ts': 'test/unit/node-replacement',
   'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/restores/apply',
@@ -27,10 +30,13 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/namespace-restore',
   'test/sandbox/namespace-restore/gitops.velero.test.ts': 'test/workflow/namespace-restore/verified.workflow.test.ts',
   'test/sandbox/namespace-restore/gone-velero.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',
-  'test/sandbox/namespace-restore/gzip-bomb.faults.test.ts': 'test/unit/restores/tarball.unit.test.ts',
-  'test/sandbox/namespace-restore/lost-kinds.velero.test.ts': 'test/unit/restores/planned-from-backup.unit.test.ts',
+  'test/sandbox/namespace-restore/gzip-bomb.faults.test.ts':
+    'test/unit/activities/restore/archive/tarball.unit.test.ts',
+  'test/sandbox/namespace-restore/lost-kinds.velero.test.ts':
+    'test/unit/activities/restore/planned-from-backup.unit.test.ts',
   'test/sandbox/namespace-restore/production.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',
-  'test/sandbox/namespace-restore/recreation.faults.test.ts': 'test/unit/restores/recreation.unit.test.ts',
+  'test/sandbox/namespace-restore/recreation.faults.test.ts':
+    'test/unit/activities/restore/plan/recreation.unit.test.ts',
   'test/sandbox/namespace-restore/unsteady-etcd.faults.test.ts':
     'test/sandbox/namespace-restore/applied.faults.test.ts',
   'test/sandbox/package/eks.faults.test.ts': 'test/sandbox/kubeconfig/eks.sandbox.test.ts',
@@ -45,11 +51,11 @@ export const longFiles: Readonly<Record<string, string>> = {
  */
 export const filesWithLongTests: Readonly<Record<string, readonly string[]>> = {
   'test/workflow/unreadable/terminate.workflow.test.ts': ['test/workflow/lease/lease.workflow.test.ts'],
-  'test/sandbox/adapters/database-scripts.sandbox.test.ts': ['test/unit/databases/answers.unit.test.ts'],
+  'test/sandbox/adapters/database-scripts.sandbox.test.ts': ['test/unit/activities/databases/answers.unit.test.ts'],
   'test/sandbox/cli/cli.sandbox.test.ts': ['test/workflow/cli.workflow.test.ts'],
   'test/sandbox/faults/etcd-restore.faults.test.ts': [
-    'test/unit/etcd-restore/decide.unit.test.ts',
-    'test/unit/etcd-restore/advice.unit.test.ts',
+    'test/unit/workflows/scenarios/etcd-restore/decide.unit.test.ts',
+    'test/unit/workflows/scenarios/etcd-restore/advice.unit.test.ts',
     'test/sandbox/etcd-restore/refused.sandbox.test.ts',
     'test/workflow/engine/steering.workflow.test.ts',
   ],
@@ -59,6 +65,6 @@ export const filesWithLongTests: Readonly<Record<string, readonly string[]>> = {
   ],
   'test/sandbox/namespace-restore/applied.faults.test.ts': ['test/sandbox/namespace-restore/direct.velero.test.ts'],
   'test/sandbox/outcome/property.velero.test.ts': ['test/sandbox/outcome/applications.sandbox.test.ts'],
-  'test/sandbox/recovery-drill/rehearsed.velero.test.ts': ['test/unit/recovery-drill/report.unit.test.ts'],
+  'test/sandbox/recovery-drill/rehearsed.velero.test.ts': ['test/unit/workflows/engine/report.unit.test.ts'],
   'test/sandbox/volume-rebind/cancelled.sandbox.test.ts': ['test/workflow/engine/steering.workflow.test.ts'],
 };

@@ -5,7 +5,7 @@ import { resource, resources } from '../../sandbox/controllers/kubernetes/resour
 import { readOrders } from '../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../sandbox/seed/pod-database.ts';
 import { useCsiSnapshots } from '../../sandbox/velero/csi-snapshots.ts';
-import { workflowId, workflowType } from '../../workflows/cluster-backup/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/cluster-backup/contract.ts';
 import { type ClaimWorld, databaseWorld, inputOf, lose } from '../worlds/claim-world.ts';
 import { nodeOfPod, useNodeAgent } from '../worlds/restores/kopia-world.ts';
 import { deleteNamespace, openPort } from '../worlds/restores/restore-world.ts';

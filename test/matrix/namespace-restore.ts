@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { webhookHoldAnnotation } from '../../activities/restores/objects/webhooks.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { webhookHoldAnnotation } from '../../activities/restore/plan/webhooks.ts';
 import type { RecoveryResult, RecoveryStatus } from '../../contracts/recovery/result.ts';
-import { workflowId, workflowType } from '../../workflows/namespace-restore/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/namespace-restore/contract.ts';
 import { customGroup } from '../worlds/layered-namespace.ts';
 import {
   configMapKind,

@@ -3,7 +3,7 @@ import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { readyPods } from '../../sandbox/seed/wait-for-workload.ts';
-import { workflowId, workflowType } from '../../workflows/node-replacement/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/node-replacement/contract.ts';
 import { endedMachines, wronglyEnded } from '../worlds/nodes/ended-machines.ts';
 import { statefulSetOn } from '../worlds/nodes/node-pods.ts';
 import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';

@@ -1,4 +1,4 @@
-import { workflowType } from '../../workflows/recovery-drill/contract.ts';
+import { workflowType } from '../../workflows/scenarios/recovery-drill/contract.ts';
 import { rehearsing } from './rehearsing.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 

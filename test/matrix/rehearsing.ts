@@ -1,11 +1,11 @@
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../activities/kubernetes/port.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../activities/kubernetes/api/port.ts';
 import { reportQuery } from '../../contracts/recovery/messages.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase } from '../../sandbox/seed/workloads.ts';
-import { type DrillKind, workflowId } from '../../workflows/recovery-drill/contract.ts';
+import { type DrillKind, workflowId } from '../../workflows/scenarios/recovery-drill/contract.ts';
 import { remainsOf } from '../worlds/drill-world.ts';
 import { startHostAgent } from '../worlds/etcd/host-agents.ts';
 import { openPort, takeBackup, webNamespace } from '../worlds/restores/restore-world.ts';

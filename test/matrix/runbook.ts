@@ -1,6 +1,6 @@
 /** Storing a runbook is no recovery; it stands with the other thing that saves documents. */
 import type { RunbookFiles, RunbookStanding } from '../../contracts/runbook.ts';
-import { workflowId, workflowType } from '../../workflows/runbook/contract.ts';
+import { workflowId, workflowType } from '../../workflows/services/runbook/contract.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 
 const cluster = 'prod';

@@ -1,9 +1,9 @@
 /** cross-cluster-restore into another AWS account: whatever happens to the worker, no snapshot stays shared. */
-import { kinds } from '../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, readMark } from '../../sandbox/seed/light-workloads.ts';
-import { workflowId, workflowType } from '../../workflows/cross-cluster-restore/contract.ts';
+import { workflowId, workflowType } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { openPort, takeBackup } from '../worlds/restores/restore-world.ts';
 import { readSharing } from '../worlds/restores/shared-snapshots.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import { msToTs } from '@temporalio/common/lib/time.js';
-import { readEnvironment } from '../../config/environment.ts';
+import { readEnvironment } from '../../config/environment/environment.ts';
 import { loadSettings, type Settings } from '../../config/settings.ts';
 import { ownerVariable } from '../../sandbox/processes/detached-process.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';

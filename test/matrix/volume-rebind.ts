@@ -8,7 +8,7 @@ import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { podsOf, whenBound } from '../../sandbox/seed/wait-for-workload.ts';
 import { saveClaim } from '../../sandbox/seed/workloads.ts';
-import type { VolumeRebindInput } from '../../workflows/volume-rebind/contract.ts';
+import type { VolumeRebindInput } from '../../workflows/scenarios/volume-rebind/contract.ts';
 import { type Expectation, recoveredProblems, undoneProblems } from '../worlds/claim-problems.ts';
 import {
   type ClaimWorld,

@@ -38,13 +38,13 @@ export async function bundle(testFiles: readonly string[], mutated: ReadonlyMap<
 
 /** They wait while they load, which no module of a bundle can: they are loaded once, for all mutants, and so have none themselves. */
 export const loadedOnce: readonly string[] = [
-  ...['workflows/scenarios.ts', 'client/runbook/procedures.ts', 'test/matrix/scenarios.ts'],
+  ...['workflows/scenarios/index.ts', 'client/runbook/procedures.ts', 'test/matrix/scenarios.ts'],
 ].map((path) => resolve(path));
 
 const mutatedModules = (mutated: ReadonlyMap<string, string>): Plugin => ({
   name: 'mutated-modules',
   setup(build) {
-    build.onResolve({ filter: /\/(scenarios|procedures)\.ts$/ }, ({ path, resolveDir }) => {
+    build.onResolve({ filter: /\/(scenarios|scenarios\/index|procedures)\.ts$/ }, ({ path, resolveDir }) => {
       const module = resolve(resolveDir, path);
       return loadedOnce.includes(module) ? { path: module, external: true } : null;
     });

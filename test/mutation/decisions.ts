@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Folders whose every module is measured: a mistake there may cost data, or the key to it. */
-const whole = ['activities/hosts', 'activities/restores', 'temporal/codec', 'config'];
+const whole = ['activities/etcd/agent', 'activities/restore', 'temporal/codec', 'config'];
 
 /** Decisions that wait for people and undos; their tests stand in for both. */
-const waiting = ['steering/gate', 'undo-stack', 'verify'].map((name) => `workflows/recovery/${name}.ts`);
+const waiting = ['steering/gate', 'undo-stack', 'verify'].map((name) => `workflows/engine/${name}.ts`);
 
 /** What unit tests must hold. In `workflows/` the modules that wait for nothing and call no activity: steps are proved on real parts. */
 export function decisions(): string[] {
@@ -18,8 +18,8 @@ export function decisions(): string[] {
 
 const isWhole = (name: string) => whole.some((folder) => name.startsWith(`${folder}/`));
 
-/** Loaded once for all mutants, by `scenarios.ts` and `procedures.ts` (`bundle.ts`): the tests of the catalogue hold them. And the wiring of each workflow. */
-const ofCatalogue = /\/(by-hand|contract|input-schema|scenarios|workflow)\.ts$/;
+/** Loaded once for all mutants, by `scenarios/index.ts` and `procedures.ts` (`bundle.ts`): the tests of the catalogue hold them. And the wiring of each workflow. */
+const ofCatalogue = /\/(by-hand|contract|input-schema|index|workflow)\.ts$/;
 const waits = /\bawait\b|from '@temporalio\/workflow'|\/proxies\.ts'/;
 
 function decides(name: string): boolean {

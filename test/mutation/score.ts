@@ -19,8 +19,9 @@ export function readScores(document: string): readonly Score[] {
   }));
 }
 
-/** The folder of a module, as far as one judges it as a whole: `workflows/etcd-restore`, `config`. */
-const folderOf = (file: string) => /^(?:workflows|activities|temporal)\/[^/]+|^[^/]+/.exec(file)?.[0] ?? file;
+/** The folder of a module, as far as one judges it as a whole: `workflows/scenarios/etcd-restore`, `config`. */
+const folderOf = (file: string) =>
+  /^(?:workflows(?:\/(?:scenarios|shared|services))?|activities|temporal)\/[^/]+|^[^/]+/.exec(file)?.[0] ?? file;
 
 const percent = ({ mutants, noticed }: Pick<Score, 'mutants' | 'noticed'>) =>
   `${mutants === 0 ? 100 : Math.floor((100 * noticed) / mutants)} %`;

@@ -1,10 +1,10 @@
 /** Runs of release 0.1.0 (commit 8235c086), continued by workflows in which every sentence is different. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { LostRun, SaveCheckpointInput } from '../../activities/checkpoints/contract.ts';
+import type { LostRun, SaveCheckpointInput } from '../../activities/storage/checkpoints/contract.ts';
 import { slugs } from '../../contracts/catalogue.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
-import { hashJson } from '../../workflows/recovery/plan-hash.ts';
+import { hashJson } from '../../lib/canonical-json.ts';
 import {
   bundleWithProbe,
   editResults,

@@ -12,8 +12,8 @@ import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client
 import { AssumeRoleCommand, GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { AwsCredentials } from '../../activities/aws/port.ts';
-import { awsS3Regions, type S3Options } from '../../activities/s3/client.ts';
+import type { AwsCredentials } from '../../activities/aws/core/port.ts';
+import { awsS3Regions, type S3Options } from '../../activities/aws/s3/client.ts';
 import { accountId, buckets, homeRegion, otherAccountId, secondAccountId } from '../../sandbox/aws/account.ts';
 import { assumeOnlyKeyId, readerKeyId } from '../../sandbox/aws/front/identities.ts';
 import { defaultTiming } from '../../sandbox/aws/front/timing.ts';

@@ -1,8 +1,8 @@
 import { msToTs } from '@temporalio/common/lib/time';
 import { afterEach, beforeEach, describe, expect, inject, it, onTestFinished, vi } from 'vitest';
-import { reportDetail } from '../../activities/report.ts';
+import { reportDetail } from '../../activities/runtime/activity-runtime.ts';
 import { follow } from '../../client/cli/follow.ts';
-import { withSession } from '../../client/cli/session.ts';
+import { withSession } from '../../client/session.ts';
 import { startTemporal } from '../worlds/temporary-temporal.ts';
 import { CliWorld } from './cli/cli-world.ts';
 import { barrier, fail } from './engine/ladder-run.ts';

@@ -6,12 +6,11 @@ import { join } from 'node:path';
 import { createServer, type Server } from 'node:tls';
 import { NativeConnection } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it, onTestFinished } from 'vitest';
-import { readEnvironment } from '../../config/environment.ts';
-import { readProxy } from '../../config/proxy.ts';
+import { readEnvironment } from '../../config/environment/environment.ts';
+import { readProxy } from '../../config/environment/proxy.ts';
 import { loadSettings } from '../../config/settings.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../sandbox/cluster/certificates.ts';
-import { connectionOptions } from '../../temporal/connection-options.ts';
-import { forWorker } from '../../temporal/proxy-options.ts';
+import { connectionOptions, forWorker } from '../../temporal/connection-options.ts';
 import { runRekindle } from '../sandbox/cli/run-rekindle.ts';
 import { startProxy } from '../worlds/connect-proxy.ts';
 

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { fromMarkdown } from '../../client/pages/from-markdown.ts';
-import { indexPage } from '../../client/pages/index-page.ts';
-import { page as wholePage } from '../../client/pages/page.ts';
-import { reportPage } from '../../client/pages/report-page.ts';
+import { fromMarkdown } from '../../client/reports/html/from-markdown.ts';
+import { indexPage } from '../../client/reports/html/index-page.ts';
+import { page as wholePage } from '../../client/reports/html/page.ts';
+import { reportPage } from '../../client/reports/html/report-page.ts';
 import { makeRunbook } from '../../client/runbook/runbook.ts';
 import { loadInventory } from '../../config/load.ts';
 import type { DrillReport } from '../../contracts/recovery/drill.ts';
-import { served } from '../unit/client/server/served.ts';
-import { reportOf } from '../unit/pages/report-of.ts';
+import { reportOf } from '../unit/client/reports/html/report-of.ts';
+import { served } from '../unit/server/api/served.ts';
 import { openBrowser } from '../worlds/browser.ts';
 
 /** Where pictures of the pages are kept. */

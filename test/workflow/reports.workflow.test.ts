@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, inject, it, vi } from 'vitest';
-import { elementsOf } from '../unit/pages/structure.ts';
+import { elementsOf } from '../unit/client/reports/html/structure.ts';
 import { CliWorld } from './cli/cli-world.ts';
 
 const address = inject('temporalAddress');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { Schedules } from '../../client/schedules/schedules.ts';
 import { wantedSchedules } from '../../client/schedules/wanted.ts';
-import { readEnvironment } from '../../config/environment.ts';
+import { readEnvironment } from '../../config/environment/environment.ts';
 import { parseInventory } from '../../config/load.ts';
 import { loadSettings } from '../../config/settings.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';

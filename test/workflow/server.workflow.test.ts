@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { withSession } from '../../client/cli/session.ts';
-import type { Role } from '../../client/server/caller.ts';
-import { startServer } from '../../client/server/run.ts';
-import { digest } from '../../client/server/tokens.ts';
-import { readServerEnvironment } from '../../config/server-environment.ts';
+import { withSession } from '../../client/session.ts';
+import { readServerEnvironment } from '../../config/environment/server-environment.ts';
 import { reportQuery } from '../../contracts/recovery/messages.ts';
+import type { Role } from '../../server/auth/caller.ts';
+import { digest } from '../../server/auth/tokens.ts';
+import { startServer } from '../../server/main.ts';
 import { EntraTenant } from '../worlds/integrations/entra.ts';
 import { CliWorld } from './cli/cli-world.ts';
 

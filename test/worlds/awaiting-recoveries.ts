@@ -1,6 +1,6 @@
 import { findScenario } from '../../client/cli/read-input.ts';
-import { withSession } from '../../client/cli/session.ts';
-import { Recoveries } from '../../client/recoveries.ts';
+import { Recoveries } from '../../client/recoveries/recoveries.ts';
+import { withSession } from '../../client/session.ts';
 import type { CliWorld } from '../workflow/cli/cli-world.ts';
 
 /** At a time. */

@@ -1,6 +1,6 @@
 /** Calico's policies as its own manifests define them (`crd.projectcalico.org/v1`), with a specification of any shape. */
-import type { Kind } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesPort } from '../../activities/kubernetes/port.ts';
+import type { Kind } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../activities/kubernetes/api/port.ts';
 import { defineKinds } from './restores/defined-kinds.ts';
 
 const apiVersion = 'crd.projectcalico.org/v1';

@@ -1,6 +1,6 @@
 /** What a drill may have left, found past everything of the product. */
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesPort } from '../../activities/kubernetes/port.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../activities/kubernetes/api/port.ts';
 import { configMapKind, restoreKind, veleroNamespace } from './restores/restore-world.ts';
 
 /** One sentence for each object of any kind that names the drill, in whatever field. */

@@ -4,11 +4,11 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { connectKubernetes } from '../../activities/kubernetes/client.ts';
-import { type Kind, kinds, type ObjectRef } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort, MergePatch } from '../../activities/kubernetes/port.ts';
-import { fieldsOf, objectsOf } from '../../contracts/plain-objects.ts';
+import { type Kind, kinds, type ObjectRef } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort, MergePatch } from '../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../activities/kubernetes/client/client.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { fieldsOf, objectsOf } from '../../lib/objects.ts';
 import { openDefinition } from '../../sandbox/cluster/open-definition.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';

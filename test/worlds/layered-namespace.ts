@@ -1,7 +1,7 @@
 /** A namespace that has something in every wave of a direct restore, as manifests, and what must hold of it afterwards. */
-import { type Kind, kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { isObject } from '../../contracts/plain-objects.ts';
+import { type Kind, kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { isObject } from '../../lib/objects.ts';
 import type { SeededObject } from './restores/seeded-backup.ts';
 
 const core = (kind: string, plural: string): Kind => ({ apiVersion: 'v1', kind, plural, namespaced: true });

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseDocument, stringify } from 'yaml';
 import type { InventoryFile } from '../../config/schema.ts';
-import { fieldsOf } from '../../contracts/plain-objects.ts';
+import { fieldsOf } from '../../lib/objects.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { writeIfChanged } from '../../sandbox/write-if-changed.ts';
 

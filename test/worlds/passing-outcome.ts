@@ -1,4 +1,4 @@
-import type { Outcome } from '../../activities/outcome/contract.ts';
+import type { Outcome } from '../../activities/kubernetes/outcome/contract.ts';
 
 /** For workflow tests without a cluster: the answer of the outcome check when every application works. */
 export async function checkOutcome(): Promise<Outcome> {

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Role } from '../../client/server/caller.ts';
-import { digest } from '../../client/server/tokens.ts';
 import { launcher } from '../../sandbox/processes/launcher.ts';
+import type { Role } from '../../server/auth/caller.ts';
+import { digest } from '../../server/auth/tokens.ts';
 
 const program = fileURLToPath(new URL('./server-program.ts', import.meta.url));
 

@@ -1,8 +1,8 @@
-import { type AccountSystems, checkAccount } from '../../activities/aws/account-check.ts';
-import type { EksApi, EksCluster } from '../../activities/eks/port.ts';
+import type { EksApi, EksCluster } from '../../activities/aws/eks/port.ts';
+import { type AccountSystems, checkAccount } from '../../activities/kubernetes/nodes/account-check.ts';
 import type { Cluster } from '../../config/schema.ts';
-import { quote } from '../../contracts/shell-quote.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { quote } from '../../lib/shell-quote.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 /** In another account, every volume of the cluster would look deleted. `eks` is null for a cluster without `eks.name`. */

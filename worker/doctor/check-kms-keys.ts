@@ -1,15 +1,15 @@
 /** EC2 checks a KMS key only after it has accepted a volume, so a disabled key would otherwise first show during a recovery. */
-import type { Ec2Region } from '../../activities/ec2/port.ts';
-import type { KeyStateReader } from '../../activities/kms/client.ts';
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { PersistentVolume, StorageClass } from '../../activities/kubernetes/objects.ts';
-import type { KubernetesPort } from '../../activities/kubernetes/port.ts';
-import { readEbsVolumes } from '../../activities/losses/lost-claims.ts';
-import type { S3Region } from '../../activities/s3/port.ts';
+import type { Ec2Region } from '../../activities/aws/ec2/port.ts';
+import type { KeyStateReader } from '../../activities/aws/kms/client.ts';
+import type { S3Region } from '../../activities/aws/s3/port.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { PersistentVolume, StorageClass } from '../../activities/kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { readEbsVolumes } from '../../activities/kubernetes/lost-volumes/lost-claims.ts';
 import type { Cluster } from '../../config/schema.ts';
 import { autoModeDriver, ebsDriver, inTreeEbs } from '../../contracts/ebs-driver.ts';
-import { quote } from '../../contracts/shell-quote.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { quote } from '../../lib/shell-quote.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 export interface KeyUse {

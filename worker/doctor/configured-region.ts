@@ -1,5 +1,5 @@
-import { findConfiguredRegion } from '../../activities/aws/client.ts';
-import { EnvironmentError } from '../../config/environment.ts';
+import { findConfiguredRegion } from '../../activities/aws/core/client.ts';
+import { EnvironmentError } from '../../config/environment/environment.ts';
 import * as names from '../../contracts/names.ts';
 
 /** The region of the AWS environment or profile, or null. Throws EnvironmentError when the value is not a region. */

@@ -1,20 +1,20 @@
-import { awsAutoScalingRegions } from '../../activities/autoscaling/client.ts';
-import type { Machine } from '../../activities/autoscaling/contract.ts';
-import type { AwsAccess } from '../../activities/aws/port.ts';
-import { awsEc2Regions } from '../../activities/ec2/client.ts';
-import { connectEks, listTaggedGroups } from '../../activities/eks/client.ts';
-import type { EksAddress } from '../../activities/kubernetes/auth/eks-login.ts';
+import { awsAutoScalingRegions } from '../../activities/aws/autoscaling/client.ts';
+import type { Machine } from '../../activities/aws/autoscaling/contract.ts';
+import type { AwsAccess } from '../../activities/aws/core/port.ts';
+import { awsEc2Regions } from '../../activities/aws/ec2/client.ts';
+import { connectEks, listTaggedGroups } from '../../activities/aws/eks/client.ts';
+import type { Kind } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort, ListSelection } from '../../activities/kubernetes/api/port.ts';
 import {
   type ClusterAddress,
   connectKubernetes,
   findEksContext,
   kubeconfigContexts,
-} from '../../activities/kubernetes/client.ts';
-import type { Kind } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort, ListSelection } from '../../activities/kubernetes/port.ts';
-import { instanceIdOf, type Node, nodeKinds } from '../../activities/nodes/node-objects.ts';
-import { veleroKinds } from '../../activities/velero/kinds.ts';
-import type { StorageLocationObject } from '../../activities/velero/objects.ts';
+} from '../../activities/kubernetes/client/client.ts';
+import type { EksAddress } from '../../activities/kubernetes/client/eks-login.ts';
+import { instanceIdOf, type Node, nodeKinds } from '../../activities/kubernetes/nodes/node-objects.ts';
+import type { StorageLocationObject } from '../../activities/velero/api/objects.ts';
+import { veleroKinds } from '../../activities/velero/api/objects.ts';
 import type { InventoryFile } from '../../config/schema.ts';
 import * as names from '../../contracts/names.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';

@@ -1,20 +1,18 @@
-import { withAwsCluster } from '../../activities/aws/cluster-scope.ts';
-import { connectKubernetes } from '../../activities/kubernetes/client.ts';
+import { withAwsCluster } from '../../activities/aws/core/cluster-scope.ts';
+import { connectKubernetes } from '../../activities/kubernetes/client/client.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { listScheduleWarnings } from '../../config/daylight-saving.ts';
-import { EnvironmentError } from '../../config/environment.ts';
+import { EnvironmentError } from '../../config/environment/environment.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../../config/settings.ts';
 import { redirectWarnings } from '../../config/warnings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { connectAws } from '../aws-systems.ts';
-import { clusterAddresses } from '../cluster-addresses.ts';
-import { checkRuns } from './check-runs.ts';
-import { checkStoredBackups } from './check-stored-backups.ts';
+import { clusterAddresses, connectAws } from '../aws-systems.ts';
+import { checkRuns, lookAtLostRuns } from './check-runs.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
+import { checkStoredBackups } from './look-at-bucket.ts';
 import { lookAtCluster } from './look-at-cluster.ts';
 import { lookAtEtcds } from './look-at-etcd.ts';
-import { lookAtLostRuns } from './look-at-lost-runs.ts';
 import { checkTemporalUnused, lookAtTemporal } from './look-at-temporal.ts';
 
 /** Looks at everything that a recovery needs, from this machine and with this environment. Changes nothing. */

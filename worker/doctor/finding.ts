@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { CredentialError } from '../../activities/kubernetes/auth/credentials.ts';
+import { CredentialError } from '../../activities/kubernetes/client/credentials.ts';
 
 /** One line of the doctor. `mend` says what to do and is empty when all is well. */
 export interface Finding {

@@ -1,6 +1,20 @@
-import type { S3Region } from '../../activities/s3/port.ts';
-import type { BackupStore } from '../../activities/velero/contract.ts';
-import { describeStore, folderOf } from '../../activities/velero/stored-backups.ts';
+import { folderOf, s3Uri } from '../../activities/aws/s3/keys.ts';
+import type { S3Region, S3Regions } from '../../activities/aws/s3/port.ts';
+import { listSnapshots } from '../../activities/etcd/cluster/activities.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { readRecords } from '../../activities/storage/config-archives/stored-archives.ts';
+import type { BackupStore } from '../../activities/velero/api/contract.ts';
+import type { StorageLocationObject } from '../../activities/velero/api/objects.ts';
+import { veleroKinds } from '../../activities/velero/api/objects.ts';
+import { describeStore } from '../../activities/velero/api/stored-backups.ts';
+import { locationSummary } from '../../activities/velero/api/translate.ts';
+import type { ServerDeployment } from '../../activities/velero/backup/objects.ts';
+import { readKeyFile } from '../../config/keys/key-file.ts';
+import type { Settings } from '../../config/settings.ts';
+import type { UnreadableBackup } from '../../contracts/etcd-snapshots.ts';
+import { entryOf } from '../../errors/codes.ts';
+import { checkVeleroVersion } from '../../workflows/shared/velero/judge-health.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 export interface UsedBucket {
@@ -77,3 +91,85 @@ export function checkVeleroBucket(cluster: string, s3: S3Region, store: BackupSt
 const enableKms =
   '--server-side-encryption-configuration \'{"Rules":[{"ApplyServerSideEncryptionByDefault":{"SSEAlgorithm":"aws:kms","KMSMasterKeyID":"KEY"}}]}\'';
 const enableVersioning = '--versioning-configuration Status=Enabled';
+
+/** Whether backups and restores by Velero could run: its kinds, a storage location that it finds usable, and its version. Changes nothing. */
+export function lookAtVelero(
+  name: string,
+  cluster: Pick<KubernetesPort, 'list' | 'read'>,
+  namespace: string,
+  now: number,
+): Promise<readonly Finding[]> {
+  const check = `cluster ${name}: Velero`;
+  return look(check, 'Let the worker read Velero: deploy/rbac/velero.yaml.', async (signal) => {
+    // Empty also where the kind is not served.
+    const found = await cluster.list<StorageLocationObject>(veleroKinds.storageLocation, { namespace }, signal);
+    const locations = found.map((location) => locationSummary(location, now));
+    if (locations.length === 0) {
+      const missing = `no storage location in namespace ${namespace}: it is not installed there`;
+      return [warn(check, missing, entryOf('velero-not-installed').next)];
+    }
+    const { met, detail, fix } = checkVeleroVersion(await readImageTag(cluster, namespace, signal));
+    const version = met ? ok(`${check} version`, detail) : warn(`${check} version`, detail, fix);
+    const usable = locations.filter((location) => location.usable).map((location) => location.name);
+    if (usable.length > 0) return [ok(check, `usable storage locations: ${usable.join(', ')}`), version];
+    const told = locations.map((location) => `${location.name} is ${location.phase || 'new'}`).join(', ');
+    return [warn(check, `no usable storage location: ${told}`, entryOf('backup-location-unusable').next), version];
+  });
+}
+
+/** Empty if the Deployment cannot be read or its image has no tag. Plans query the server instead, which takes a ServerStatusRequest. */
+async function readImageTag(
+  cluster: Pick<KubernetesPort, 'read'>,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const deployment = await cluster
+    .read<ServerDeployment>(kinds.deployment, { namespace, name: 'velero' }, signal)
+    .catch(() => null);
+  const { image = '' } = deployment?.spec.template?.spec?.containers?.find(({ name }) => name === 'velero') ?? {};
+  return /^[^@]*:([^:/@]+)(?:@|$)/.exec(image)?.[1] ?? '';
+}
+
+const damagedAdvice = 'Find out who wrote the object, then restore its previous version or take a new backup.';
+
+/** Whether this release can read the records of the newest etcd snapshots and configuration archives. One check for each cluster. */
+export function checkStoredBackups(
+  { codecKeyFile, inventory }: Pick<Settings, 'codecKeyFile' | 'inventory'>,
+  stores: S3Regions,
+): Promise<readonly Finding[]>[] {
+  return Object.entries(inventory.clusters).map(async ([cluster, { region, buckets }]) => {
+    const check = `cluster ${cluster}: backup records`;
+    const advice = `This needs the codec keys, and permission to list and read config/${cluster}/ and etcd/${cluster}/ (deploy/iam).`;
+    const findings = await look(check, advice, async (signal) => {
+      const keys = codecKeyFile === null ? null : readKeyFile(codecKeyFile);
+      const { artefacts: bucket, etcd } = buckets;
+      const [archives, snapshots] = await Promise.all([
+        readRecords({ stores, keys: () => keys, pace: { signal: () => signal } }, { cluster, region, bucket }),
+        etcd === undefined
+          ? null
+          : listSnapshots(stores.region(region), keys, { cluster, region, bucket: etcd }, signal),
+      ]);
+      const unreadable: Omit<UnreadableBackup, 'key'>[] = [
+        ...(snapshots?.unreadable ?? []),
+        ...archives.unsupported,
+        ...archives.distrusted.map((key) => ({
+          message: `the record of ${s3Uri(bucket, key)} is damaged, was modified, or belongs to another archive`,
+          isNewer: false,
+        })),
+      ];
+      if (unreadable.length === 0) {
+        return [
+          ok(
+            check,
+            `${snapshots?.records.length ?? 0} of etcd snapshots and ${archives.records.length} of configuration archives read`,
+          ),
+        ];
+      }
+      return unreadable.map(({ message, isNewer }) =>
+        warn(check, message, isNewer ? entryOf('format-unsupported').next : damagedAdvice),
+      );
+    });
+    // An unreachable bucket or an unusable key file already fails its own check.
+    return findings.map((finding): Finding => (finding.state === 'fail' ? { ...finding, state: 'warn' } : finding));
+  });
+}

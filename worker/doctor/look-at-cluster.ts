@@ -1,25 +1,27 @@
-import type { AutoScalingRegions } from '../../activities/autoscaling/port.ts';
-import type { Ec2Regions } from '../../activities/ec2/port.ts';
-import { connectEks } from '../../activities/eks/client.ts';
-import { connectKms } from '../../activities/kms/client.ts';
-import { getPrincipalArn } from '../../activities/kubernetes/auth/eks-login.ts';
-import type { ClusterLogins } from '../../activities/kubernetes/client.ts';
-import { kinds } from '../../activities/kubernetes/kinds.ts';
-import type { KubernetesClusters } from '../../activities/kubernetes/port.ts';
-import { missingRights } from '../../activities/kubernetes/rights.ts';
-import type { QuotaRegions } from '../../activities/quotas/port.ts';
-import type { S3Region, S3Regions } from '../../activities/s3/port.ts';
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { parseAllDocuments } from 'yaml';
+import type { AutoScalingRegions } from '../../activities/aws/autoscaling/port.ts';
+import type { Ec2Regions } from '../../activities/aws/ec2/port.ts';
+import { connectEks } from '../../activities/aws/eks/client.ts';
+import { connectKms } from '../../activities/aws/kms/client.ts';
+import type { QuotaRegions } from '../../activities/aws/quotas/port.ts';
+import type { S3Region, S3Regions } from '../../activities/aws/s3/port.ts';
+import { kinds } from '../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesClusters } from '../../activities/kubernetes/api/port.ts';
+import type { Right } from '../../activities/kubernetes/api/rights.ts';
+import { missingRights } from '../../activities/kubernetes/api/rights.ts';
+import type { ClusterLogins } from '../../activities/kubernetes/client/client.ts';
+import { getPrincipalArn } from '../../activities/kubernetes/client/eks-login.ts';
 import { describeLogin, findNativeLogin, getAwsAccess, getAwsClusterName } from '../../config/aws-access.ts';
 import type { Cluster } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { backupStoresOf } from '../backup-stores-of.ts';
+import { backupStoresOf } from '../aws-systems.ts';
 import { checkAwsAccount, checkEksCluster } from './check-aws-access.ts';
 import { checkKmsKeys, listBucketKeys, listVolumeKeys } from './check-kms-keys.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
-import { checkVeleroBucket, lookAtBucket, type UsedBucket } from './look-at-bucket.ts';
+import { checkVeleroBucket, lookAtBucket, lookAtVelero, type UsedBucket } from './look-at-bucket.ts';
 import { lookAtGroups, lookAtQuota } from './look-at-nodes.ts';
-import { lookAtVelero } from './look-at-velero.ts';
-import { type NeededRights, neededRights } from './permissions.ts';
 
 export interface Systems {
   readonly clusters: KubernetesClusters & ClusterLogins;
@@ -127,4 +129,49 @@ function usedBuckets(
     { use: 'artefacts', bucket: artefacts, prefix: `definitions/${name}/` },
     ...(etcd === undefined ? [] : [{ use: 'etcd' as const, bucket: etcd, prefix: `etcd/${name}/`, ...kms(etcd) }]),
   ];
+}
+
+/** What a worker needs for one thing that it does, as the manifest of that name in `deploy/rbac` grants it. */
+export interface NeededRights {
+  readonly name: string;
+  readonly rights: readonly Right[];
+}
+
+interface Role {
+  readonly kind: string;
+  readonly metadata: { readonly namespace?: string };
+  readonly rules?: readonly {
+    readonly apiGroups: readonly string[];
+    readonly resources: readonly string[];
+    readonly verbs: readonly string[];
+  }[];
+}
+
+const folder = fileURLToPath(new URL('../../deploy/rbac/', import.meta.url));
+
+/** Of all manifests, by name. They call Velero's namespace as its installer does. */
+export function neededRights(veleroNamespace = 'velero'): readonly NeededRights[] {
+  return readdirSync(folder)
+    .filter((file) => file.endsWith('.yaml'))
+    .sort()
+    .map((file) => ({
+      name: file.replace(/\.yaml$/, ''),
+      rights: parseAllDocuments(readFileSync(`${folder}${file}`, 'utf8'))
+        .flatMap((one) => rightsOf(one.toJS() as Role))
+        .map((right) => (right.namespace === 'velero' ? { ...right, namespace: veleroNamespace } : right)),
+    }));
+}
+
+/** None of a binding. Pure. */
+function rightsOf({ metadata, rules = [] }: Role): readonly Right[] {
+  return rules.flatMap(({ apiGroups, resources, verbs }) =>
+    apiGroups.flatMap((group) =>
+      resources.flatMap((path) => {
+        const [resource = '', subresource] = path.split('/');
+        const { namespace } = metadata;
+        const about = { group, resource, ...(subresource && { subresource }), ...(namespace && { namespace }) };
+        return verbs.map((verb): Right => ({ verb, ...about }));
+      }),
+    ),
+  );
 }

@@ -1,7 +1,7 @@
-import type { AutoScalingRegion } from '../../activities/autoscaling/port.ts';
-import type { EksApi } from '../../activities/eks/port.ts';
-import { type QuotaRegion, standardVcpus } from '../../activities/quotas/port.ts';
-import { quote } from '../../contracts/shell-quote.ts';
+import type { AutoScalingRegion } from '../../activities/aws/autoscaling/port.ts';
+import type { EksApi } from '../../activities/aws/eks/port.ts';
+import { type QuotaRegion, standardVcpus } from '../../activities/aws/quotas/port.ts';
+import { quote } from '../../lib/shell-quote.ts';
 import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 export interface ClusterGroups {

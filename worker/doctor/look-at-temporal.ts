@@ -3,7 +3,7 @@ import { listTemporalFields } from '../../config/load.ts';
 import type { Settings } from '../../config/settings.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import { connectClient } from '../../temporal/client.ts';
-import { afterDenial, denialOf } from '../../temporal/denial.ts';
+import { afterDenial, denialOf } from '../../temporal/connection-options.ts';
 import {
   checkSearchAttributes,
   explainCreation,

@@ -1,18 +1,19 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
+import type { NotificationActivities } from '../../activities/notifications/contract.ts';
 import type { Settings } from '../../config/settings.ts';
 import { localHeartbeat } from '../../contracts/heartbeat.ts';
+import { checkFormatVersion, formats } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createLogger } from '../logger.ts';
 import { createOrchestrator } from '../orchestrator.ts';
 import { installRuntime } from '../runtime.ts';
 import { createAllActivities } from '../wiring.ts';
-import { holdFolder } from './exclusive.ts';
-import { withLocalAdvice } from './notices.ts';
 import { temporalProgram } from './program.ts';
 import { startServer } from './server.ts';
-import { ensureStateFormat } from './state-format.ts';
 
 /** Temporal and a worker in this process, for one command. */
 export interface Embedded {
@@ -72,4 +73,63 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
       release();
     },
   };
+}
+
+/**
+ * Holds a folder for this process: a socket in it listens as long as the process lives, however that ends. Returns what lets it go, or null
+ * when another process has it.
+ */
+export async function holdFolder(folder: string): Promise<(() => void) | null> {
+  const path = join(folder, 'held');
+  for (;;) {
+    const server = await listen(path);
+    if (server !== null) return () => server.close();
+    if (await answered(path)) return null;
+    rmSync(path, { force: true }); // left by a process that was killed
+  }
+}
+
+function listen(path: string): Promise<Server | null> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      error.code === 'EADDRINUSE' ? resolve(null) : reject(error),
+    );
+    server.listen(path, () => resolve(server.unref()));
+  });
+}
+
+function answered(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once('error', () => resolve(false));
+  });
+}
+
+/** `rekindle approve` and `rekindle decide` cannot reach the Temporal of `rekindle run`. Its notifications name the machine instead. */
+export function withLocalAdvice(activities: object): NotificationActivities {
+  const all = activities as NotificationActivities;
+  const advice = `answer in the terminal of \`rekindle run\` on ${hostname()}`;
+  return {
+    ...all,
+    sendNotification({ notice, ...request }) {
+      const lines = notice.lines.map((line) => line.replace(/rekindle (?:approve|decide) .*$/, advice));
+      return all.sendNotification({ ...request, notice: { ...notice, lines } });
+    },
+  };
+}
+
+/**
+ * Checks the version of the state directory of `rekindle run`, and records it if the directory has none.
+ * @throws RekindleError `format-unsupported`
+ */
+export function ensureStateFormat(folder: string): void {
+  const file = join(folder, 'format-version');
+  // The file is empty if the process was killed while writing it.
+  const stored = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
+  if (stored === '') writeFileSync(file, `${formats['run-state'].current}\n`);
+  else checkFormatVersion('run-state', file, stored);
 }

@@ -1,15 +1,15 @@
-/** Reads the archives that `activities/hosts/saved-files.ts` writes. Anyone with write access to the bucket may have written an object. */
+/** Reads the archives that `activities/etcd/agent/data/saved-files.ts` writes. Anyone with write access to the bucket may have written an object. */
 
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { S3Region } from '../../activities/s3/port.ts';
-import { longestUnpacked, unpack } from '../../activities/unpack.ts';
+import type { S3Region } from '../../activities/aws/s3/port.ts';
 import type { KeyRing } from '../../config/keys/key-ring.ts';
 import { unsealed } from '../../config/keys/sealed-document.ts';
 import { objectKey, s3Location } from '../../contracts/names.ts';
-import { fieldsOf } from '../../contracts/plain-objects.ts';
 import { checkFormat, isUnsupportedFormat } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { fieldsOf } from '../../lib/objects.ts';
+import { longestUnpacked, unpack } from '../../lib/streams.ts';
 
 /** The files that one recovery saved from one host. */
 export interface ArchiveAddress {

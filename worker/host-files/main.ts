@@ -1,7 +1,7 @@
 /** What `rekindle host-files` needs. It uses S3 and the codec keys only, because Temporal and the cluster may be down. */
-import { awsS3Regions } from '../../activities/s3/client.ts';
-import type { S3Region } from '../../activities/s3/port.ts';
-import { bucketOwners } from '../../config/bucket-owners.ts';
+import { awsS3Regions } from '../../activities/aws/s3/client.ts';
+import type { S3Region } from '../../activities/aws/s3/port.ts';
+import { bucketOwners } from '../../config/aws-access.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { readConfiguredRegion } from '../doctor/configured-region.ts';

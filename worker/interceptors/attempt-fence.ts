@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CancelledFailure, type Context, type Info } from '@temporalio/activity';
 import { ActivityCancelledError, ActivityNotFoundError, ActivityPausedError } from '@temporalio/client';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { AttemptFence } from '../../activities/attempt-fence.ts';
-import { latestDetail } from '../../activities/report.ts';
+import { latestDetail } from '../../activities/runtime/activity-runtime.ts';
+import { AttemptFence } from '../../activities/runtime/attempt-fence.ts';
 import { confirmationValidityMs, followsTimeoutField } from '../../contracts/heartbeat.ts';
-import { isMarkedResult } from '../../workflows/recovery/interceptors/run-mark.ts';
+import { isMarkedResult } from '../../workflows/engine/interceptors/run-mark.ts';
 
 /** A later answer is useless: it is long past its validity. */
 const confirmLimitMs = 10_000;

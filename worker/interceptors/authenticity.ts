@@ -1,8 +1,8 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { withAwsCluster } from '../../activities/aws/cluster-scope.ts';
+import { withAwsCluster } from '../../activities/aws/core/cluster-scope.ts';
 import { distrusted } from '../../contracts/unauthenticated.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { unmarkedArguments } from '../../workflows/recovery/interceptors/run-mark.ts';
+import { unmarkedArguments } from '../../workflows/engine/interceptors/run-mark.ts';
 
 /**
  * With codec keys no activity runs on an input that was not encrypted for it, in this very run of its workflow: whoever may only write to

@@ -1,8 +1,7 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { startOf } from '../../activities/pace.ts';
-import { startHeartbeats } from '../../activities/report.ts';
+import { startHeartbeats, startOf } from '../../activities/runtime/activity-runtime.ts';
 import { getHeartbeatIntervalMs, type Heartbeat, heartbeatTimeoutField } from '../../contracts/heartbeat.ts';
-import { isMarkedResult } from '../../workflows/recovery/interceptors/run-mark.ts';
+import { isMarkedResult } from '../../workflows/engine/interceptors/run-mark.ts';
 
 /**
  * Heartbeats for every activity while it runs, with what it reported last: so a killed worker is noticed, and a

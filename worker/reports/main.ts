@@ -1,9 +1,14 @@
-import { CheckpointFolder } from '../../activities/checkpoints/folder.ts';
-import { findCluster } from '../../activities/inventory/admission.ts';
-import { bucketRoles, getS3Options } from '../../activities/s3/bucket-access.ts';
-import { awsS3Regions } from '../../activities/s3/client.ts';
-import type { S3Regions } from '../../activities/s3/port.ts';
-import { listReports, type ReportBucket, readReport, readReportMarkdown } from '../../activities/s3/stored-reports.ts';
+import { findCluster } from '../../activities/admission/admission.ts';
+import { bucketRoles, getS3Options } from '../../activities/aws/s3/bucket-access.ts';
+import { awsS3Regions } from '../../activities/aws/s3/client.ts';
+import type { S3Regions } from '../../activities/aws/s3/port.ts';
+import { CheckpointFolder } from '../../activities/storage/checkpoints/activities.ts';
+import {
+  listReports,
+  type ReportBucket,
+  readReport,
+  readReportMarkdown,
+} from '../../activities/storage/reports/stored-reports.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
 import type { Settings } from '../../config/settings.ts';
 import { parseWorkflowId, type ReportStore } from '../../contracts/recovery/stored-report.ts';

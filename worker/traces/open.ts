@@ -1,4 +1,4 @@
-import type { Environment } from '../../config/environment.ts';
+import type { Environment } from '../../config/environment/environment.ts';
 import type { Traces } from './otlp.ts';
 
 /** OpenTelemetry is not even loaded unless a collector is named. */

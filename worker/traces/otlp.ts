@@ -7,7 +7,7 @@ import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
 import { BasicTracerProvider, BatchSpanProcessor } from '@opentelemetry/sdk-trace-base';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { activitySpans, type InSpan } from '../../activities/spans.ts';
+import { activitySpans, type InSpan } from '../../activities/runtime/activity-runtime.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 export interface Traces {

@@ -1,14 +1,12 @@
 import { Command } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
-import { BackupsClient, type BackupsQuestion } from '../../backups/backups.ts';
-import { namedClusters } from '../../readiness/named-clusters.ts';
-import { tellLookingAt } from '../looking-at.ts';
-import { type OutputOptions, outputOption, printJson, printText } from '../output.ts';
+import { namedClusters } from '../../readiness/readiness.ts';
+import { BackupsClient, type BackupsQuestion } from '../../readiness/restore-points.ts';
+import { tellLookingAt } from '../../recoveries/look-client.ts';
+import { withSession } from '../../session.ts';
+import { type OutputOptions, outputOption, printJson, printText, styleOf, UsageError } from '../output.ts';
 import { renderBackups } from '../render/backups.ts';
-import { printable } from '../render/printable.ts';
-import { withSession } from '../session.ts';
-import { styleOf } from '../terminal.ts';
-import { UsageError } from '../usage-error.ts';
+import { printable } from '../render/format.ts';
 
 interface BackupsOptions extends OutputOptions {
   readonly cluster?: string;

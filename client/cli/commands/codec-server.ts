@@ -1,7 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
-import { printText } from '../output.ts';
-import { UsageError } from '../usage-error.ts';
+import { printText, UsageError } from '../output.ts';
 
 interface CodecServerCommandOptions {
   readonly tokenFile: string;

@@ -2,10 +2,10 @@ import { Command } from 'commander';
 import { describeLogin } from '../../../config/aws-access.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { formatScheduleWarning, listScheduleWarnings } from '../../../config/daylight-saving.ts';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadInventory } from '../../../config/load.ts';
 import type { Inventory } from '../../../config/schema.ts';
-import { usableRules } from '../../alerts/rules.ts';
+import { usableRules } from '../../../server/alerts/rules.ts';
 import { wantedSchedules } from '../../schedules/wanted.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
 

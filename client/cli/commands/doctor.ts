@@ -1,9 +1,8 @@
 import { Command } from 'commander';
-import { sandboxHint } from '../../../config/sandbox-hint.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText } from '../output.ts';
-import { renderFindings } from '../render/findings.ts';
-import { printable } from '../render/printable.ts';
-import { styleOf } from '../terminal.ts';
+import { sandboxHint } from '../../../config/settings.ts';
+import { type OutputOptions, outputOption, printAside, printJson, printText, styleOf } from '../output.ts';
+import { printable } from '../render/format.ts';
+import { renderFindings } from '../render/readiness.ts';
 
 export function doctorCommand(): Command {
   return new Command('doctor')

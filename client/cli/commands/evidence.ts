@@ -4,18 +4,17 @@ import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Schedule } from '../../../config/schema.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { ownValue } from '../../../contracts/own-value.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { ClientError } from '../../client-error.ts';
-import { type CollectedRun, type Evidence, evidenceOf } from '../../evidence/evidence.ts';
-import type { RecoveryHistory } from '../../history/recovery-history.ts';
-import type { ListedRecovery } from '../../listed-recovery.ts';
-import { evidencePage } from '../../pages/evidence-page.ts';
-import { reportPage } from '../../pages/report-page.ts';
-import { printJson, printText, printWarning } from '../output.ts';
-import { printable } from '../render/printable.ts';
-import { withLocalHistory } from '../session.ts';
-import { UsageError } from '../usage-error.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { ClientError } from '../../recoveries/client-error.ts';
+import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
+import { type CollectedRun, type Evidence, evidenceOf } from '../../reports/evidence.ts';
+import { evidencePage } from '../../reports/html/evidence-page.ts';
+import { reportPage } from '../../reports/html/report-page.ts';
+import type { RecoveryHistory } from '../../reports/recovery-history.ts';
+import { withLocalHistory } from '../../session.ts';
+import { printJson, printText, printWarning, UsageError } from '../output.ts';
+import { printable } from '../render/format.ts';
 
 interface EvidenceOptions {
   readonly cluster: string;

@@ -1,18 +1,24 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { ClientError } from '../../client-error.ts';
-import { failureOf } from '../../failure-of.ts';
-import type { HistorySource } from '../../recovery-source.ts';
+import { ClientError } from '../../recoveries/client-error.ts';
+import { failureOf } from '../../recoveries/failure-of.ts';
+import type { HistorySource } from '../../recoveries/recovery-source.ts';
 import { exitCode, followToEnd, screenOn } from '../ended.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText, printWarning } from '../output.ts';
+import { watchAll } from '../follow.ts';
+import { deadlineOf, timeoutOption } from '../options.ts';
+import {
+  type OutputOptions,
+  outputOption,
+  printAside,
+  printJson,
+  printText,
+  printWarning,
+  styleOf,
+  UsageError,
+} from '../output.ts';
 import { withHistory, withRecoveries } from '../reach.ts';
+import { printable } from '../render/format.ts';
 import { renderListed } from '../render/list.ts';
-import { renderPlan } from '../render/plan.ts';
-import { printable } from '../render/printable.ts';
-import { renderProgress } from '../render/progress.ts';
-import { styleOf } from '../terminal.ts';
-import { deadlineOf, timeoutOption } from '../timeout-option.ts';
-import { UsageError } from '../usage-error.ts';
-import { watchAll } from '../watch-all.ts';
+import { renderPlan, renderProgress } from '../render/progress.ts';
 
 interface RunOptions extends OutputOptions {
   readonly run?: string;

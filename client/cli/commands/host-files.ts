@@ -2,20 +2,17 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { readKeyFile } from '../../../config/keys/key-file.ts';
 import type { Inventory } from '../../../config/schema.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import * as names from '../../../contracts/names.ts';
 import type { Archive, ArchiveAddress, ListedArchive } from '../../../worker/host-files/archive.ts';
 import type { BucketOptions } from '../../../worker/host-files/main.ts';
-import { namedClusters } from '../../readiness/named-clusters.ts';
-import { parseName } from '../name-option.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText } from '../output.ts';
-import { columns } from '../render/columns.ts';
-import { minute } from '../render/minute.ts';
-import { printable } from '../render/printable.ts';
-import { UsageError } from '../usage-error.ts';
+import { namedClusters } from '../../readiness/readiness.ts';
+import { parseName } from '../options.ts';
+import { type OutputOptions, outputOption, printAside, printJson, printText, UsageError } from '../output.ts';
+import { columns, minute, printable } from '../render/format.ts';
 
 type CommonOptions = BucketOptions & OutputOptions;
 

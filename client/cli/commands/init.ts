@@ -3,19 +3,17 @@ import { dirname } from 'node:path';
 import { Command, Option } from 'commander';
 import { stringify } from 'yaml';
 import { ConfigError } from '../../../config/config-error.ts';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseEksContextName } from '../../../config/kubeconfig/eks.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { InventoryFile } from '../../../config/schema.ts';
 import { bucket as bucketName, eksClusterName, externalId, label, region, roleArn } from '../../../contracts/names.ts';
 import type { Discovery } from '../../../worker/doctor/discover.ts';
-import { askLine } from '../ask-line.ts';
-import { parseName } from '../name-option.ts';
-import { printText } from '../output.ts';
-import { renderFindings } from '../render/findings.ts';
-import { printable } from '../render/printable.ts';
-import { styleOf } from '../terminal.ts';
-import { UsageError } from '../usage-error.ts';
+import { askLine } from '../ask-person.ts';
+import { parseName } from '../options.ts';
+import { printText, styleOf, UsageError } from '../output.ts';
+import { printable } from '../render/format.ts';
+import { renderFindings } from '../render/readiness.ts';
 
 interface InitOptions {
   readonly context?: readonly string[];

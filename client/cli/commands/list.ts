@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { parseWorkflowId } from '../../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import type { ListedRecovery, ListFilter } from '../../listed-recovery.ts';
+import type { ListedRecovery, ListFilter } from '../../recoveries/listed-recovery.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
 import { type Reached, withHistory, withRecoveries } from '../reach.ts';
+import { printable } from '../render/format.ts';
 import { renderList } from '../render/list.ts';
-import { printable } from '../render/printable.ts';
 
 interface ListOptions extends OutputOptions {
   readonly cluster?: string;

@@ -1,17 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
-import { readinessExitCodes, worst } from '../../../workflows/readiness/contract.ts';
-import { readinessPage } from '../../pages/readiness-page.ts';
-import { namedClusters } from '../../readiness/named-clusters.ts';
-import { ReadinessClient } from '../../readiness/readiness.ts';
-import { tellLookingAt } from '../looking-at.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText } from '../output.ts';
-import { printable } from '../render/printable.ts';
+import { readinessExitCodes, worst } from '../../../workflows/services/readiness/contract.ts';
+import { namedClusters, ReadinessClient } from '../../readiness/readiness.ts';
+import { tellLookingAt } from '../../recoveries/look-client.ts';
+import { readinessPage } from '../../reports/html/readiness-page.ts';
+import { withSession } from '../../session.ts';
+import { type OutputOptions, outputOption, printAside, printJson, printText, styleOf, UsageError } from '../output.ts';
+import { printable } from '../render/format.ts';
 import { renderReadiness } from '../render/readiness.ts';
-import { withSession } from '../session.ts';
-import { styleOf } from '../terminal.ts';
-import { UsageError } from '../usage-error.ts';
 
 interface ReadinessOptions extends OutputOptions {
   readonly cluster?: string;

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { UsageError } from '../usage-error.ts';
+import { UsageError } from '../output.ts';
 
 const formats = ['text', 'json', 'html'] as const;
 export type ReportFormat = (typeof formats)[number];

@@ -1,15 +1,13 @@
 import { Command } from 'commander';
-import { readPem } from '../../../config/certificate-file.ts';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
+import { readPem } from '../../../config/files/private-file.ts';
+import { readBytes, TextFileError } from '../../../config/files/text-file.ts';
 import { readKeyFile } from '../../../config/keys/key-file.ts';
 import { judgeReport, judgeStoredReport, type ReportVerdict } from '../../../config/keys/report-code.ts';
-import { judgeSignature } from '../../../config/keys/report-signature.ts';
-import { checkReportBytes } from '../../../config/keys/resaved-report.ts';
+import { checkReportBytes, judgeSignature } from '../../../config/keys/report-signature.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { readBytes, TextFileError } from '../../../config/text-file.ts';
-import { outputOption, printJson, printText } from '../output.ts';
-import { printable } from '../render/printable.ts';
-import { UsageError } from '../usage-error.ts';
+import { outputOption, printJson, printText, UsageError } from '../output.ts';
+import { printable } from '../render/format.ts';
 import { outputBelowReport } from './report-output.ts';
 
 interface VerifyOptions {

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { Command, Option } from 'commander';
-import { shownJson } from '../../../contracts/shown-text.ts';
-import { reportPage } from '../../pages/report-page.ts';
-import type { HistorySource } from '../../recovery-source.ts';
+import { shownJson } from '../../../lib/shown-text.ts';
+import type { HistorySource } from '../../recoveries/recovery-source.ts';
+import { reportPage } from '../../reports/html/report-page.ts';
 import { printAside, printText, printWarning } from '../output.ts';
 import { withHistory } from '../reach.ts';
-import { printable } from '../render/printable.ts';
+import { printable } from '../render/format.ts';
 import { runOption, workflowArgument } from './follow-commands.ts';
 import { reportIndexCommand } from './report-index.ts';
 import { eachOutput, type ReportFormat, reportOutput } from './report-output.ts';

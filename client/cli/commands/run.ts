@@ -1,24 +1,27 @@
 import type { Command } from 'commander';
-import { approvalFor } from '../../../config/approval.ts';
+import { Option } from 'commander';
+import type { Settings } from '../../../config/settings.ts';
 import { loadSettings } from '../../../config/settings.ts';
+import { approvalFor } from '../../../config/warnings.ts';
+import type { Slug } from '../../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import { leftRunning } from '../../../contracts/recovery/result.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { readPayload } from '../../../temporal/codec/tolerant-client.ts';
 import type { Embedded } from '../../../worker/embedded/main.ts';
-import type { StartableScenario } from '../../../workflows/scenarios.ts';
-import { ClientError } from '../../client-error.ts';
-import { Steering } from '../../steering.ts';
+import type { StartableScenario } from '../../../workflows/scenarios/index.ts';
+import { ClientError } from '../../recoveries/client-error.ts';
+import { type ListedRecovery, listedRecovery, visibilityQuery } from '../../recoveries/listed-recovery.ts';
+import { Steering } from '../../recoveries/steering.ts';
+import { openSession, type Session, withSession } from '../../session.ts';
 import { askPerson } from '../ask-person.ts';
-import { refuseHosts, refuseSecond } from '../beyond-embedded.ts';
-import { exitCode, screenOn } from '../ended.ts';
+import { describeNextStep, exitCode, removeServiceCommands, screenOn, withRunCommands } from '../ended.ts';
 import { type Followed, follow } from '../follow.ts';
-import { printAside, printJson, printText } from '../output.ts';
+import { type RecoveryOptions, readRecovery, recoveryCommand } from '../options.ts';
+import { printAside, printJson, printText, UsageError } from '../output.ts';
 import { type Painter, painterFor } from '../painters.ts';
-import { type RecoveryOptions, readRecovery, recoveryCommand } from '../recovery-options.ts';
-import { printable } from '../render/printable.ts';
-import { renderResult } from '../render/result.ts';
-import { describeNextStep, removeServiceCommands, withRunCommands } from '../run-advice.ts';
-import { type Session, withSession } from '../session.ts';
-import { begunBefore, type UnfinishedOptions, unfinishedOption } from '../unfinished.ts';
+import { printable } from '../render/format.ts';
+import { renderResult } from '../render/progress.ts';
 
 const limits =
   'Temporal and the worker run inside this command: on this machine alone, nobody else sees or steers the recovery, and it stands still ' +
@@ -120,4 +123,91 @@ async function recover(
   if (json) return printJson({ workflowId, runId, result, report: await recoveries.report(workflowId) });
   if (screen.size() === null) printText(renderResult(printable(result), screen.style).join('\n'));
   printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
+}
+
+/** Throws UsageError for what acts on hosts: their agents must reach Temporal, and that of `rekindle run` listens on the loopback alone. */
+export function refuseHosts({ inventory }: Pick<Settings, 'inventory'>, slug: Slug, input: RecoveryInput): void {
+  if (ownValue(inventory.clusters, input.cluster)?.kind !== 'self-managed') return;
+  const { layers = ['control-plane'] } = input as { readonly layers?: readonly string[] };
+  const controlPlane = slug === 'cluster-recovery' && layers.includes('control-plane');
+  if (slug !== 'etcd-backup' && slug !== 'etcd-restore' && !controlPlane) return;
+  const otherwise = controlPlane ? ', or leave the control plane out: "layers": ["nodes", "data", "applications"]' : '';
+  throw new UsageError(
+    `${slug} acts on control-plane hosts through their agents, which \`rekindle run\` cannot reach: use a Temporal that they can${otherwise}.`,
+  );
+}
+
+/** Two recoveries never act on the same target, and each Temporal knows only its own: throws UsageError where the configured one has it running. */
+async function refuseSecond(configured: Settings, workflowId: string): Promise<void> {
+  const session = await openSession(configured, 1_500).catch(() => null);
+  if (session === null) return; // nobody answers there: that is what `run` is for
+  try {
+    const { status } = await session.recoveries.describe(workflowId).catch(() => ({ status: 'unknown' }));
+    if (status !== 'running') return;
+    const { address } = configured.inventory.temporal;
+    throw new UsageError(`${workflowId} runs in the Temporal at ${address}: follow it by rekindle watch ${workflowId}`);
+  } finally {
+    await session.close();
+  }
+}
+
+export interface UnfinishedOptions {
+  readonly unfinished?: 'go-on' | 'cancel';
+}
+
+function unfinishedOption(): Option {
+  const what = 'what becomes of other recoveries that `run` began and did not end';
+  return new Option('--unfinished <what>', what).choices(['go-on', 'cancel']);
+}
+
+/**
+ * The recovery `workflowId` where it was begun here and is not over; null where it is to be started. A worker would have all others go on as
+ * well, perhaps days later: so somebody must have said what becomes of them. Throws UsageError that names them otherwise.
+ */
+export async function begunBefore(
+  { client, recoveries }: Pick<Session, 'client' | 'recoveries'>,
+  workflowId: string,
+  { unfinished, dryRun = false }: UnfinishedOptions & { readonly dryRun?: boolean | undefined },
+): Promise<ListedRecovery | null> {
+  const others: ListedRecovery[] = [];
+  for (const info of await recoveries.listExecutions(visibilityQuery({ running: true }), Infinity)) {
+    if (info.workflowId !== workflowId && !info.parentExecution) others.push(listedRecovery(info));
+  }
+  if (others.length > 0 && unfinished === undefined) {
+    const named = others.map((one) => `  ${one.workflowId}, begun ${one.startedAt.toISOString()}`);
+    throw new UsageError(
+      [
+        'these recoveries were begun by `rekindle run` and are not over; nothing was started:',
+        ...named,
+        'Say what becomes of them: --unfinished go-on, or --unfinished cancel, which takes back what may be taken back.',
+      ].join('\n'),
+    );
+  }
+  const last = await recoveries.describe(workflowId).catch((error: unknown) => {
+    if (error instanceof ClientError && error.code === 'unknown-recovery') return null;
+    throw error;
+  });
+  const running = last?.status === 'running' ? last : null;
+  // The run continues with its original input, so a dry run would otherwise continue a real recovery.
+  if (running !== null && (await isDryRun(client, running)) !== dryRun) {
+    const [kind, flag] = dryRun ? ['recovery', 'without'] : ['dry run', 'with'];
+    throw new UsageError(
+      `${workflowId} has an unfinished ${kind}; nothing was started. Finish it first: run the same command ${flag} --dry-run.`,
+    );
+  }
+  if (unfinished === 'cancel') {
+    for (const other of others) await client.workflow.getHandle(other.workflowId).cancel();
+  }
+  return running;
+}
+
+/** Reads the input from the first event, because no worker runs yet. */
+async function isDryRun(client: Session['client'], { workflowId, runId }: ListedRecovery): Promise<boolean> {
+  const { history } = await client.workflowService.getWorkflowExecutionHistory({
+    namespace: client.options.namespace,
+    execution: { workflowId, runId },
+    maximumPageSize: 1,
+  });
+  const [input] = history?.events?.[0]?.workflowExecutionStartedEventAttributes?.input?.payloads ?? [];
+  return input !== undefined && ((await readPayload(client, input)) as RecoveryInput | null)?.dryRun === true;
 }

@@ -1,14 +1,13 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { inventoryDigest, loadInventory } from '../../../config/load.ts';
-import { fromMarkdown } from '../../pages/from-markdown.ts';
-import { page } from '../../pages/page.ts';
+import { fromMarkdown } from '../../reports/html/from-markdown.ts';
+import { page } from '../../reports/html/page.ts';
 import { makeRunbook } from '../../runbook/runbook.ts';
-import { printAside, printJson, printText } from '../output.ts';
-import { printable } from '../render/printable.ts';
-import { UsageError } from '../usage-error.ts';
+import { printAside, printJson, printText, UsageError } from '../output.ts';
+import { printable } from '../render/format.ts';
 
 interface RunbookOptions {
   readonly cluster: string;

@@ -1,15 +1,13 @@
 import { Command, Option } from 'commander';
 import { formatScheduleWarning, listScheduleWarnings } from '../../../config/daylight-saving.ts';
-import type { TriggerOverlap } from '../../schedules/schedules.ts';
-import { shownSchedules } from '../../schedules/shown-schedules.ts';
+import type { KeptSchedule } from '../../schedules/kept-schedule.ts';
+import type { ShownSchedule, TriggerOverlap } from '../../schedules/schedules.ts';
+import { shownSchedules } from '../../schedules/schedules.ts';
 import { wantedSchedules } from '../../schedules/wanted.ts';
-import { actorOf } from '../actor.ts';
-import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
-import { columns } from '../render/columns.ts';
-import { printable } from '../render/printable.ts';
-import { renderSchedules } from '../render/schedules.ts';
-import { withSession } from '../session.ts';
-import { UsageError } from '../usage-error.ts';
+import { withSession } from '../../session.ts';
+import { type OutputOptions, outputOption, printJson, printText, printWarning, UsageError } from '../output.ts';
+import { actorOf } from '../reach.ts';
+import { columns, printable } from '../render/format.ts';
 
 interface ActOptions extends OutputOptions {
   readonly actor?: string;
@@ -122,4 +120,32 @@ function noteOf({ actor, comment }: ActOptions): string {
 function answer(id: string, { output }: OutputOptions, done: string): void {
   if (output === 'json') printJson({ schedule: id, answer: done });
   else printText(`${done} ${printable(id)}`);
+}
+
+export function renderSchedules(schedules: readonly ShownSchedule[]): string[] {
+  if (schedules.length === 0) return ['no schedules; write them into the inventory, then `rekindle schedules apply`'];
+  return columns([
+    ['schedule', 'when', 'state', 'next (UTC)', 'last (UTC)', 'missed', 'skipped'],
+    ...schedules.map(({ id, when, kept }) => [
+      id,
+      when ?? 'not in the inventory',
+      stateOf(kept),
+      utc(kept?.next),
+      utc(kept?.last?.at),
+      kept === null ? '' : String(kept.missedCatchUp),
+      kept === null ? '' : String(kept.skippedOverlap),
+    ]),
+  ]);
+}
+
+function stateOf(kept: KeptSchedule | null): string {
+  if (kept === null) return 'not applied';
+  if (kept.unreadable !== undefined) return `unreadable (${kept.unreadable.cause})`;
+  if (!kept.ours) return 'not ours';
+  if (kept.paused) return kept.note === null ? 'paused' : `paused: ${kept.note}`;
+  return kept.running.length > 0 ? 'running' : 'waiting';
+}
+
+function utc(at: string | null | undefined): string {
+  return at?.slice(0, 19).replace('T', ' ') ?? '-';
 }

@@ -1,8 +1,7 @@
 import { Command } from 'commander';
-import { readServerEnvironment } from '../../../config/server-environment.ts';
-import { printAside, printText } from '../output.ts';
-import { withSession } from '../session.ts';
-import { UsageError } from '../usage-error.ts';
+import { readServerEnvironment } from '../../../config/environment/server-environment.ts';
+import { withSession } from '../../session.ts';
+import { printAside, printText, UsageError } from '../output.ts';
 
 interface ServerCommandOptions {
   readonly tlsCert?: string;
@@ -34,7 +33,7 @@ async function serve({
   describe,
 }: ServerCommandOptions): Promise<void> {
   if (describe === true) {
-    const { description } = await import('../../server/routes/operations.ts');
+    const { description } = await import('../../../server/api/routes/operations.ts');
     printText(JSON.stringify(description(), null, 2));
     return;
   }
@@ -44,7 +43,7 @@ async function serve({
       ? null
       : { certFile: tlsCert, keyFile: tlsKey, clientCaFile: clientCa ?? null };
   if (clientCa !== undefined && tls === null) throw new UsageError('--client-ca needs --tls-cert and --tls-key.');
-  const { startServer } = await import('../../server/run.ts');
+  const { startServer } = await import('../../../server/main.ts');
   await withSession(async (session) => {
     const server = await startServer(session, readServerEnvironment(), { tls, behindProxy });
     printAside(`server at ${server.url}`);

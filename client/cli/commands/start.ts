@@ -1,14 +1,13 @@
 import type { Command } from 'commander';
-import { readEnvironment } from '../../../config/environment.ts';
-import { readRemoteServer } from '../../../config/remote-server.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
+import { readRemoteServer } from '../../../config/environment/server-environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { scenarios } from '../../../workflows/scenarios.ts';
-import type { StartedRecovery } from '../../listed-recovery.ts';
+import { scenarios } from '../../../workflows/scenarios/index.ts';
+import type { StartedRecovery } from '../../recoveries/listed-recovery.ts';
 import { followToEnd } from '../ended.ts';
+import { deadlineOf, type RecoveryOptions, readRecovery, recoveryCommand, timeoutOption } from '../options.ts';
 import { printAside, printJson, printText } from '../output.ts';
 import { withRecoveries } from '../reach.ts';
-import { type RecoveryOptions, readRecovery, recoveryCommand } from '../recovery-options.ts';
-import { deadlineOf, timeoutOption } from '../timeout-option.ts';
 
 interface StartOptions extends RecoveryOptions {
   readonly wait?: boolean;

@@ -1,17 +1,14 @@
 import { createInterface } from 'node:readline/promises';
 import { Argument, Command } from 'commander';
 import type { Decision, Progress } from '../../../contracts/recovery/progress.ts';
-import { shownLine } from '../../../contracts/shown-text.ts';
-import { terminationWarning } from '../../terminate.ts';
-import { terminationReason } from '../../termination-record.ts';
-import { actorOf } from '../actor.ts';
-import { askLine } from '../ask-line.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText } from '../output.ts';
-import { withRecoveries } from '../reach.ts';
-import { renderPlan } from '../render/plan.ts';
-import { printable } from '../render/printable.ts';
-import { styleOf } from '../terminal.ts';
-import { UsageError } from '../usage-error.ts';
+import { shownLine } from '../../../lib/shown-text.ts';
+import { terminationWarning } from '../../recoveries/terminate.ts';
+import { terminationReason } from '../../recoveries/termination-record.ts';
+import { askLine } from '../ask-person.ts';
+import { type OutputOptions, outputOption, printAside, printJson, printText, styleOf, UsageError } from '../output.ts';
+import { actorOf, withRecoveries } from '../reach.ts';
+import { printable } from '../render/format.ts';
+import { renderPlan } from '../render/progress.ts';
 
 interface SteerOptions extends OutputOptions {
   readonly actor?: string;

@@ -1,10 +1,12 @@
-import { backupTools } from '../../../contracts/backup-tools.ts';
-import { snapshotMakers } from '../../../contracts/snapshot-maker.ts';
-import { type ClusterBackups, pointKinds, type RestorePoint } from '../../../workflows/backups/contract.ts';
-import { columns } from './columns.ts';
-import { duration } from './duration.ts';
-import { minute } from './minute.ts';
-import type { Style } from './style.ts';
+import { backupTools, snapshotMakers } from '../../../contracts/backup-tools.ts';
+import { duration } from '../../../lib/duration.ts';
+import {
+  type ClusterBackups,
+  pointKinds,
+  type RestorePoint,
+} from '../../../workflows/shared/restore-points/contract.ts';
+import type { Style } from './format.ts';
+import { columns, minute } from './format.ts';
 
 /** More than a screen has; `-o json` has the rest. */
 const mostRows = 40;

@@ -1,7 +1,7 @@
 import { adviceFor } from '../../../contracts/recovery/unreadable.ts';
-import type { ListedRecovery } from '../../listed-recovery.ts';
-import { columns } from './columns.ts';
-import { duration } from './duration.ts';
+import { duration } from '../../../lib/duration.ts';
+import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
+import { columns } from './format.ts';
 
 /** What Temporal knows of one recovery by itself. */
 export function renderListed(recovery: ListedRecovery, now: number): string[] {

@@ -1,14 +1,16 @@
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import {
   listWaitsOutsideSteps,
   type Progress,
   type StepProgress,
   type StepState,
 } from '../../../contracts/recovery/progress.ts';
-import { columns } from './columns.ts';
-import { duration } from './duration.ts';
-import { renderPlan } from './plan.ts';
-import { renderResult } from './result.ts';
-import type { Style } from './style.ts';
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { duration } from '../../../lib/duration.ts';
+import type { Style } from './format.ts';
+import { columns } from './format.ts';
 
 const marks: Readonly<Record<StepState, string>> = {
   pending: '.',
@@ -94,4 +96,111 @@ export function whatNext(progress: Progress, style: Style, withCommands = true):
     return ['', `next: rekindle approve ${workflowId} --plan ${plan.hash}`];
   }
   return standstill === 'paused' ? ['', `next: rekindle resume ${workflowId}`] : [];
+}
+
+/** The plan as an operator reads it before approving: what happens to what, how it is undone, what is lost. */
+export function renderPlan(plan: Plan, style: Style): string[] {
+  return [
+    `${style.bold('plan')} ${plan.hash}`,
+    `  ${plan.summary}`,
+    `  takes about ${duration(plan.recoveryTimeSeconds)}; data loss: ${dataLoss(plan)}`,
+    ...(plan.recoveryPoint.losses ?? []).map((line) => `  ${style.warn('-')} ${line}`),
+    ...(plan.approvalBecause === undefined ? [] : [`  needs an approval: ${plan.approvalBecause}`]),
+    ...plan.preconditions.map(
+      (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
+    ),
+    ...plan.warnings.map((warning) => `  ${style.warn('!')} ${warning}`),
+    ...columns([
+      ['  step', 'effect', 'target', 'undo'],
+      ...plan.steps.map((step) => [`  ${step.title}`, step.effect, step.target, step.undo ?? '-']),
+    ]),
+    ...plan.steps
+      .filter(({ pointOfNoReturn }) => pointOfNoReturn !== null)
+      .map(({ title, pointOfNoReturn }) => `  ${style.warn('point of no return')}: ${title} (${pointOfNoReturn})`),
+  ];
+}
+
+function dataLoss({ recoveryPoint: { seconds, basis } }: Plan): string {
+  return seconds === null ? `unknown, ${basis}` : `${duration(seconds)}, ${basis}`;
+}
+
+/** How it ended, and what to do next. */
+export function renderResult(result: RecoveryResult, style: Style): string[] {
+  switch (result.status) {
+    case 'recovered':
+      return [`${style.good('recovered')}: ${result.summary}`];
+    case 'planned':
+      return [`${style.good('planned')}: ${result.summary}. Nothing was changed.`];
+    case 'nothing-to-do':
+      return [`${style.good('nothing to do')} (${result.reason}): ${result.message}`, result.next];
+    case 'refused':
+      return [`${style.warn('refused')} (${result.reason}): ${result.message}`, `next: ${result.next}`];
+    case 'partial':
+      return [
+        style.bad('partly recovered'),
+        ...result.problems.flatMap(({ code, target, message, next }) => [
+          `  ${code}  ${target}: ${message}`,
+          `    next: ${next}`,
+        ]),
+      ];
+    case 'cancelled':
+      return [
+        `${style.warn('cancelled')}: ${result.reason}`,
+        ...result.undone.map((line) => `  undone  ${line}`),
+        ...result.left.map((line) => `  left    ${line}`),
+      ];
+  }
+}
+
+/** What happened between two looks at a recovery, as lines for a log; `before` is null at the first look. Pure. */
+export function changes(before: Progress | null, after: Progress, style: Style, withCommands = true): string[] {
+  const noted = newEntries(before?.timeline ?? [], after.timeline).map(({ at, what, actor }) => ({
+    at,
+    line: actor === null ? what : `${actor}: ${what}`,
+  }));
+  const running = new Set(before?.steps.filter(({ state }) => state === 'running').map(({ id }) => id));
+  const begun = after.steps
+    .filter(({ id, state, startedAt }) => state === 'running' && startedAt !== null && !running.has(id))
+    .map(({ title, target, startedAt }) => ({
+      at: startedAt ?? 0,
+      line: `${title} (${target})${formatTotalRemaining(after)}`,
+    }));
+  const lines = [...noted, ...begun].sort((left, right) => left.at - right.at);
+  return [...lines.map(({ at, line }) => `${clock(at)} ${line}`), ...halted(before, after, style, withCommands)];
+}
+
+/** The timeline of a final report also has the entries of child recoveries, so it does not always extend the live one. */
+function newEntries(before: readonly TimelineEntry[], after: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const last = before.at(-1);
+  if (last === undefined || after[before.length - 1]?.what === last.what) return after.slice(before.length);
+  return after.filter(({ at }) => at > last.at);
+}
+
+/** Printed now and then while nothing changes, so that a log shows that somebody still looks. */
+export function heartbeat(progress: Progress, now: number, style: Style): string {
+  const step = progress.steps.find(({ state }) => state === 'running');
+  const detail = step === undefined ? '' : `: ${step.title}${step.detail === '' ? '' : `, ${step.detail}`}`;
+  const waits = listWaitsOutsideSteps(progress).map((line) => `; waiting: ${line}`);
+  return `${clock(now)} ${headline(progress, now, style)}${detail}${waits.join('')}`;
+}
+
+/** What a person must read and do, once for each time that the recovery waits for somebody. */
+function halted(before: Progress | null, after: Progress, style: Style, withCommands: boolean): string[] {
+  const { standstill, plan, operatorRequest } = after;
+  const same =
+    before?.standstill === standstill &&
+    before?.plan?.hash === plan?.hash &&
+    before?.operatorRequest?.since === operatorRequest?.since;
+  if (standstill === null || same) return [];
+  const asked = standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style)] : [];
+  return [...asked, ...whatNext(after, style, withCommands)];
+}
+
+function formatTotalRemaining({ etaSeconds }: Progress): string {
+  return etaSeconds === null ? '' : `, about ${duration(etaSeconds)} left in all`;
+}
+
+/** UTC, as in the report. */
+function clock(at: number): string {
+  return new Date(at).toISOString().slice(11, 19);
 }

@@ -1,8 +1,13 @@
-import type { ClusterReadiness, JudgedTarget, Readiness, TargetKind } from '../../../workflows/readiness/contract.ts';
-import { columns } from './columns.ts';
-import { duration } from './duration.ts';
-import { minute } from './minute.ts';
-import type { Style } from './style.ts';
+import { duration } from '../../../lib/duration.ts';
+import type { Finding } from '../../../worker/doctor/finding.ts';
+import type {
+  ClusterReadiness,
+  JudgedTarget,
+  Readiness,
+  TargetKind,
+} from '../../../workflows/services/readiness/contract.ts';
+import type { Style } from './format.ts';
+import { columns, minute } from './format.ts';
 
 /** More than a screen has; `-o json` has the rest. */
 const mostRows = 40;
@@ -49,4 +54,14 @@ function rowOf({ kind, name, readiness, source, ageSeconds, provedAt }: JudgedTa
     ageSeconds === null ? 'unknown' : duration(ageSeconds),
     provedAt === null ? 'never' : minute(provedAt),
   ];
+}
+
+/** One line a check, and under it what to do. */
+export function renderFindings(findings: readonly Finding[], style: Style): string[] {
+  const paint = { ok: style.good, warn: style.warn, fail: style.bad };
+  const lines = columns(findings.map(({ state, check, found }) => [state, check, found]));
+  return findings.flatMap(({ state, mend }, index) => {
+    const line = paint[state](lines[index] ?? '');
+    return mend === '' ? [line] : [line, `      ${mend}`];
+  });
 }

@@ -4,8 +4,14 @@ import { fileURLToPath } from 'node:url';
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { workflowId as backupId, workflowType as backupType } from '../../../workflows/etcd-backup/contract.ts';
-import { workflowId as restoreId, workflowType as restoreType } from '../../../workflows/etcd-restore/contract.ts';
+import {
+  workflowId as backupId,
+  workflowType as backupType,
+} from '../../../workflows/scenarios/etcd-backup/contract.ts';
+import {
+  workflowId as restoreId,
+  workflowType as restoreType,
+} from '../../../workflows/scenarios/etcd-restore/contract.ts';
 import { addressesOf, dropOldData, etcdWrites, fillEtcd, run } from '../../worlds/etcd/control-plane.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';

@@ -1,15 +1,15 @@
 /** A namespace full of ConfigMaps, its backup, and the ways to bring it back that are compared. */
 import { randomUUID } from 'node:crypto';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { stopProcess } from '../../../sandbox/processes/detached-process.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { startVeleroServer, veleroPartName } from '../../../sandbox/velero/velero-part.ts';
 import { openVelero, waitLocation } from '../../../sandbox/velero/velero-server.ts';
-import { workflowId, workflowType } from '../../../workflows/namespace-restore/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import { auditSince, isOurs, timeOf } from '../../worlds/audit-log.ts';
 import { resultOf } from '../../worlds/recovery-in-namespace.ts';
 import {

@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createGzip } from 'node:zlib';
-import { tarArchives } from '../../../activities/restores/client.ts';
-import { readTarball } from '../../../activities/restores/saved/read-tarball.ts';
+import { tarArchives } from '../../../activities/restore/archive/client.ts';
+import { readTarball } from '../../../activities/restore/archive/read-tarball.ts';
 import { formatMember, tarEnd, tarOf } from '../../worlds/restores/tarball.ts';
 
 const objectsAtOnce = 1_000;

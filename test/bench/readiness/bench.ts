@@ -1,6 +1,6 @@
-import { clusterReadiness } from '../../../workflows/readiness/workflow.ts';
+import { clusterReadiness } from '../../../workflows/services/readiness/workflow.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
-import { LookedAt } from '../../unit/readiness/looked-at.ts';
+import { LookedAt } from '../../unit/workflows/services/readiness/looked-at.ts';
 
 /** What a look at a cluster of so many critical namespaces costs, by the calls that it makes: everything it asks is in memory. */
 export async function benchReadiness(sizes: readonly number[], now: Date): Promise<string> {

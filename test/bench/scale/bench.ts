@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, loadavg } from 'node:os';
 import { tsToMs } from '@temporalio/common/lib/time.js';
-import { Recoveries } from '../../../client/recoveries.ts';
+import { Recoveries } from '../../../client/recoveries/recoveries.ts';
 import { priorityOf } from '../../../contracts/task-queues.ts';
 import { partVersions } from '../../../sandbox/parts/catalogue.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withSession } from '../../../client/cli/session.ts';
-import type { Recoveries } from '../../../client/recoveries.ts';
+import type { Recoveries } from '../../../client/recoveries/recoveries.ts';
+import { withSession } from '../../../client/session.ts';
 import { CliWorld } from '../../workflow/cli/cli-world.ts';
 import { startClaims, untilAsked } from '../../worlds/awaiting-recoveries.ts';
 import { type ServerProcess, startServerProcess, writeCallers } from '../../worlds/server-process.ts';

@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parseDeferredStart } from '../../../client/alerts/deferred-starts.ts';
 import { checkFormat, checkFormatVersion, type FormatName, formats } from '../../../errors/formats.ts';
-import { ensureStateFormat } from '../../../worker/embedded/state-format.ts';
-import { clusterLease } from '../../../workflows/lease/workflow.ts';
-import type { Carry } from '../../../workflows/recovery/carry.ts';
-import { volumeRebind } from '../../../workflows/volume-rebind/workflow.ts';
+import { parseDeferredStart } from '../../../server/alerts/deferred-starts.ts';
+import { ensureStateFormat } from '../../../worker/embedded/main.ts';
+import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
+import { volumeRebind } from '../../../workflows/scenarios/volume-rebind/workflow.ts';
+import { clusterLease } from '../../../workflows/services/lease/workflow.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
 import { type Fixture, fixturePath, loadFixtures, type ReleaseName, releases } from './fixtures.ts';
 import { bucketReaders } from './readers/buckets.ts';
@@ -24,8 +24,8 @@ const testedSeparately: Record<Exclude<FormatName, keyof typeof readers>, string
   'recovery-state': 'below, and test/replay',
   'lease-state': 'below, and temporal.workflow.test.ts',
   'deferred-start': 'below',
-  lineage: 'test/unit/volume-rebind/lineage.unit.test.ts',
-  'held-back': 'test/unit/backup-stores/held-back.unit.test.ts',
+  lineage: 'test/unit/workflows/scenarios/volume-rebind/lineage.unit.test.ts',
+  'held-back': 'test/unit/activities/restore/cross-cluster/held-back.unit.test.ts',
   schedule: 'temporal.workflow.test.ts',
 };
 
@@ -168,7 +168,10 @@ describe('the state directory of `rekindle run`', () => {
 });
 
 it.each([
-  ['recovery-state', () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 2 } as Carry)],
+  [
+    'recovery-state',
+    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 2 } as ContinueAsNewState),
+  ],
   ['lease-state', () => clusterLease({ version: 2, cluster: 'prod', holdings: [] })],
 ] as const)('a newer %s is refused by name before any activity runs', async (name, run) => {
   const activities = { answer: (activity: string) => Promise.reject(new Error(`${activity} was called`)) };

@@ -1,8 +1,9 @@
 /** What `record/writers.ts` gives to the writers of a release, and so what the tests expect to read back. Changing it outdates the fixtures. */
-import type { RestoreTest } from '../../../activities/backups/contract.ts';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
-import type { AuditEntry } from '../../../client/server/audit-log.ts';
+
+import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
+import type { RestoreTest } from '../../../activities/velero/backup/contract.ts';
 import type { Act } from '../../../contracts/recovery/actor-proof.ts';
+import type { AuditEntry } from '../../../server/auth/audit-log.ts';
 
 export const holder = { workflowId: 'namespace-restore/prod/shop', recoveryId: '01234567-89ab-7cde-8f01-23456789abcd' };
 

@@ -8,7 +8,7 @@ import { parseInventory } from '../../../config/load.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { failureConverterPath } from '../../../temporal/data-converter.ts';
 import { builtWorkflows } from '../../../worker/workflow-bundle.ts';
-import { holdingsQuery } from '../../../workflows/lease/messages.ts';
+import { holdingsQuery } from '../../../workflows/services/lease/workflow.ts';
 import { loadFixtures, releases } from './fixtures.ts';
 import { decodeLeaseState, decodeScheduleMemo } from './readers/temporal.ts';
 

@@ -2,39 +2,45 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '@temporalio/client';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readTests, recordTest } from '../../../activities/backups/restore-tests.ts';
-import { checkpointLifeMs } from '../../../activities/checkpoints/folder.ts';
-import { createConfigurationActivities } from '../../../activities/configuration/activities.ts';
-import { findBaseline } from '../../../activities/databases/baselines.ts';
+import { findBaseline } from '../../../activities/databases/activities.ts';
 import type { CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
 import { findEarlier } from '../../../activities/drills/earlier-drills.ts';
-import { dropPreparedData, prepareData, swapData } from '../../../activities/hosts/data/restore-data.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import { createS3Activities } from '../../../activities/s3/activities.ts';
-import { readEnvironment } from '../../../config/environment.ts';
+import { dropPreparedData, prepareData, swapData } from '../../../activities/etcd/agent/data/restore-data.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { checkpointLifeMs } from '../../../activities/storage/checkpoints/activities.ts';
+import { createConfigurationActivities } from '../../../activities/storage/config-archives/activities.ts';
+import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
+import { readTests, recordTest } from '../../../activities/velero/backup/restore-tests.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { seal } from '../../../config/keys/sealed-document.ts';
 import { loadSettings, type Settings } from '../../../config/settings.ts';
 import type { FormatName } from '../../../errors/formats.ts';
 import { EncryptionCodec } from '../../../temporal/codec/encryption-codec.ts';
 import { findUndecodable, readPayload } from '../../../temporal/codec/tolerant-client.ts';
 import { classifyFailure } from '../../../temporal/run-checks.ts';
-import { checkStoredBackups } from '../../../worker/doctor/check-stored-backups.ts';
-import { lookAtLostRuns } from '../../../worker/doctor/look-at-lost-runs.ts';
-import { toApplicationFailure } from '../../../worker/interceptors/to-application-failure.ts';
-import { assess as assessConfig } from '../../../workflows/config-backup/assess.ts';
-import { checkRecovered } from '../../../workflows/consistency/check-recovered.ts';
-import { assess as assessEtcd } from '../../../workflows/etcd-restore/assess.ts';
-import { judge as judgeReadiness } from '../../../workflows/readiness/judge.ts';
-import type { Carry } from '../../../workflows/recovery/carry.ts';
-import type { ScenarioContext } from '../../../workflows/recovery/scenario.ts';
-import { orWithout } from '../../../workflows/volume-rebind/sources/assess.ts';
-import { volumeRebind } from '../../../workflows/volume-rebind/workflow.ts';
+import { lookAtLostRuns } from '../../../worker/doctor/check-runs.ts';
+import { checkStoredBackups } from '../../../worker/doctor/look-at-bucket.ts';
+import { toApplicationFailure } from '../../../worker/interceptors/failure.ts';
+import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
+import type { ScenarioContext } from '../../../workflows/engine/scenario.ts';
+import { assess as assessConfig } from '../../../workflows/scenarios/config-backup/assess.ts';
+import { assess as assessEtcd } from '../../../workflows/scenarios/etcd-restore/assess.ts';
+import { orWithout } from '../../../workflows/scenarios/volume-rebind/sources/assess.ts';
+import { volumeRebind } from '../../../workflows/scenarios/volume-rebind/workflow.ts';
+import { judge as judgeReadiness } from '../../../workflows/services/readiness/judge.ts';
+import { checkRecovered } from '../../../workflows/shared/database-checks/check-recovered.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
-import { controlPlane, etcdOf, hostOf, names, settings } from '../../unit/etcd/members-world.ts';
-import { backupVerdict } from '../../unit/etcd-backup/backup-world.ts';
-import { factsOf, good, verdict } from '../../unit/etcd-restore/restore-world.ts';
-import * as readiness from '../../unit/readiness/facts.ts';
+import { backupVerdict } from '../../unit/workflows/scenarios/etcd-backup/backup-world.ts';
+import {
+  controlPlane,
+  etcdOf,
+  hostOf,
+  names,
+  settings,
+} from '../../unit/workflows/scenarios/etcd-restore/members-world.ts';
+import { factsOf, good, verdict } from '../../unit/workflows/scenarios/etcd-restore/restore-world.ts';
+import * as readiness from '../../unit/workflows/services/readiness/facts.ts';
 import { etcdManifest, hostFolder } from '../../worlds/etcd/host-folder.ts';
 import { bucketWith, type Fixture, loadFixtures, loadKeys } from './fixtures.ts';
 import { checkpointFolder, configDependencies, etcdActivities, etcdPlace, place } from './readers/buckets.ts';
@@ -325,7 +331,7 @@ it('a run with a newer payload or state is listed with that cause, not as damage
   const client = { options: { loadedDataConverter: { payloadCodecs: [new EncryptionCodec(keys, 'client')] } } };
   const value = await readPayload(client as unknown as Client, { metadata });
   expect(findUndecodable([value])).toEqual({ cause: 'format-unsupported', detail: newer });
-  const carry = { version: 2 } as Carry;
+  const carry = { version: 2 } as ContinueAsNewState;
   const failure = await runWith({}, () =>
     volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, carry),
   ).catch(String);

@@ -8,7 +8,7 @@ import { exitCodes } from '../../../contracts/recovery/result.ts';
 import { recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
 import { codes } from '../../../errors/codes.ts';
 import { builtWorkflows } from '../../../worker/workflow-bundle.ts';
-import { scenarios } from '../../../workflows/scenarios.ts';
+import { scenarios } from '../../../workflows/scenarios/index.ts';
 import { extractFromProgram } from './from-program.ts';
 import { extractFromTypes } from './from-types.ts';
 import { mergeSurfaces, type Surface } from './surface.ts';

@@ -1,5 +1,5 @@
 /** A new file-system backup reuses the packs of an earlier one, which were altered: Velero calls it Completed, and only the restore test notices. */
-import { workflowId } from '../../../workflows/cluster-backup/contract.ts';
+import { workflowId } from '../../../workflows/scenarios/cluster-backup/contract.ts';
 import { saveFiles } from '../../worlds/claim-sources.ts';
 import { databaseWorld } from '../../worlds/claim-world.ts';
 import { tamperWithPacks } from '../../worlds/restores/kopia-world.ts';

@@ -1,11 +1,11 @@
 /** Restores that need no Velero: their backups are put into the bucket, and hold something for every wave. */
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
-import { veleroKinds } from '../../../activities/velero/kinds.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import type { RecoveryStatus } from '../../../contracts/recovery/result.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { workflowId } from '../../../workflows/namespace-restore/contract.ts';
+import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import { auditSince, isOurs } from '../../worlds/audit-log.ts';
 import { customGroup, layeredNamespace, notRestored } from '../../worlds/layered-namespace.ts';
 import { deleteNamespace, openPort, veleroNamespace } from '../../worlds/restores/restore-world.ts';

@@ -2,13 +2,13 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { V1Pod } from '@kubernetes/client-node';
-import { backupKinds } from '../../../activities/backups/kinds.ts';
+import { backupKinds } from '../../../activities/velero/backup/objects.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase, podServer } from '../../../sandbox/seed/pod-database.ts';
 import { runNodeAgent } from '../../../sandbox/velero/node-agent.ts';
-import { workflowId } from '../../../workflows/namespace-restore/contract.ts';
+import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import { nodeOfPod, tamper, tamperWithPacks } from '../../worlds/restores/kopia-world.ts';
 import { lostLocalDatabase } from '../../worlds/restores/local-database.ts';
 import { type VeleroRun, veleroNamespace } from '../../worlds/restores/velero-world.ts';

@@ -1,5 +1,5 @@
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import { workflowId } from '../../../workflows/namespace-restore/contract.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import { putUnderGitOps } from '../../worlds/gitops.ts';
 import { deleteNamespace, openPort, takeBackup, webNamespace } from '../../worlds/restores/restore-world.ts';
 import type { Situation } from '../scenario-matrix.ts';

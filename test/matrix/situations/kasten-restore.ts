@@ -1,6 +1,6 @@
 /** A lost namespace that only Kasten K10 has saved: one RestoreAction, whoever dies. */
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import { workflowId } from '../../../workflows/namespace-restore/contract.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import { kastenBackup, restoreStates } from '../../worlds/restores/kasten-world.ts';
 import { deleteNamespace, openPort, webNamespace } from '../../worlds/restores/restore-world.ts';
 import type { Situation } from '../scenario-matrix.ts';

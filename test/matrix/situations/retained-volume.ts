@@ -1,7 +1,7 @@
 import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import { workflowId } from '../../../workflows/namespace-restore/contract.ts';
+import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import {
   listVolumesOf,
   loseNamespace,

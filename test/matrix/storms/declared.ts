@@ -8,7 +8,7 @@ import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
-import type { Layer } from '../../../workflows/cluster-recovery/contract.ts';
+import type { Layer } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
 import { recoveredProblems, undoneProblems } from '../../worlds/claim-problems.ts';
 import { workflowIdOf } from '../../worlds/claim-world.ts';
 import type { Disaster } from '../../worlds/disaster.ts';

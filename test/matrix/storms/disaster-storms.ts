@@ -5,8 +5,13 @@ import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { type Layer, layers, workflowId, workflowType } from '../../../workflows/cluster-recovery/contract.ts';
-import * as backup from '../../../workflows/etcd-backup/contract.ts';
+import {
+  type Layer,
+  layers,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/cluster-recovery/contract.ts';
+import * as backup from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import { answerEverything } from '../../worlds/answering.ts';
 import { type Disaster, prepareDisaster } from '../../worlds/disaster.ts';
 import { inTheMiddle, progressUntil } from '../../worlds/recovery-in-namespace.ts';

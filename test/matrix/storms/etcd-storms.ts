@@ -1,8 +1,8 @@
-import type { HostActivities } from '../../../activities/hosts/contract.ts';
+import type { HostActivities } from '../../../activities/etcd/agent/host/contract.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import * as backup from '../../../workflows/etcd-backup/contract.ts';
-import * as restore from '../../../workflows/etcd-restore/contract.ts';
+import * as backup from '../../../workflows/scenarios/etcd-backup/contract.ts';
+import * as restore from '../../../workflows/scenarios/etcd-restore/contract.ts';
 import { atEachStep } from './at-each-step.ts';
 import { ofRebuild, rebuildStorm } from './rebuild-storm.ts';
 import type { Storm } from './storm.ts';

@@ -1,8 +1,8 @@
 import { DeleteObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
-import { snapshotPrefix } from '../../../activities/etcd/snapshot-record.ts';
-import type { HostActivities } from '../../../activities/hosts/contract.ts';
+import type { HostActivities } from '../../../activities/etcd/agent/host/contract.ts';
+import { snapshotPrefix } from '../../../activities/etcd/cluster/snapshot-record.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import * as restore from '../../../workflows/etcd-restore/contract.ts';
+import * as restore from '../../../workflows/scenarios/etcd-restore/contract.ts';
 import { approveWhenAsked } from '../approve.ts';
 import type { Storm } from './storm.ts';
 import { dataInodes, keptInodes } from './storm-ground.ts';

@@ -19,7 +19,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createDatabaseActivities } from '../../../activities/databases/activities.ts';
-import { AnswerLines } from '../../../activities/databases/answers/answer-lines.ts';
+import { AnswerLines } from '../../../activities/databases/answer-lines.ts';
 import type { Baseline, CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
 import { engines } from '../../../activities/databases/run-in-pod.ts';
 import { consistencyCheckSchema } from '../../../config/schema/consistency.ts';
@@ -28,7 +28,7 @@ import { dataDirectory, killServer, stopServer } from '../../../sandbox/controll
 import { Acceptance } from '../../../sandbox/controllers/postgres/wire.ts';
 import { serverKinds } from '../../../sandbox/controllers/servers/server-kinds.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
-import { type JudgeOptions, judge } from '../../../workflows/consistency/judge.ts';
+import { type JudgeOptions, judge } from '../../../workflows/shared/database-checks/judge.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { realPace } from '../../adapters/test-pace.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createDatabaseActivities } from '../../../activities/databases/activities.ts';
 import type { CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import { consistencyCheckSchema } from '../../../config/schema/consistency.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { fault as http500 } from '../../../sandbox/faults/databases/http-500.ts';
@@ -9,7 +9,7 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployServer } from '../../../sandbox/seed/servers.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import { judge } from '../../../workflows/consistency/judge.ts';
+import { judge } from '../../../workflows/shared/database-checks/judge.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

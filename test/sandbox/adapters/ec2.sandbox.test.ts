@@ -1,9 +1,9 @@
 import { CreateSnapshotCommand, CreateVolumeCommand, waitUntilSnapshotCompleted } from '@aws-sdk/client-ec2';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { createEc2Activities } from '../../../activities/ec2/activities.ts';
-import { awsEc2Regions } from '../../../activities/ec2/client.ts';
-import type { CreateVolumeInput, Ec2Activities } from '../../../activities/ec2/contract.ts';
-import { volumeRequest } from '../../../activities/ec2/creation-request.ts';
+import { createEc2Activities } from '../../../activities/aws/ec2/activities.ts';
+import { awsEc2Regions } from '../../../activities/aws/ec2/client.ts';
+import type { CreateVolumeInput, Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
+import { volumeRequest } from '../../../activities/aws/ec2/creation-request.ts';
 import { accountId, homeRegion, otherAccountId } from '../../../sandbox/aws/account.ts';
 import { ec2Conformance } from '../../adapters/ec2-conformance.ts';
 import { realPace } from '../../adapters/test-pace.ts';

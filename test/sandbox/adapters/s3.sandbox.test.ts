@@ -1,7 +1,7 @@
 import { CreateBucketCommand, DeleteBucketCommand, PutObjectLockConfigurationCommand } from '@aws-sdk/client-s3';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { createS3Activities } from '../../../activities/s3/activities.ts';
-import { awsS3Regions } from '../../../activities/s3/client.ts';
+import { awsS3Regions } from '../../../activities/aws/s3/client.ts';
+import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
 import { homeRegion } from '../../../sandbox/aws/account.ts';
 import { frontAdmin } from '../../../sandbox/aws/parts.ts';
 import { s3Conformance } from '../../adapters/s3-conformance.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import { createSnapshotActivities } from '../../../activities/snapshots/activities.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
+import { createSnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/activities.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase, type SavedClaim } from '../../../sandbox/seed/workloads.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { volumePhases } from '../../../contracts/volume-phases.ts';
+import { volumePhases } from '../../../contracts/finalizers.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { runTool } from '../../../sandbox/parts/run-tool.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

@@ -10,7 +10,7 @@ import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
-import { workflowId, workflowType } from '../../../workflows/cluster-recovery/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
 import { approveWhenAsked } from '../../matrix/approve.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { type ClaimWorld, databaseWorld, inputOf, lose, workflowIdOf, worldOfLight } from '../../worlds/claim-world.ts';

@@ -1,6 +1,6 @@
 /** One object of every kind that an archive of a configuration holds, and what happens to it after the archive was taken. */
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort, MergePatch } from '../../../activities/kubernetes/port.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort, MergePatch } from '../../../activities/kubernetes/api/port.ts';
 import { calicoKinds } from '../../worlds/calico-definitions.ts';
 
 const rbac = 'rbac.authorization.k8s.io/v1';

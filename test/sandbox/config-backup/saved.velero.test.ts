@@ -6,12 +6,16 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { ageIdentityPath } from '../../../sandbox/age-identity.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
-import { type ConfigBackupInput, workflowId, workflowType } from '../../../workflows/config-backup/contract.ts';
+import {
+  type ConfigBackupInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/config-backup/contract.ts';
 import { calicoKinds, defineCalico } from '../../worlds/calico-definitions.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { removeKindsAndRestartVelero } from '../../worlds/restores/defined-kinds.ts';

@@ -12,7 +12,11 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployServer, fillSql, redisCommands } from '../../../sandbox/seed/servers.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import { type ConsistencyCheckInput, workflowId, workflowType } from '../../../workflows/consistency-check/contract.ts';
+import {
+  type ConsistencyCheckInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/consistency-check/contract.ts';
 import { decodedHistories } from '../../worlds/decoded-histories.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { storedObjects } from '../../worlds/stored-objects.ts';

@@ -8,7 +8,7 @@ import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { snapshotVolume } from '../../../sandbox/seed/workloads.ts';
-import * as check from '../../../workflows/consistency-check/contract.ts';
+import * as check from '../../../workflows/scenarios/consistency-check/contract.ts';
 import { databaseWorld, inputOf, lose, workflowIdOf } from '../../worlds/claim-world.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

@@ -1,14 +1,14 @@
 /** Velero's AWS plugin would restore this gp3 volume with 3,000 IOPS and 125 MiB/s. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { type LightWorkload, readMark } from '../../../sandbox/seed/light-workloads.ts';
-import * as cross from '../../../workflows/cross-cluster-restore/contract.ts';
-import * as restore from '../../../workflows/namespace-restore/contract.ts';
-import * as drill from '../../../workflows/recovery-drill/contract.ts';
+import * as cross from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import * as restore from '../../../workflows/scenarios/namespace-restore/contract.ts';
+import * as drill from '../../../workflows/scenarios/recovery-drill/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { listVolumesOf, loseNamespace, removeWithVolumes } from '../../worlds/restores/claim-volumes.ts';
 import { openPort, takeBackup } from '../../worlds/restores/restore-world.ts';

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ingressClassKind, ingressKind } from '../../../activities/backup-stores/ingress-class.ts';
-import { probePod } from '../../../activities/drills/names.ts';
-import { kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
+import { probePod } from '../../../activities/drills/isolate.ts';
+import { kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
+import { ingressClassKind, ingressKind } from '../../../activities/restore/cross-cluster/ingress-class.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
-import * as cross from '../../../workflows/cross-cluster-restore/contract.ts';
-import * as drill from '../../../workflows/recovery-drill/contract.ts';
+import * as cross from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import * as drill from '../../../workflows/scenarios/recovery-drill/contract.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { defineKinds, removeKinds } from '../../worlds/restores/defined-kinds.ts';

@@ -8,7 +8,7 @@ import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase, type Workload } from '../../../sandbox/seed/workloads.ts';
-import { workflowId, workflowType } from '../../../workflows/cross-cluster-restore/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { plainBackup, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

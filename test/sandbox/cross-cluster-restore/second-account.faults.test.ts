@@ -3,8 +3,8 @@
  * role has the policies of `deploy/iam` for its own cluster.
  */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import { veleroKinds } from '../../../activities/velero/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import type { InventoryFile } from '../../../config/schema.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { accountId, awsManagedEbsKey, secondAccountId } from '../../../sandbox/aws/account.ts';
@@ -13,9 +13,9 @@ import { secondAccountKeyId } from '../../../sandbox/environment-file.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, readMark } from '../../../sandbox/seed/light-workloads.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import * as crossCluster from '../../../workflows/cross-cluster-restore/contract.ts';
-import * as drill from '../../../workflows/recovery-drill/contract.ts';
-import * as rebind from '../../../workflows/volume-rebind/contract.ts';
+import * as crossCluster from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import * as drill from '../../../workflows/scenarios/recovery-drill/contract.ts';
+import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import {
   openRecoveryGround,

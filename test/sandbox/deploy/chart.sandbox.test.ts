@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { maxHoldMs } from '../../../activities/hosts/restore-hold.ts';
+import { maxHoldMs } from '../../../activities/etcd/agent/host/restore-hold.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
-import { workflowId, workflowType } from '../../../workflows/etcd-backup/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';

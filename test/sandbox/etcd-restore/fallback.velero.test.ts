@@ -3,14 +3,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import { progressQuery, reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
-import { workflowId, workflowType } from '../../../workflows/etcd-restore/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/etcd-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import {
   deleteNamespace,

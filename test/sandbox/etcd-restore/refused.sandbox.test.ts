@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readContainers } from '../../../sandbox/hosts/containers.ts';
-import { knownAlarms } from '../../../workflows/etcd/alarms.ts';
-import { workflowId, workflowType } from '../../../workflows/etcd-restore/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/etcd-restore/contract.ts';
+import { knownAlarms } from '../../../workflows/shared/etcd/alarms.ts';
 import { readEtcdApi } from '../../worlds/etcd/etcd-api.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
-import { workflowId, workflowType } from '../../../workflows/cluster-backup/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-backup/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { backupsOf } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

@@ -6,7 +6,7 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
-import { workflowId, workflowType } from '../../../workflows/cluster-recovery/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
 import { auditSince, isOurs, isReading } from '../../worlds/audit-log.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { type ClaimWorld, databaseWorld, workflowIdOf } from '../../worlds/claim-world.ts';

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { withWaits } from '../../../client/waited-for.ts';
+import { withWaits } from '../../../client/recoveries/waited-for.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { fault as notReady } from '../../../sandbox/faults/databases/db-not-ready.ts';
 import { fault as execDrops } from '../../../sandbox/faults/databases/exec-drops.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
-import { workflowId, workflowType } from '../../../workflows/consistency-check/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/consistency-check/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 

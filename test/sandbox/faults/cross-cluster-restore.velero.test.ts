@@ -3,7 +3,7 @@ import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { webObjects } from '../../../sandbox/seed/web-objects.ts';
-import { workflowId, workflowType } from '../../../workflows/cross-cluster-restore/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { plainBackup } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

@@ -10,12 +10,12 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { SnapshotRecord } from '../../../activities/etcd/contract.ts';
-import { recordKey, snapshotPrefix } from '../../../activities/etcd/snapshot-record.ts';
+import type { SnapshotRecord } from '../../../activities/etcd/cluster/contract.ts';
+import { recordKey, snapshotPrefix } from '../../../activities/etcd/cluster/snapshot-record.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { etcdctl, etcdctlEnvironment } from '../../../sandbox/hosts/etcdctl.ts';
 import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
-import { workflowId, workflowType } from '../../../workflows/etcd-backup/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import { fillEtcd } from '../../worlds/etcd/control-plane.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { approveUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
-import * as backup from '../../../workflows/etcd-backup/contract.ts';
+import * as backup from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
 import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';

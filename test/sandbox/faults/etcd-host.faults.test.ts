@@ -10,9 +10,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { createHostActivities } from '../../../activities/hosts/activities.ts';
-import type { HostActivities } from '../../../activities/hosts/contract.ts';
-import type { Pace } from '../../../activities/pace.ts';
+import { createHostActivities } from '../../../activities/etcd/agent/activities.ts';
+import type { HostActivities } from '../../../activities/etcd/agent/host/contract.ts';
+import type { ActivityRuntime } from '../../../activities/runtime/activity-runtime.ts';
 import { childEnvironment, loadAgentSettings } from '../../../config/agent.ts';
 import { writeControlPlaneFiles } from '../../../sandbox/cluster/control-plane-files.ts';
 import { planControlPlane } from '../../../sandbox/cluster/control-plane-plan.ts';
@@ -40,7 +40,7 @@ const host = hostDirectory(context, 'prod', 1);
 const manifest = join(host.manifests, 'etcd.yaml');
 const moved = { data: join(host.dir, 'moved'), log: join(host.dir, 'log-disk') };
 const objects = new FakeS3Region();
-const pace: Pace = {
+const pace: ActivityRuntime = {
   now: () => Date.now(),
   began: () => Date.now(),
   sleep: (milliseconds) => sleep(milliseconds),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { approveUpdate, progressQuery, reportQuery } from '../../../contracts/recovery/messages.ts';
 import { runningContainer, waitUntilContainerIsGone } from '../../../sandbox/hosts/containers.ts';
-import { workflowId } from '../../../workflows/etcd-restore/contract.ts';
+import { workflowId } from '../../../workflows/scenarios/etcd-restore/contract.ts';
 import { apiOutages } from '../../worlds/api-outages.ts';
 import { dropOldData, raiseNamelessAlarm } from '../../worlds/etcd/control-plane.ts';
 import { alertAboutEtcd } from '../../worlds/etcd/etcd-alerts.ts';

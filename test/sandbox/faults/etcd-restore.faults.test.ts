@@ -8,8 +8,8 @@ import {
   type V1ConfigMap,
 } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { deleteKubeletProbes, probeKubelets, probeLabel } from '../../../activities/etcd/kubelet-probes.ts';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
+import { deleteKubeletProbes, probeKubelets, probeLabel } from '../../../activities/etcd/cluster/kubelet-probes.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import {
   approveUpdate,
   cancelUpdate,
@@ -22,10 +22,10 @@ import { etcdctl } from '../../../sandbox/hosts/etcdctl.ts';
 import { hostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { binariesDirectory } from '../../../sandbox/parts/binaries-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
-import { clusterAddresses } from '../../../worker/cluster-addresses.ts';
-import * as backup from '../../../workflows/etcd-backup/contract.ts';
-import * as restore from '../../../workflows/etcd-restore/contract.ts';
-import { judgeKubelets } from '../../../workflows/etcd-restore/judge-restored.ts';
+import { clusterAddresses } from '../../../worker/aws-systems.ts';
+import * as backup from '../../../workflows/scenarios/etcd-backup/contract.ts';
+import * as restore from '../../../workflows/scenarios/etcd-restore/contract.ts';
+import { judgeKubelets } from '../../../workflows/scenarios/etcd-restore/judge-restored.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { dropOldData, etcdWrites } from '../../worlds/etcd/control-plane.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';

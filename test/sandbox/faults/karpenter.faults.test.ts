@@ -12,8 +12,12 @@ import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-clie
 import { karpenterResources, type NodePool } from '../../../sandbox/karpenter/karpenter-objects.ts';
 import { karpenterPart } from '../../../sandbox/karpenter/karpenter-part.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
-import * as clusterRecovery from '../../../workflows/cluster-recovery/contract.ts';
-import { type NodeReplacementInput, workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
+import * as clusterRecovery from '../../../workflows/scenarios/cluster-recovery/contract.ts';
+import {
+  type NodeReplacementInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { databaseWorld, lose } from '../../worlds/claim-world.ts';
 import { createKarpenterWorld } from '../../worlds/nodes/karpenter-world.ts';
 import { instanceOf, settingsProblems } from '../../worlds/nodes/node-world.ts';

@@ -13,7 +13,11 @@ import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
 import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
-import { type NodeReplacementInput, workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
+import {
+  type NodeReplacementInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { auditSince, isOurs, isReading } from '../../worlds/audit-log.ts';
 import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { instanceOf, settingsProblems } from '../../worlds/nodes/node-world.ts';

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';

@@ -2,9 +2,9 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
+import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import { resolveAccess } from '../../../config/kubeconfig/access.ts';
 import { loadKubeconfig } from '../../../config/kubeconfig/load.ts';
 import type { InventoryFile } from '../../../config/schema.ts';

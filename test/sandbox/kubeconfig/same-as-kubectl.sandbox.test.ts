@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { connectKubernetes, kubeconfigContexts } from '../../../activities/kubernetes/client.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { connectKubernetes, kubeconfigContexts } from '../../../activities/kubernetes/client/client.ts';
 import { redirectWarnings } from '../../../config/warnings.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { runTool } from '../../../sandbox/parts/run-tool.ts';

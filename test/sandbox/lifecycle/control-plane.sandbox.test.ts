@@ -10,12 +10,12 @@ import {
   RbacAuthorizationV1Api,
 } from '@kubernetes/client-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import { rightsGroups } from '../../../sandbox/cluster/worker-rights.ts';
 import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { neededRights } from '../../../worker/doctor/permissions.ts';
+import { neededRights } from '../../../worker/doctor/look-at-cluster.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const namespace = 'control-plane-test';

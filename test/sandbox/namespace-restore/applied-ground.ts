@@ -1,15 +1,15 @@
 /** A part of a plan that is applied in this very process to a real API server, so that something can happen at an exact moment. */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { BulkWrites, KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
-import { applyObjects } from '../../../activities/restores/apply/apply-objects.ts';
-import { takeBackCreated } from '../../../activities/restores/apply/take-back.ts';
-import type { AppliedChunk, ApplyInput, PlannedObject } from '../../../activities/restores/contract.ts';
-import type { RestoreDependencies } from '../../../activities/restores/dependencies.ts';
-import { resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
-import { surveyRestore } from '../../../activities/restores/survey.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { BulkWrites, KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
+import { applyObjects } from '../../../activities/restore/apply/apply-objects.ts';
+import { takeBackCreated } from '../../../activities/restore/apply/take-back.ts';
+import type { RestoreDependencies } from '../../../activities/restore/archive/dependencies.ts';
+import type { AppliedChunk, ApplyInput, PlannedObject } from '../../../activities/restore/core/contract.ts';
+import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
+import { surveyRestore } from '../../../activities/restore/survey.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
 import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';

@@ -1,6 +1,6 @@
 /** A PVC gets the data that the plan promises, whatever exists under its name. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';

@@ -1,9 +1,9 @@
 /** Objects that a restore must not run again, cannot create, or leaves to a controller. The test itself acts as the Rollout controller. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Kind, kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
-import { getRunState } from '../../../activities/restores/objects/finished.ts';
-import { listReadyBackends } from '../../../activities/restores/objects/service-endpoints.ts';
+import { type Kind, kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
+import { listReadyBackends } from '../../../activities/restore/plan/service-endpoints.ts';
+import { getRunState } from '../../../activities/restore/transform/left-alone.ts';
 import { openDefinition } from '../../../sandbox/cluster/open-definition.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { defineKinds, removeKindsAndRestartVelero } from '../../worlds/restores/defined-kinds.ts';

@@ -1,7 +1,7 @@
 /** What is restored without Velero: at once, in part, and while there is no Velero at all. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
+import { kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
 import { cancelUpdate } from '../../../contracts/recovery/messages.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';

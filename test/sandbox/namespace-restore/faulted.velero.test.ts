@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { cancelUpdate } from '../../../contracts/recovery/messages.ts';
 import { webhookName } from '../../../sandbox/faults/webhook-backend-missing.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';

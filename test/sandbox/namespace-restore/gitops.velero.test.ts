@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { putUnderGitOps } from '../../worlds/gitops.ts';
 import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restores/restore-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';

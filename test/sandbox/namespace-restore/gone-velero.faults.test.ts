@@ -1,11 +1,11 @@
 /** A cluster that has lost Velero with its namespace, its definitions, and the rights of the worker there; its bucket is all that is left. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { RestoreDependencies } from '../../../activities/restores/dependencies.ts';
-import { surveyRestore } from '../../../activities/restores/survey.ts';
-import { findBackup } from '../../../activities/restores/velero/find-backup.ts';
-import { createVeleroActivities } from '../../../activities/velero/activities.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
+import type { RestoreDependencies } from '../../../activities/restore/archive/dependencies.ts';
+import { surveyRestore } from '../../../activities/restore/survey.ts';
+import { findBackup } from '../../../activities/restore/velero/find-backup.ts';
+import { createVeleroActivities } from '../../../activities/velero/api/activities.ts';
 import { groupsOf, workerKubeconfig, workerRightsPart } from '../../../sandbox/cluster/worker-rights.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';

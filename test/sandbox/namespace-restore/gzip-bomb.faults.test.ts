@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
-import { tarArchives } from '../../../activities/restores/client.ts';
-import { readTarball } from '../../../activities/restores/saved/read-tarball.ts';
+import { tarArchives } from '../../../activities/restore/archive/client.ts';
+import { readTarball } from '../../../activities/restore/archive/read-tarball.ts';
 import { formatMember, headerOf, tarOf } from '../../worlds/restores/tarball.ts';
 
 const mebibyte = 1024 ** 2;

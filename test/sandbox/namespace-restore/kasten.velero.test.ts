@@ -1,6 +1,6 @@
 /** Against the stand-in of K10 behind the real API server, beside the real Velero. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { cancelUpdate, decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { configured, kastenNamespace, type Mishap, served } from '../../../sandbox/kasten/catalogue.ts';
 import { kastenPart, removeKasten } from '../../../sandbox/kasten/kasten-part.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deleteNamespace, takeBackup, webNamespace } from '../../worlds/restores/restore-world.ts';
 import { rediscoverKinds } from '../../worlds/restores/velero-world.ts';

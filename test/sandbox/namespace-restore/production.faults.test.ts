@@ -1,9 +1,9 @@
 /** The sandbox's production with its database, saved by the real Velero: restored by each in turn, and once Velero is gone. */
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
-import { fieldsOf } from '../../../contracts/plain-objects.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';

@@ -1,11 +1,11 @@
 /** What a real API server answers before an object is deleted to be recreated. */
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
-import { LiveKinds, resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
-import { planObjects } from '../../../activities/restores/objects/plan-objects.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
+import { LiveKinds, resourceOf } from '../../../activities/restore/core/live-kinds.ts';
+import { planObjects } from '../../../activities/restore/plan/plan-objects.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
 
 const namespace = 'default';

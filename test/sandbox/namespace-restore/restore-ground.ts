@@ -2,14 +2,18 @@
 import { randomBytes } from 'node:crypto';
 import { GetObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll } from 'vitest';
-import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
-import type { PlannedObject } from '../../../activities/restores/contract.ts';
+import type { KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import type { PlannedObject } from '../../../activities/restore/core/contract.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
-import { type NamespaceRestoreInput, workflowId, workflowType } from '../../../workflows/namespace-restore/contract.ts';
+import {
+  type NamespaceRestoreInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import {
   openRecoveryGround,
   type RecoveryGround,

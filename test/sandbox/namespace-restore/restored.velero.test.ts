@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { PersistentVolumeClaim } from '../../../activities/kubernetes/objects.ts';
-import type { KubernetesObject } from '../../../activities/kubernetes/port.ts';
-import type { PlannedObject } from '../../../activities/restores/contract.ts';
+import { kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
+import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
+import type { PlannedObject } from '../../../activities/restore/core/contract.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';

@@ -6,7 +6,7 @@ import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
-import { workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { type AuditEntry, auditSince, isForced, isOurs, isReading, timeOf } from '../../worlds/audit-log.ts';
 import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { budgetOf, deploymentOn, type NodePods, statefulSetOn } from '../../worlds/nodes/node-pods.ts';

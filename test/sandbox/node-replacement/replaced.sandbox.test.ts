@@ -14,7 +14,11 @@ import { fault as launchSuspended } from '../../../sandbox/faults/nodes/launch-s
 import { fault as hookStuck } from '../../../sandbox/faults/nodes/lifecycle-hook-stuck.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
-import { type NodeReplacementInput, workflowId, workflowType } from '../../../workflows/node-replacement/contract.ts';
+import {
+  type NodeReplacementInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { type NodeWorld, nodeWorld, replacedProblems, settingsProblems } from '../../worlds/nodes/node-world.ts';
 import {

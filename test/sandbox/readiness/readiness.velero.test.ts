@@ -7,9 +7,9 @@ import { encryptionConfiguration } from '../../../sandbox/cluster/encryption-con
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
-import * as clusterBackup from '../../../workflows/cluster-backup/contract.ts';
-import * as etcdBackup from '../../../workflows/etcd-backup/contract.ts';
-import type { ClusterReadiness, Reason } from '../../../workflows/readiness/contract.ts';
+import * as clusterBackup from '../../../workflows/scenarios/cluster-backup/contract.ts';
+import * as etcdBackup from '../../../workflows/scenarios/etcd-backup/contract.ts';
+import type { ClusterReadiness, Reason } from '../../../workflows/services/readiness/contract.ts';
 import { type HostAgent, startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';

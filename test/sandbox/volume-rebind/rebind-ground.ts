@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { V1Deployment, V1PersistentVolume, V1PersistentVolumeClaim, V1StatefulSet } from '@kubernetes/client-node';
 import { afterAll, beforeAll } from 'vitest';
-import { holdAnnotation } from '../../../activities/kubernetes/marks.ts';
+import { holdAnnotation } from '../../../activities/kubernetes/api/marks.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
@@ -15,7 +15,11 @@ import { readOrders, type TableState } from '../../../sandbox/seed/orders-table.
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
 import type { Workload } from '../../../sandbox/seed/workloads.ts';
-import { type VolumeRebindInput, workflowId, workflowType } from '../../../workflows/volume-rebind/contract.ts';
+import {
+  type VolumeRebindInput,
+  workflowId,
+  workflowType,
+} from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { volumesOfRecovery } from '../../worlds/claim-problems.ts';
 import {
   openRecoveryGround,

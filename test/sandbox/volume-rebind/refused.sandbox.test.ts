@@ -6,7 +6,7 @@ import { tagList } from '../../../sandbox/controllers/cloud.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deployLightWorkloads, type LightWorkload } from '../../../sandbox/seed/light-workloads.ts';
-import type { VolumeRebindInput } from '../../../workflows/volume-rebind/contract.ts';
+import type { VolumeRebindInput } from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { rebindGround } from './rebind-ground.ts';
 import { fingerprint } from './unchanged.ts';

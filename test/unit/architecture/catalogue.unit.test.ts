@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { procedures } from '../../../client/runbook/procedures.ts';
 import { slugs, workflowTypeOf } from '../../../contracts/catalogue.ts';
 import { workflowIndex } from '../../../worker/workflow-index.ts';
-import { inputSchemas, scenarios } from '../../../workflows/scenarios.ts';
+import { inputSchemas, scenarios } from '../../../workflows/scenarios/index.ts';
 import { missingOfScenarios } from './layout.ts';
 import { parseSource, readRepositoryFile } from './source-file.ts';
 
@@ -13,14 +13,16 @@ it('every line of the catalogue is a scenario that can be started, in the same o
 });
 
 it('a line of the catalogue without a folder would be found', () => {
-  expect(missingOfScenarios([], '', ['volume-rebind'])).toContain('workflows/volume-rebind/workflow.ts is missing');
+  expect(missingOfScenarios([], '', ['volume-rebind'])).toContain(
+    'workflows/scenarios/volume-rebind/workflow.ts is missing',
+  );
 });
 
 describe.each(scenarios)('$slug', ({ slug, summary, workflowType, workflowId, schema }) => {
   it('has a workflow that workers know by the name under which clients start it', () => {
-    const path = `workflows/${slug}/workflow.ts`;
+    const path = `workflows/scenarios/${slug}/workflow.ts`;
     expect(workflowType).toBe(workflowTypeOf(slug));
-    expect(workflowIndex('/w')).toContain(`import { ${workflowType} } from "/w/${slug}/workflow.ts";\n`);
+    expect(workflowIndex('/w')).toContain(`import { ${workflowType} } from "/w/scenarios/${slug}/workflow.ts";\n`);
     expect(parseSource(path, readRepositoryFile(path)).exportedValues).toEqual([workflowType]);
   });
 

@@ -1,6 +1,6 @@
 import { Client, Connection } from '@temporalio/client';
 import { describe, expect, it } from 'vitest';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import { createAllActivities } from '../../../worker/wiring.ts';
 import { matrixCases, sampleOf } from '../../matrix/matrix-case.ts';

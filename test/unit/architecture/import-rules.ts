@@ -1,4 +1,5 @@
 import { builtinModules } from 'node:module';
+import { posix } from 'node:path';
 import { slugs } from '../../../contracts/catalogue.ts';
 import type { ImportedModule, SourceFile } from './source-file.ts';
 
@@ -7,7 +8,18 @@ export type Violation = string;
 
 type Rule = (files: readonly SourceFile[]) => Violation[];
 
-const product = ['activities', 'client', 'config', 'contracts', 'errors', 'temporal', 'worker', 'workflows'] as const;
+const product = [
+  'activities',
+  'client',
+  'config',
+  'contracts',
+  'errors',
+  'lib',
+  'server',
+  'temporal',
+  'worker',
+  'workflows',
+] as const;
 
 function area(path: string): string {
   return path.split('/')[0] ?? '';
@@ -26,10 +38,10 @@ const byHand = /^workflows\/.+\/by-hand(\/[^/]+)?\.ts$/;
 
 /** Modules of `workflows/` that no workflow may reach: what they bring along is not for workflow code. */
 function isForClients(path: string): boolean {
-  return /(^|\/)input-schema\.ts$|^workflows\/scenarios\.ts$/.test(path) || byHand.test(path);
+  return /(^|\/)input-schema\.ts$|^workflows\/scenarios\/index\.ts$/.test(path) || byHand.test(path);
 }
 
-const isWorkflow = (path: string) => /^workflows\/[^/]+\/workflow\.ts$/.test(path);
+const isWorkflow = (path: string) => /^workflows\/.+\/workflow\.ts$/.test(path);
 
 /** Every file in `area` against a test of each of its imports; `say` makes the sentence. */
 function eachImport(
@@ -48,6 +60,7 @@ function eachImport(
 /** Which areas an area may import, and whether at run time. What is missing here is forbidden. */
 const allowedAreas: Readonly<Record<(typeof product)[number], Readonly<Record<string, 'runtime' | 'types'>>>> = {
   errors: {},
+  lib: { errors: 'runtime' },
   contracts: { errors: 'types' },
   config: { contracts: 'runtime', errors: 'runtime' },
   workflows: { contracts: 'runtime', errors: 'runtime', activities: 'types' },
@@ -60,6 +73,15 @@ const allowedAreas: Readonly<Record<(typeof product)[number], Readonly<Record<st
     workflows: 'runtime',
     temporal: 'runtime',
     worker: 'runtime',
+    server: 'runtime',
+  },
+  server: {
+    contracts: 'runtime',
+    errors: 'runtime',
+    config: 'runtime',
+    workflows: 'runtime',
+    temporal: 'runtime',
+    client: 'runtime',
   },
   worker: {
     contracts: 'runtime',
@@ -79,7 +101,7 @@ const areas: Rule = (files) =>
       (imported, path) => {
         if (byHand.test(path) && imported.target === 'config/schema.ts') return false;
         const to = area(imported.target);
-        if (!isFile(imported) || to === from) return false;
+        if (!isFile(imported) || to === from || (to === 'lib' && from !== 'errors')) return false;
         const allowed = allowedAreas[from][to];
         return allowed === undefined || (allowed === 'types' && imported.runtime);
       },
@@ -90,12 +112,12 @@ const areas: Rule = (files) =>
   );
 
 /** Modules of `workflows/` that hold no workflow: what the outside may take at run time. */
-const contracts = /^workflows\/(scenarios|[^/]+\/(contract|input-schema))\.ts$/;
+const contracts = /^workflows\/(scenarios\/index|.+\/(contract|input-schema))\.ts$/;
 
 const contractsOnly: Rule = (files) =>
   eachImport(
     files,
-    (path) => area(path) === 'client',
+    (path) => area(path) === 'client' || area(path) === 'server',
     (imported) =>
       area(imported.target) === 'workflows' &&
       imported.runtime &&
@@ -141,7 +163,7 @@ const workflowBundle: Rule = (files) => {
 };
 
 /** Packages of no vendor: any module of an adapter may use them. */
-const plainPackages = /^@temporalio\/(activity|client|common|proto)$|^(yaml|zod|pino|croner|re2js|rfc6902)$/;
+const plainPackages = /^@temporalio\/(activity|client|common|proto)$|^(yaml|zod|pino|croner|p-limit|re2js|rfc6902)$/;
 
 const vendors: Rule = (files) =>
   eachImport(
@@ -149,8 +171,8 @@ const vendors: Rule = (files) =>
     (path) => area(path) === 'activities',
     (imported, path) => {
       if (isFile(imported) || isBuiltin(imported.target) || plainPackages.test(imported.target)) return false;
-      if (/^activities\/[^/]+\/client\.ts$/.test(path)) return false;
-      return imported.runtime || !/^activities\/[^/]+\/translate\.ts$/.test(path);
+      if (/^activities\/.+\/client\.ts$/.test(path)) return false;
+      return imported.runtime || !/^activities\/.+\/translate\.ts$/.test(path);
     },
     'a vendor is imported in activities/<system>/client.ts; translate.ts beside it may name its types',
   );
@@ -158,7 +180,7 @@ const vendors: Rule = (files) =>
 const vendorsElsewhere: Rule = (files) =>
   eachImport(
     files,
-    (path) => ['client', 'config', 'contracts', 'errors', 'temporal', 'worker', 'workflows'].includes(area(path)),
+    (path) => area(path) !== 'activities' && (product as readonly string[]).includes(area(path)),
     ({ target }) => /^@(aws-sdk|smithy|kubernetes)\//.test(target),
     'vendors are known to adapters only',
   );
@@ -187,21 +209,21 @@ const oneWorkflow: Rule = (files) =>
     .filter(({ path, exportedValues }) => isWorkflow(path) && exportedValues.length > 1)
     .map(({ path }) => `${path} must export its workflow alone: every function that it exports becomes one`);
 
-const scenarioOf = (path: string) => slugs.find((slug) => path.startsWith(`workflows/${slug}/`));
+const scenarioOf = (path: string) => slugs.find((slug) => path.startsWith(`workflows/scenarios/${slug}/`));
 
 /** Above the scenarios: it plans with them and starts none. */
-const plansOnly = /^workflows\/readiness\//;
+const plansOnly = /^workflows\/services\/readiness\//;
 
-/** `workflows/scenarios.ts` reads the catalogue; below the scenarios nobody knows them. */
+/** `workflows/scenarios/index.ts` reads the catalogue; below the scenarios nobody knows them. */
 const scenariosApart: Rule = (files) =>
   eachImport(
     files,
-    (path) => /^workflows\/[^/]+\//.test(path),
+    (path) => area(path) === 'workflows',
     ({ target }, path) => {
       const other = scenarioOf(target);
       if (other === undefined || other === scenarioOf(path)) return false;
       const knowsNone = scenarioOf(path) === undefined && !plansOnly.test(path);
-      return knowsNone || !/^[^/]+\/[^/]+\/(contract|part)\.ts$/.test(target);
+      return knowsNone || !/^workflows\/scenarios\/[^/]+\/(contract|part)\.ts$/.test(target);
     },
     'a scenario starts another by its contract.ts or takes its part.ts; what several do belongs to a domain, which knows no scenario',
   );
@@ -213,15 +235,18 @@ const oneContract: Rule = (files) =>
     (path) => area(path) === 'workflows',
     ({ target }) =>
       area(target) === 'activities' &&
-      target !== 'activities/kubernetes/objects.ts' &&
-      !/^activities\/[^/]+\/contract\.ts$/.test(target),
+      target !== 'activities/kubernetes/api/objects.ts' &&
+      !/^activities\/.+\/contract\.ts$/.test(target),
     'a workflow knows of a system what passes through the history: the types of its contract.ts',
   );
 
 /** Types count as well: a circle has no floor from which it could be read. */
 const noCircles: Rule = (files) => {
   const ours = files.filter(({ path }) => (product as readonly string[]).includes(area(path)));
-  const importsOf = new Map(ours.map(({ path, imports }) => [path, imports.map(({ target }) => target)]));
+  return findCircles(new Map(ours.map(({ path, imports }) => [path, imports.map(({ target }) => target)])));
+};
+
+function findCircles(importsOf: ReadonlyMap<string, Iterable<string>>): Violation[] {
   const done = new Set<string>();
   const circles: Violation[] = [];
   const visit = (path: string, way: readonly string[]) => {
@@ -233,10 +258,10 @@ const noCircles: Rule = (files) => {
   };
   for (const path of importsOf.keys()) visit(path, []);
   return circles;
-};
+}
 
 /** They load what each scenario has under a name that follows from the catalogue. */
-const byCatalogue: readonly string[] = ['workflows/scenarios.ts', 'client/runbook/procedures.ts'];
+const byCatalogue: readonly string[] = ['workflows/scenarios/index.ts', 'client/runbook/procedures.ts'];
 
 const computedImports: Rule = (files) =>
   eachImport(
@@ -245,6 +270,34 @@ const computedImports: Rule = (files) =>
     ({ target }) => target === '(computed)',
     `name the module, so that it can be judged; only ${byCatalogue.join(' and ')} find modules by the catalogue`,
   );
+
+/** The command line starts the server. Nothing else in `client/` uses the server, and the server does not use the command line. */
+const serverAboveLibrary: Rule = (files) =>
+  eachImport(
+    files,
+    (path) => area(path) === 'server' || (area(path) === 'client' && !path.startsWith('client/cli/')),
+    ({ target }, path) => (area(path) === 'server' ? target.startsWith('client/cli/') : area(target) === 'server'),
+    'move the shared code to client/recoveries/',
+  );
+
+/** The sibling folders in which two paths part. A folder's own files count as one sibling, `<folder>/.`. */
+function partingFolders(from: string, to: string): readonly [string, string] {
+  const [left, right] = [`${posix.dirname(from)}/.`.split('/'), `${posix.dirname(to)}/.`.split('/')];
+  const depth = left.findIndex((name, index) => name !== right[index]) + 1;
+  return [left.slice(0, depth).join('/'), right.slice(0, depth).join('/')];
+}
+
+/** Imports between the folders of `activities/` go one way, at every level. */
+const noFolderCircles: Rule = (files) => {
+  const importsOf = new Map<string, Set<string>>();
+  for (const { path, imports } of files.filter(({ path }) => area(path) === 'activities')) {
+    for (const { target } of imports.filter(({ target }) => area(target) === 'activities')) {
+      const [from, to] = partingFolders(path, target);
+      if (from !== to) importsOf.set(from, (importsOf.get(from) ?? new Set<string>()).add(to));
+    }
+  }
+  return findCircles(importsOf);
+};
 
 export const importRules = {
   areas,
@@ -260,5 +313,7 @@ export const importRules = {
   scenariosApart,
   oneContract,
   noCircles,
+  noFolderCircles,
+  serverAboveLibrary,
   computedImports,
 } as const satisfies Record<string, Rule>;

@@ -15,22 +15,22 @@ const breaches: Readonly<Record<keyof typeof importRules, readonly (readonly [pa
   areas: [
     ['client/a.ts', "import { x } from '../activities/ec2/client.ts';"],
     ['client/a.ts', "import type { X } from '../activities/ec2/contract.ts';"],
-    ['workflows/volume-rebind/workflow.ts', "import { x } from '../../activities/ec2/contract.ts';"],
-    ['workflows/volume-rebind/workflow.ts', "import { type X } from '../../activities/ec2/contract.ts';"],
-    ['activities/ec2/client.ts', "import type { X } from '../../worker/wiring.ts';"],
-    ['activities/ec2/a.ts', "import type { Input } from '../../workflows/volume-rebind/contract.ts';"],
+    ['workflows/scenarios/volume-rebind/workflow.ts', "import { x } from '../../../activities/ec2/contract.ts';"],
+    ['workflows/scenarios/volume-rebind/workflow.ts', "import { type X } from '../../../activities/ec2/contract.ts';"],
+    ['activities/aws/ec2/client.ts', "import type { X } from '../../../worker/wiring.ts';"],
+    ['activities/ec2/a.ts', "import type { Input } from '../../workflows/scenarios/volume-rebind/contract.ts';"],
     ['workflows/a/decide.ts', "import type { Inventory } from '../../config/schema.ts';"],
     ['workflows/a/by-hand.ts', "import { loadSettings } from '../../config/settings.ts';"],
     ['config/a.ts', "import { scenarios } from '../workflows/scenarios.ts';"],
-    ['temporal/a.ts', "import type { Input } from '../workflows/volume-rebind/contract.ts';"],
+    ['temporal/a.ts', "import type { Input } from '../workflows/scenarios/volume-rebind/contract.ts';"],
     ['contracts/a.ts', "import { code } from '../errors/codes.ts';"],
     ['worker/main.ts', "import { openSandbox } from '../sandbox/sandbox.ts';"],
     ['config/load.ts', "export { x } from '../test/x.ts';"],
     ['errors/codes.ts', "type X = import('../config/schema.ts').Inventory;"],
   ],
   contractsOnly: [
-    ['client/a.ts', "import { volumeRebind } from '../workflows/volume-rebind/workflow.ts';"],
-    ['client/a.ts', "import { decide } from '../workflows/volume-rebind/decide.ts';"],
+    ['client/a.ts', "import { volumeRebind } from '../workflows/scenarios/volume-rebind/workflow.ts';"],
+    ['client/a.ts', "import { decide } from '../workflows/scenarios/volume-rebind/decide.ts';"],
   ],
   workerCommand: [['client/a.ts', "import { wire } from '../worker/wiring.ts';"]],
   workflowBundle: [
@@ -40,38 +40,43 @@ const breaches: Readonly<Record<keyof typeof importRules, readonly (readonly [pa
     ['workflows/a/workflow.ts', "export const load = () => import('./later.ts');"],
     ['workflows/a/workflow.ts', "import { inputSchema } from './input-schema.ts';"],
     ['workflows/a/workflow.ts', "import { procedure } from './by-hand.ts';"],
-    ['workflows/a/workflow.ts', "import { scenarios } from '../scenarios.ts';"],
+    ['workflows/a/workflow.ts', "import { scenarios } from '../scenarios/index.ts';"],
   ],
   vendors: [
-    ['activities/ec2/activities.ts', "import { EC2Client } from '@aws-sdk/client-ec2';"],
-    ['activities/ec2/activities.ts', "import type { Volume } from '@aws-sdk/client-ec2';"],
-    ['activities/ec2/translate.ts', "import { EC2ServiceException } from '@aws-sdk/client-ec2';"],
-    ['activities/kubernetes/deep/client.ts', "import { KubeConfig } from '@kubernetes/client-node';"],
+    ['activities/aws/ec2/activities.ts', "import { EC2Client } from '@aws-sdk/client-ec2';"],
+    ['activities/aws/ec2/activities.ts', "import type { Volume } from '@aws-sdk/client-ec2';"],
+    ['activities/aws/ec2/translate.ts', "import { EC2ServiceException } from '@aws-sdk/client-ec2';"],
+    ['activities/kubernetes/client/deep.ts', "import { KubeConfig } from '@kubernetes/client-node';"],
   ],
   vendorsElsewhere: [
     ['worker/wiring.ts', "import { EC2Client } from '@aws-sdk/client-ec2';"],
     ['client/doctor.ts', "import type { KubeConfig } from '@kubernetes/client-node';"],
   ],
   schemasAtTheEdge: [
-    ['workflows/volume-rebind/contract.ts', "import { z } from 'zod';"],
-    ['workflows/volume-rebind/decide.ts', "import { createHash } from 'node:crypto';"],
+    ['workflows/scenarios/volume-rebind/contract.ts', "import { z } from 'zod';"],
+    ['workflows/scenarios/volume-rebind/decide.ts', "import { createHash } from 'node:crypto';"],
   ],
   environment: [
     ['worker/main.ts', 'export const level = process.env.LOG_LEVEL;'],
     ['worker/main.ts', "export const level = process['env'].LOG_LEVEL;"],
-    ['activities/ec2/client.ts', "import { env } from 'node:process';"],
+    ['activities/aws/ec2/client.ts', "import { env } from 'node:process';"],
     ['sandbox/main.ts', 'export const all = { ...process.env };'],
   ],
-  namedExports: [['workflows/volume-rebind/steps.ts', "export * from './steps-ebs.ts';"]],
+  namedExports: [['workflows/scenarios/volume-rebind/steps.ts', "export * from './steps-ebs.ts';"]],
   oneWorkflow: [['workflows/a/workflow.ts', 'export const limit = 3; export async function a() {}']],
   scenariosApart: [
-    ['workflows/etcd-backup/decide.ts', "import { members } from '../etcd-restore/assess.ts';"],
-    ['workflows/etcd-backup/decide.ts', "import type { Work } from '../etcd-restore/work.ts';"],
-    ['workflows/etcd/members.ts', "import type { Input } from '../etcd-restore/contract.ts';"],
-    ['workflows/readiness/see-etcd.ts', "import { assess } from '../etcd-restore/assess.ts';"],
+    ['workflows/scenarios/etcd-backup/decide.ts', "import { members } from '../etcd-restore/assess.ts';"],
+    ['workflows/scenarios/etcd-backup/decide.ts', "import type { Work } from '../etcd-restore/work.ts';"],
+    ['workflows/shared/etcd/members.ts', "import type { Input } from '../../scenarios/etcd-restore/contract.ts';"],
+    ['workflows/services/readiness/assess.ts', "import { assess } from '../../scenarios/etcd-restore/assess.ts';"],
   ],
   oneContract: [['workflows/etcd/a.ts', "import type { Machine } from '../../activities/autoscaling/port.ts';"]],
-  noCircles: [['workflows/etcd/members.ts', "import type { Member } from './members.ts';"]],
+  noCircles: [['workflows/shared/etcd/members.ts', "import type { Member } from './members.ts';"]],
+  noFolderCircles: [],
+  serverAboveLibrary: [
+    ['server/api/a.ts', "import { main } from '../../client/cli/main.ts';"],
+    ['client/recoveries/a.ts', "import { app } from '../../server/app.ts';"],
+  ],
   computedImports: [['client/a.ts', 'export const load = (name: string) => import(name);']],
 };
 
@@ -104,10 +109,20 @@ describe('each rule', () => {
     ]);
   });
 
+  it('finds folders of activities that import each other through different modules', () => {
+    const files = [
+      parseSource('activities/aws/s3/a.ts', "import '../../velero/api/b.ts';"),
+      parseSource('activities/velero/backup/c.ts', "import '../../aws/ec2/d.ts';"),
+    ];
+    expect(importRules.noFolderCircles(files)).toEqual([
+      expect.stringContaining('activities/aws -> activities/velero -> activities/aws'),
+    ]);
+  });
+
   it('lets a scenario start another one, and take its part', () => {
     const text =
       "import { a } from '../namespace-restore/contract.ts'; import { b } from '../namespace-restore/part.ts';";
-    expect(importRules.scenariosApart([parseSource('workflows/etcd-restore/steps.ts', text)])).toEqual([]);
+    expect(importRules.scenariosApart([parseSource('workflows/scenarios/etcd-restore/steps.ts', text)])).toEqual([]);
   });
 
   it('lets types through where only types may go', () => {

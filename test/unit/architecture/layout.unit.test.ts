@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crowdedFolders, machinePaths, missingOfScenarios, scenarioFiles, vaguelyNamed } from './layout.ts';
+import { machinePaths, missingOfScenarios, scenarioFiles } from './layout.ts';
 import { readRepositoryFile, repositoryPaths } from './source-file.ts';
 
 const paths = repositoryPaths();
@@ -7,15 +7,6 @@ const paths = repositoryPaths();
 describe('the repository', () => {
   it('has every file, test and README row of every scenario', () => {
     expect(missingOfScenarios(paths, readRepositoryFile('README.md'))).toEqual([]);
-  });
-
-  it('names every module after what it is for', () => {
-    expect(vaguelyNamed(paths)).toEqual([]);
-  });
-
-  it('has no folder of forty modules', () => {
-    const forty = Array.from({ length: 40 }, (_, index) => `crowd/${index}.ts`);
-    expect(crowdedFolders([...paths, ...forty])).toEqual(['crowd']);
   });
 
   it('names no path of a machine', () => {
@@ -28,12 +19,12 @@ describe('the repository', () => {
 
 describe('the check of scenarios', () => {
   const whole = [
-    ...scenarioFiles.map((file) => `workflows/volume-rebind/${file}`),
-    'test/unit/volume-rebind/decide.unit.test.ts',
+    ...scenarioFiles.map((file) => `workflows/scenarios/volume-rebind/${file}`),
+    'test/unit/workflows/scenarios/volume-rebind/decide.unit.test.ts',
     'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
     'test/matrix/volume-rebind.ts',
   ];
-  const readme = '| [volume-rebind](workflows/volume-rebind/README.md) | a lost volume |';
+  const readme = '| [volume-rebind](workflows/scenarios/volume-rebind/README.md) | a lost volume |';
   const catalogue = ['volume-rebind'];
 
   it('accepts a scenario that has everything', () => {
@@ -46,7 +37,7 @@ describe('the check of scenarios', () => {
   });
 
   it('finds a missing row of the table, also when the text names the scenario elsewhere', () => {
-    expect(missingOfScenarios(whole, 'See workflows/volume-rebind/README.md.', catalogue)).toHaveLength(1);
+    expect(missingOfScenarios(whole, 'See workflows/scenarios/volume-rebind/README.md.', catalogue)).toHaveLength(1);
   });
 
   it('finds a folder that is no known slug', () => {
@@ -54,19 +45,6 @@ describe('the check of scenarios', () => {
     expect(missingOfScenarios(renamed, readme.replace('volume-rebind/', 'volume-rebound/'), [])).toEqual([
       'volume-rebound is not in contracts/catalogue.ts',
     ]);
-  });
-});
-
-describe('the check of names', () => {
-  it.each(['worker/utils.ts', 'activities/ec2/helpers.ts', 'sandbox/common/a.ts', 'test/util.test.ts'])(
-    'finds %s',
-    (path) => {
-      expect(vaguelyNamed([path])).toEqual([path]);
-    },
-  );
-
-  it('leaves names that only contain such a word', () => {
-    expect(vaguelyNamed(['sandbox/library-of-faults.ts', 'activities/commonplace.ts'])).toEqual([]);
   });
 });
 

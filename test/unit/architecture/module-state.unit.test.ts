@@ -50,9 +50,9 @@ function stateOf(path: string, text: string): string[] {
 }
 
 it('no module that a workflow can import has state', () => {
-  const importable = /^(workflows|contracts|errors)\/.*\.ts$|^activities\/.*contract\.ts$/;
+  const importable = /^(workflows|contracts|errors|lib)\/.*\.ts$|^activities\/.*contract\.ts$/;
   const paths = repositoryPaths().filter((path) => importable.test(path));
-  expect(paths).toContain('workflows/recovery/current-step.ts');
+  expect(paths).toContain('workflows/engine/journal.ts');
   expect(paths.flatMap((path) => stateOf(path, readRepositoryFile(path)))).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { inventorySchema } from '../../../config/schema.ts';
-import { scenarios } from '../../../workflows/scenarios.ts';
+import { scenarios } from '../../../workflows/scenarios/index.ts';
 import { repositorySources } from './source-file.ts';
 
 /** Modules that say what a field may hold, and do nothing with it. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { createHostActivities } from '../../../activities/hosts/activities.ts';
-import type { S3Regions } from '../../../activities/s3/port.ts';
+import type { S3Regions } from '../../../activities/aws/s3/port.ts';
+import { createHostActivities } from '../../../activities/etcd/agent/activities.ts';
 import { loadAgentSettings } from '../../../config/agent.ts';
 import { etcdStorms, struckOnHosts } from '../../matrix/storms/etcd-storms.ts';
 import { chosenStorms, storms } from '../../matrix/storms/storms.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { operations } from '../../../client/server/routes/operations.ts';
+import { operations } from '../../../server/api/routes/operations.ts';
 import { activityInputs } from '../../../worker/activity-inputs.ts';
 
 /** Tables that are merged by name. A duplicate would stop a worker at startup, or drop a route from the OpenAPI document. */

@@ -45,7 +45,7 @@ function leads(from: string, to: string): boolean {
 const ways = waysOf(readRepositoryFile('docs/architecture.md'));
 
 it('the way from the symptom to AWS is described for the three scenarios that call it most', () => {
-  const scenarios = ways.map(({ files }) => files[0]?.split('/')[1]);
+  const scenarios = ways.map(({ files }) => files[0]?.split('/')[2]);
   expect(scenarios.sort()).toEqual(['etcd-restore', 'node-replacement', 'volume-rebind']);
 });
 
@@ -65,5 +65,5 @@ describe.each(ways)('$symptom', ({ files, call }) => {
 });
 
 it('a way that breaks off would be found', () => {
-  expect(leads('workflows/volumes/make-volume.ts', 'activities/autoscaling/client.ts')).toBe(false);
+  expect(leads('workflows/shared/volumes/make-volume.ts', 'activities/aws/autoscaling/client.ts')).toBe(false);
 });

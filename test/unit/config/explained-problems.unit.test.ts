@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { checkInput } from '../../../config/check-input.ts';
 import { closestName } from '../../../config/closest-name.ts';
-import { parseStrictJson } from '../../../config/strict-json.ts';
+import { parseStrictJson } from '../../../config/files/strict-json.ts';
 
 describe('a name that nobody knows', () => {
   const known = ['namespace', 'pvc', 'cluster', 'zone'];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fittingSentences } from '../../../config/fitting-sentences.ts';
+import { fittingSentences } from '../../../config/config-error.ts';
 
 const sentence = 'x'.repeat(1_199);
 

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { bucketOwners } from '../../../config/bucket-owners.ts';
-import { readEnvironment } from '../../../config/environment.ts';
-import { readServerEnvironment } from '../../../config/server-environment.ts';
+import { bucketOwners } from '../../../config/aws-access.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
+import { readServerEnvironment } from '../../../config/environment/server-environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
 
 let folder: string;

@@ -7,8 +7,8 @@ import {
   VolumeState,
 } from '@aws-sdk/client-ec2';
 import { describe, expect, it } from 'vitest';
-import { activeRefreshOf, checksOf, machineOf } from '../../../activities/autoscaling/translate.ts';
-import { settle } from '../../../activities/ec2/settlement.ts';
+import { activeRefreshOf, checksOf, machineOf } from '../../../activities/aws/autoscaling/translate.ts';
+import { settle } from '../../../activities/aws/ec2/creation-request.ts';
 import {
   attachmentStates,
   instanceStates,

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { backupScope, lackingNamespaces, lackingParts, takesNamespace } from '../../../contracts/backup-scope.ts';
-import { fitsPattern } from '../../../contracts/name-pattern.ts';
+import {
+  backupScope,
+  fitsPattern,
+  lackingNamespaces,
+  lackingParts,
+  takesNamespace,
+} from '../../../contracts/backup-scope.ts';
 
 describe('a pattern of names', () => {
   it.each([

@@ -13,7 +13,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** The two workers, and the systems whose calls each of them makes. */
 const systemsOf = {
-  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'aws'],
+  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'core'],
   'host-agent': ['s3'],
 } as const;
 type Role = keyof typeof systemsOf;
@@ -70,7 +70,7 @@ function list(value: string | readonly string[]): readonly string[] {
 function actionsOf(systems: readonly string[]): ReadonlySet<string> {
   const calls = new Set<string>();
   for (const system of systems) {
-    const source = readFileSync(new URL(`activities/${system}/client.ts`, root), 'utf8');
+    const source = readFileSync(new URL(`activities/aws/${system}/client.ts`, root), 'utf8');
     for (const [, names = '', client = ''] of source.matchAll(
       /import \{([^}]+)\} from '@aws-sdk\/client-([a-z0-9-]+)'/g,
     )) {
@@ -96,8 +96,8 @@ describe('the IAM policies together', () => {
   });
 
   it('know the clients of all adapters', () => {
-    const systems = readdirSync(new URL('activities/', root)).filter((system) => {
-      const file = new URL(`activities/${system}/client.ts`, root);
+    const systems = readdirSync(new URL('activities/aws/', root)).filter((system) => {
+      const file = new URL(`activities/aws/${system}/client.ts`, root);
       return existsSync(file) && readFileSync(file, 'utf8').includes("from '@aws-sdk/");
     });
     expect(systems.toSorted()).toEqual(allSystems.toSorted());

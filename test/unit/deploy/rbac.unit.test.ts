@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { missingRights, type Right } from '../../../activities/kubernetes/rights.ts';
+import { missingRights, type Right } from '../../../activities/kubernetes/api/rights.ts';
 import { slugs } from '../../../contracts/catalogue.ts';
 import { groupsOf, rightsGroups } from '../../../sandbox/cluster/worker-rights.ts';
-import { neededRights } from '../../../worker/doctor/permissions.ts';
+import { neededRights } from '../../../worker/doctor/look-at-cluster.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
 
 interface Rule {
@@ -62,7 +62,7 @@ describe('the manifests of rights', () => {
 
   it('have the rights of every scenario that asks the API', () => {
     const without = slugs.filter((slug) => groupsOf(slug).length === 0);
-    expect(without.filter((slug) => readRepositoryFile('README.md').includes(`workflows/${slug}/`))).toEqual([
+    expect(without.filter((slug) => readRepositoryFile('README.md').includes(`workflows/scenarios/${slug}/`))).toEqual([
       'etcd-backup',
     ]);
   });

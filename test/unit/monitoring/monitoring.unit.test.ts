@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { usableRules } from '../../../client/alerts/rules.ts';
-import { Metrics } from '../../../client/server/metrics.ts';
-import { Standing } from '../../../client/server/standing.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { dashboard, queries } from '../../../deploy/monitoring/dashboard.ts';
 import { prometheusRule } from '../../../deploy/monitoring/prometheus-rule.ts';
+import { usableRules } from '../../../server/alerts/rules.ts';
+import { Metrics } from '../../../server/api/metrics.ts';
+import { Standing } from '../../../server/api/status-metrics.ts';
 
 interface Rule {
   readonly alert: string;

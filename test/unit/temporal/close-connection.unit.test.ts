@@ -1,6 +1,6 @@
 /** Closing a connection while Temporal's frontend is up and its other services are not. An uncaught error fails this file. */
 import { afterEach, expect, it, vi } from 'vitest';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
 import { connectClient } from '../../../temporal/client.ts';

@@ -1,6 +1,6 @@
 import { ServiceError } from '@temporalio/client';
 import { expect, it } from 'vitest';
-import { denialOf } from '../../../temporal/denial.ts';
+import { denialOf } from '../../../temporal/connection-options.ts';
 
 const status = (code: number) => Object.assign(new Error('x'), { code, details: 'its words', metadata: {} });
 const atConnect = (code: number) => new ServiceError('Failed to connect to Temporal server', { cause: status(code) });

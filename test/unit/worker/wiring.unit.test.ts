@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { Client, Connection } from '@temporalio/client';
 import { describe, expect, it } from 'vitest';
-import { noInput } from '../../../activities/checked-inputs.ts';
-import { readEnvironment } from '../../../config/environment.ts';
+import { noInput } from '../../../activities/runtime/checked-inputs.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
-import { mergeActivities } from '../../../worker/merge-activities.ts';
+import { mergeActivities } from '../../../worker/activity-inputs.ts';
 import { createAllActivities } from '../../../worker/wiring.ts';
 
 const example = readFileSync(new URL('../../../config/rekindle.example.yaml', import.meta.url), 'utf8');

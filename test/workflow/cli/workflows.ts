@@ -3,14 +3,14 @@ import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import type { Carry } from '../../../workflows/recovery/carry.ts';
+import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
 import { climbLadder } from '../engine/ladder.ts';
 
-export { clusterLease } from '../../../workflows/lease/workflow.ts';
+export { clusterLease } from '../../../workflows/services/lease/workflow.ts';
 export { recoveryNotifications } from '../engine/ladder.ts';
 
 /** The real engine under the name that the command line starts; the domain is a ladder, whose activities the test holds. */
-export function volumeRebind(input: RecoveryInput, carry?: Carry): Promise<RecoveryResult> {
+export function volumeRebind(input: RecoveryInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {
   return climbLadder({ rungs: ['one', 'optional', 'two'], ...input }, carry);
 }
 

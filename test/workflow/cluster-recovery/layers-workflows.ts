@@ -2,15 +2,15 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { reportOf } from '../../../workflows/cluster-recovery/report.ts';
-import { steps } from '../../../workflows/cluster-recovery/steps.ts';
-import { checks } from '../../../workflows/cluster-recovery/verify.ts';
-import type { ClusterMemory, ClusterWork } from '../../../workflows/cluster-recovery/work.ts';
-import type { Carry } from '../../../workflows/recovery/carry.ts';
-import { changing, reading } from '../../../workflows/recovery/retries.ts';
-import { runRecovery } from '../../../workflows/recovery/run-recovery.ts';
-import type { Scenario } from '../../../workflows/recovery/scenario.ts';
-import type { VolumeRebindInput } from '../../../workflows/volume-rebind/contract.ts';
+import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
+import { changing, reading } from '../../../workflows/engine/retries.ts';
+import { runRecovery } from '../../../workflows/engine/run-recovery.ts';
+import type { Scenario } from '../../../workflows/engine/scenario.ts';
+import type { ClusterMemory, ClusterWork } from '../../../workflows/scenarios/cluster-recovery/model.ts';
+import { reportOf } from '../../../workflows/scenarios/cluster-recovery/report.ts';
+import { steps } from '../../../workflows/scenarios/cluster-recovery/steps.ts';
+import { checks } from '../../../workflows/scenarios/cluster-recovery/verify.ts';
+import type { VolumeRebindInput } from '../../../workflows/scenarios/volume-rebind/contract.ts';
 
 export interface ClaimActivities {
   /** Changes whenever the claim would be recovered in another way. */
@@ -70,7 +70,7 @@ const claims: Scenario<VolumeRebindInput, number, { claim: string; version: numb
   ],
 };
 
-export async function volumeRebind(input: VolumeRebindInput, carry?: Carry): Promise<RecoveryResult> {
+export async function volumeRebind(input: VolumeRebindInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {
   return runRecovery(claims, input, carry);
 }
 
@@ -100,6 +100,6 @@ const whole: Scenario<WholeInput, null, ClusterWork, ClusterMemory> = {
   report: reportOf,
 };
 
-export async function clusterRecovery(input: WholeInput, carry?: Carry): Promise<RecoveryResult> {
+export async function clusterRecovery(input: WholeInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {
   return runRecovery(whole, input, carry);
 }

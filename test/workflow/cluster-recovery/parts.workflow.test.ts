@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { reportDetail } from '../../../activities/report.ts';
-import { withWaits } from '../../../client/waited-for.ts';
+import { reportDetail } from '../../../activities/runtime/activity-runtime.ts';
+import { withWaits } from '../../../client/recoveries/waited-for.ts';
 import { localHeartbeat, minHeartbeatIntervalMs, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import {
   approveUpdate,
@@ -14,7 +14,7 @@ import {
 } from '../../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import type { PlannedPart } from '../../../workflows/cluster-recovery/work.ts';
+import type { PlannedPart } from '../../../workflows/scenarios/cluster-recovery/model.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { barrier, LadderWorld } from '../engine/ladder-run.ts';

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { createConfigurationActivities } from '../../../activities/configuration/activities.ts';
-import { ageFiles } from '../../../activities/configuration/client.ts';
-import type { ConfigurationActivities } from '../../../activities/configuration/contract.ts';
+import { createConfigurationActivities } from '../../../activities/storage/config-archives/activities.ts';
+import { ageFiles } from '../../../activities/storage/config-archives/client.ts';
+import type { ConfigurationActivities } from '../../../activities/storage/config-archives/contract.ts';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
@@ -43,7 +43,9 @@ export class ConfigWorld {
   }
 
   static async open(address: string, keys: KeyRing): Promise<ConfigWorld> {
-    const bundle = await bundledWorkflows(new URL('../../../workflows/config-backup/workflow.ts', import.meta.url));
+    const bundle = await bundledWorkflows(
+      new URL('../../../workflows/scenarios/config-backup/workflow.ts', import.meta.url),
+    );
     const identity = await generateIdentity();
     const recipient = await identityToRecipient(identity);
     const connection = await Connection.connect({ address });

@@ -1,13 +1,13 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, expect, inject, it } from 'vitest';
-import { archiveText, configObject } from '../../../activities/configuration/clean-yaml.ts';
-import { ageFiles } from '../../../activities/configuration/client.ts';
-import type { ConfigurationActivities } from '../../../activities/configuration/contract.ts';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
+import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
+import { archiveText, configObject } from '../../../activities/storage/config-archives/clean-yaml.ts';
+import { ageFiles } from '../../../activities/storage/config-archives/client.ts';
+import type { ConfigurationActivities } from '../../../activities/storage/config-archives/contract.ts';
 import { KeyRing } from '../../../config/keys/key-ring.ts';
 import { approveUpdate, decideUpdate } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
-import { type ConfigBackupInput, workflowType } from '../../../workflows/config-backup/contract.ts';
+import { type ConfigBackupInput, workflowType } from '../../../workflows/scenarios/config-backup/contract.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { progressUntil } from '../../worlds/recovery-in-namespace.ts';

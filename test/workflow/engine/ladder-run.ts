@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { ApplicationFailure, Client, Connection, type WorkflowHandle } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
-import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
+import type { CheckpointActivities } from '../../../activities/storage/checkpoints/contract.ts';
 import { localHeartbeat, minHeartbeatIntervalMs, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import type { NotificationSettings } from '../../../contracts/notifications/contract.ts';
-import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';

@@ -1,15 +1,14 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
-import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import type { Carry } from '../../../workflows/recovery/carry.ts';
-import { runChildRecovery } from '../../../workflows/recovery/child-recovery.ts';
-import { changing, reading } from '../../../workflows/recovery/retries.ts';
-import { runRecovery } from '../../../workflows/recovery/run-recovery.ts';
-import type { Scenario, Step } from '../../../workflows/recovery/scenario.ts';
+import type { Evidence, RecoveryResult } from '../../../contracts/recovery/result.ts';
+import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
+import { runChildRecovery } from '../../../workflows/engine/child-recovery.ts';
+import { changing, reading } from '../../../workflows/engine/retries.ts';
+import { runRecovery } from '../../../workflows/engine/run-recovery.ts';
+import type { Scenario, Step } from '../../../workflows/engine/scenario.ts';
 
 /** What the lifecycle starts beside the recovery itself. */
-export { recoveryNotifications } from '../../../workflows/notifications/workflow.ts';
+export { recoveryNotifications } from '../../../workflows/services/notifications/workflow.ts';
 
 /** A scenario with nothing but the lifecycle: it climbs rungs; the test holds the activities. */
 export interface LadderInput extends RecoveryInput {
@@ -114,6 +113,6 @@ const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[]
   verify: ({ input }) => [{ claim: 'ready', target: 'ladder', run: () => check({ cluster: input.cluster }) }],
 };
 
-export async function climbLadder(input: LadderInput, carry?: Carry): Promise<RecoveryResult> {
+export async function climbLadder(input: LadderInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {
   return runRecovery(ladder, input, carry);
 }

@@ -1,9 +1,8 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { describe, expect, inject, it } from 'vitest';
-import { createCheckpointActivities } from '../../../activities/checkpoints/activities.ts';
-import type { CheckpointActivities } from '../../../activities/checkpoints/contract.ts';
-import { checkpointLifeMs } from '../../../activities/checkpoints/folder.ts';
-import { sha256Of } from '../../../activities/s3/definitions-document.ts';
+import { checkpointLifeMs, createCheckpointActivities } from '../../../activities/storage/checkpoints/activities.ts';
+import type { CheckpointActivities } from '../../../activities/storage/checkpoints/contract.ts';
+import { sha256Of } from '../../../activities/storage/reports/definitions-document.ts';
 import { KeyRing } from '../../../config/keys/key-ring.ts';
 import { approveUpdate, decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';

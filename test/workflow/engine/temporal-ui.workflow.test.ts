@@ -1,7 +1,7 @@
 /** What Temporal itself shows of a recovery: its page, and its line in the list. */
 import { workflowMetadataQuery } from '@temporalio/workflow';
 import { expect, inject, it } from 'vitest';
-import { listedRecovery } from '../../../client/listed-recovery.ts';
+import { listedRecovery } from '../../../client/recoveries/listed-recovery.ts';
 import { longestKeyword, recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
 import { barrier, fail, type LadderHandle, LadderWorld, withLadder } from './ladder-run.ts';
 

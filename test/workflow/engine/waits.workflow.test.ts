@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection, type WorkflowHandle } from '@temporalio/client';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { reportDetail } from '../../../activities/report.ts';
-import { heartbeat } from '../../../client/cli/render/changes.ts';
-import { renderProgress } from '../../../client/cli/render/progress.ts';
-import { plain } from '../../../client/cli/render/style.ts';
-import { withWaits } from '../../../client/waited-for.ts';
+import { reportDetail } from '../../../activities/runtime/activity-runtime.ts';
+import { plain } from '../../../client/cli/render/format.ts';
+import { heartbeat, renderProgress } from '../../../client/cli/render/progress.ts';
+import { withWaits } from '../../../client/recoveries/waited-for.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { onCluster } from '../etcd-restore/on-cluster.ts';
 import { barrier, fail, LadderWorld, withLadder } from './ladder-run.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
-import { etcdCompacting, etcdOf, names } from '../../unit/etcd/members-world.ts';
+import { etcdCompacting, etcdOf, names } from '../../unit/workflows/scenarios/etcd-restore/members-world.ts';
 import { progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { fail } from '../engine/ladder-run.ts';
 import { onCluster } from './on-cluster.ts';

@@ -3,10 +3,10 @@
 import { Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { inject } from 'vitest';
-import type { EtcdActivities } from '../../../activities/etcd/contract.ts';
-import type { HostActivities } from '../../../activities/hosts/contract.ts';
-import { workflowType } from '../../../workflows/etcd-restore/contract.ts';
-import { controlPlane, etcdOf, hostOf, type names } from '../../unit/etcd/members-world.ts';
+import type { HostActivities } from '../../../activities/etcd/agent/host/contract.ts';
+import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
+import { workflowType } from '../../../workflows/scenarios/etcd-restore/contract.ts';
+import { controlPlane, etcdOf, hostOf, type names } from '../../unit/workflows/scenarios/etcd-restore/members-world.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';

@@ -2,13 +2,18 @@ import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
-import type { ApiFinding, EtcdActivities } from '../../../activities/etcd/contract.ts';
-import type { HostActivities, Rewind } from '../../../activities/hosts/contract.ts';
-import type { Evidence } from '../../../contracts/recovery/evidence.ts';
+import type { HostActivities, Rewind } from '../../../activities/etcd/agent/host/contract.ts';
+import type { ApiFinding, EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
-import type { BackupMemory, BackupWork } from '../../../workflows/etcd-backup/work.ts';
-import type { ReplaceWork, RestoreMemory, SnapshotWork, VeleroWork } from '../../../workflows/etcd-restore/work.ts';
-import { clientUrl, etcdOf, hostOf, names, record } from '../../unit/etcd/members-world.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import type { BackupMemory, BackupWork } from '../../../workflows/scenarios/etcd-backup/model.ts';
+import type {
+  ReplaceWork,
+  RestoreMemory,
+  SnapshotWork,
+  VeleroWork,
+} from '../../../workflows/scenarios/etcd-restore/model.ts';
+import { clientUrl, etcdOf, hostOf, names, record } from '../../unit/workflows/scenarios/etcd-restore/members-world.ts';
 import { fail } from '../engine/ladder-run.ts';
 import type { verifyBackup, verifyRestore } from './verify-alone.ts';
 

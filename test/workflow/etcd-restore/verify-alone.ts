@@ -1,13 +1,13 @@
 /** The verification of etcd's scenarios by itself, on work and memory as a test wants them. */
 
-import type { Evidence } from '../../../contracts/recovery/evidence.ts';
 import type { Plan, Precondition } from '../../../contracts/recovery/plan.ts';
-import * as backup from '../../../workflows/etcd-backup/verify.ts';
-import type { BackupMemory, BackupWork } from '../../../workflows/etcd-backup/work.ts';
-import { checks } from '../../../workflows/etcd-restore/verify.ts';
-import type { RestoreMemory, RestoreWork } from '../../../workflows/etcd-restore/work.ts';
-import { onlyLooking } from '../../../workflows/recovery/scenario.ts';
-import { verifyAll } from '../../../workflows/recovery/verify.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { onlyLooking } from '../../../workflows/engine/scenario.ts';
+import { verifyAll } from '../../../workflows/engine/verify.ts';
+import type { BackupMemory, BackupWork } from '../../../workflows/scenarios/etcd-backup/model.ts';
+import * as backup from '../../../workflows/scenarios/etcd-backup/verify.ts';
+import type { RestoreMemory, RestoreWork } from '../../../workflows/scenarios/etcd-restore/model.ts';
+import { checks } from '../../../workflows/scenarios/etcd-restore/verify.ts';
 
 export async function verifyRestore(
   work: RestoreWork,

@@ -1,10 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { expect, it } from 'vitest';
-import type { CheckApiInput } from '../../../activities/etcd/contract.ts';
-import type { HostActivities } from '../../../activities/hosts/contract.ts';
+import type { HostActivities } from '../../../activities/etcd/agent/host/contract.ts';
+import type { CheckApiInput } from '../../../activities/etcd/cluster/contract.ts';
 import { approveUpdate, cancelUpdate, decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
-import { controlPlane, etcdOf, hostOf, names, record } from '../../unit/etcd/members-world.ts';
+import {
+  controlPlane,
+  etcdOf,
+  hostOf,
+  names,
+  record,
+} from '../../unit/workflows/scenarios/etcd-restore/members-world.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { fail } from '../engine/ladder-run.ts';
 import { onCluster } from './on-cluster.ts';

@@ -2,9 +2,9 @@
 import { condition, defineSignal, defineUpdate, proxyActivities, setHandler, workflowInfo } from '@temporalio/workflow';
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { AcquireAnswer } from '../../../contracts/lease/contract.ts';
-import { changing } from '../../../workflows/recovery/retries.ts';
+import { changing } from '../../../workflows/engine/retries.ts';
 
-export { clusterLease } from '../../../workflows/lease/workflow.ts';
+export { clusterLease } from '../../../workflows/services/lease/workflow.ts';
 
 const { acquireScopes, releaseScopes } = proxyActivities<CoordinationActivities>(changing);
 

@@ -4,6 +4,7 @@ import { ApplicationFailure, Client, Connection, type WorkflowHandle } from '@te
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
 import type { LocatedCheck, LocatedChecks } from '../../../activities/databases/contract.ts';
+import type { PauseInput } from '../../../activities/kubernetes/workloads/contract.ts';
 import type {
   AppliedChunk,
   ApplyInput,
@@ -11,12 +12,11 @@ import type {
   Readiness,
   RestoreSurvey,
   TakeBackInput,
-} from '../../../activities/restores/contract.ts';
-import type { VeleroHealth } from '../../../activities/velero/contract.ts';
-import type { PauseInput } from '../../../activities/workloads/contract.ts';
+} from '../../../activities/restore/core/contract.ts';
+import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { health } from '../../unit/cluster-backup/facts.ts';
+import { health } from '../../unit/workflows/scenarios/cluster-backup/facts.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
 import { progressUntil } from '../../worlds/recovery-in-namespace.ts';

@@ -1,13 +1,13 @@
 /** A cancel in each activity of each step: settings of groups, taints and cordons end as declared. */
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import {
   cordonedByAnnotation,
   fencedByAnnotation,
   type Node,
   outOfService,
-} from '../../../activities/nodes/node-objects.ts';
+} from '../../../activities/kubernetes/nodes/node-objects.ts';
 import { FakeFleet, suspendedBefore } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';
 

@@ -1,8 +1,8 @@
 /** A control-plane host loses power while it runs a database pod, in a cluster without Auto Scaling groups. */
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import { type Node, outOfService } from '../../../activities/nodes/node-objects.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { type Node, outOfService } from '../../../activities/kubernetes/nodes/node-objects.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';

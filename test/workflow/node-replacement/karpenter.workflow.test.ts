@@ -1,11 +1,11 @@
 /** Clusters with Karpenter, Fargate or managed node groups, on the real activities over a fleet in memory. */
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { pauseBudget } from '../../../activities/karpenter/disruption.ts';
-import { karpenterKinds } from '../../../activities/karpenter/objects.ts';
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { pauseBudget } from '../../../activities/kubernetes/karpenter/activities.ts';
+import { karpenterKinds } from '../../../activities/kubernetes/nodes/node-objects.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
+import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 import { addKarpenter, poolBudgets, readBudgets } from '../../worlds/nodes/fake-karpenter.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';

@@ -4,16 +4,16 @@ import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { Client, Connection, type WorkflowHandleWithFirstExecutionRunId } from '@temporalio/client';
 import { type ActivityInterceptorsFactory, NativeConnection, Worker } from '@temporalio/worker';
-import { createAutoscalingActivities } from '../../../activities/autoscaling/activities.ts';
-import { createKarpenterActivities } from '../../../activities/karpenter/activities.ts';
-import { createNodeActivities } from '../../../activities/nodes/activities.ts';
-import { createQuotaActivities } from '../../../activities/quotas/activities.ts';
-import type { SaveDefinitionsInput } from '../../../activities/s3/contract.ts';
+import { createQuotaActivities } from '../../../activities/aws/quotas/activities.ts';
+import { createKarpenterActivities } from '../../../activities/kubernetes/karpenter/activities.ts';
+import { createAutoscalingActivities } from '../../../activities/kubernetes/node-groups/activities.ts';
+import { createNodeActivities } from '../../../activities/kubernetes/nodes/activities.ts';
+import type { SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
-import type { nodeReplacement } from '../../../workflows/node-replacement/workflow.ts';
+import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
+import type { nodeReplacement } from '../../../workflows/scenarios/node-replacement/workflow.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
@@ -54,7 +54,9 @@ export async function openReplacementGround(
   const worker = await Worker.create({
     connection: native,
     taskQueue,
-    workflowBundle: await bundledWorkflows(new URL('../../../workflows/node-replacement/workflow.ts', import.meta.url)),
+    workflowBundle: await bundledWorkflows(
+      new URL('../../../workflows/scenarios/node-replacement/workflow.ts', import.meta.url),
+    ),
     activities: {
       ...createNodeActivities({ clusters, regions }),
       ...createKarpenterActivities({ clusters, regions }),

@@ -1,3 +1,3 @@
 /** As a worker has them. */
-export { recoveryNotifications } from '../../../workflows/notifications/workflow.ts';
-export { clusterWatch } from '../../../workflows/watch/workflow.ts';
+export { recoveryNotifications } from '../../../workflows/services/notifications/workflow.ts';
+export { clusterWatch } from '../../../workflows/services/readiness-alerts/workflow.ts';

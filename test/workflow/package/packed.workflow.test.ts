@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
 import { z } from 'zod';
-import { scenarios } from '../../../workflows/scenarios.ts';
+import { scenarios } from '../../../workflows/scenarios/index.ts';
 import { findBrokenLinks } from '../../unit/docs/broken-links.ts';
 import { installPacked } from '../../worlds/packed-package.ts';
 import { CliWorld } from '../cli/cli-world.ts';

@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { KeyRing } from '../../../config/keys/key-ring.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
-import { workflowId, workflowType } from '../../../workflows/config-backup/contract.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/config-backup/contract.ts';
 import { openBrowser } from '../../worlds/browser.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { ConfigWorld } from '../config-backup/config-world.ts';

@@ -2,7 +2,7 @@ import { Context } from '@temporalio/activity';
 import { expect, it } from 'vitest';
 import { createCoordinationActivities } from '../../../activities/coordination/activities.ts';
 import { createLeaseClient } from '../../../activities/coordination/client.ts';
-import { activityPace } from '../../../activities/pace.ts';
+import { activityRuntime } from '../../../activities/runtime/activity-runtime.ts';
 import { leaseWorkflowId } from '../../../contracts/lease/contract.ts';
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
 import { noteSignal } from '../../../contracts/recovery/messages.ts';
@@ -30,7 +30,7 @@ function connectLease({ client, taskQueue }: CliWorld, signal: () => AbortSignal
 async function startWorkerWithLease(world: CliWorld): Promise<{ repair(): void }> {
   const leases = connectLease(world, () => Context.current().cancellationSignal);
   // The wait for the last effects of a terminated holder has its own test.
-  const pace = { ...activityPace, sleep: async () => {} };
+  const pace = { ...activityRuntime, sleep: async () => {} };
   await world.startWorker(world.taskQueue, {
     activities: createCoordinationActivities({ leases, pace }),
     interceptors: [failureInterceptor],

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { LookClient } from '../../../client/look-client.ts';
-import { startServer } from '../../../client/server/run.ts';
+import { LookClient } from '../../../client/recoveries/look-client.ts';
+import { readServerEnvironment } from '../../../config/environment/server-environment.ts';
 import { alertsSchema } from '../../../config/schema/alerts.ts';
-import { readServerEnvironment } from '../../../config/server-environment.ts';
 import { recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
+import { startServer } from '../../../server/main.ts';
 import { checkRuns } from '../../../worker/doctor/check-runs.ts';
 import { type Clients, openWorld, operator } from './unreadable-world.ts';
 

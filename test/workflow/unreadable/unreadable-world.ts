@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { inject, onTestFinished } from 'vitest';
-import { openSession, type Session } from '../../../client/cli/session.ts';
-import type { ListedRecovery } from '../../../client/listed-recovery.ts';
-import { Steering } from '../../../client/steering.ts';
+import type { ListedRecovery } from '../../../client/recoveries/listed-recovery.ts';
+import { Steering } from '../../../client/recoveries/steering.ts';
+import { openSession, type Session } from '../../../client/session.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
-import { scenarios } from '../../../workflows/scenarios.ts';
+import { scenarios } from '../../../workflows/scenarios/index.ts';
 import { CliWorld } from '../cli/cli-world.ts';
 
 export const operator = { actor: 'jo@example.com' };

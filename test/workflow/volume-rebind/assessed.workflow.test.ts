@@ -2,14 +2,22 @@ import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { beforeAll, expect, inject, it } from 'vitest';
-import type { ClaimActivities } from '../../../activities/claims/contract.ts';
-import type { Ec2Activities } from '../../../activities/ec2/contract.ts';
-import type { S3Activities } from '../../../activities/s3/contract.ts';
-import type { SnapshotActivities } from '../../../activities/snapshots/contract.ts';
+import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
+import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
-import { workflowType } from '../../../workflows/volume-rebind/contract.ts';
-import { cluster, gone, living, lost, searched, snapshot, vantage } from '../../unit/volume-rebind/rebind-facts.ts';
+import { workflowType } from '../../../workflows/scenarios/volume-rebind/contract.ts';
+import {
+  cluster,
+  gone,
+  living,
+  lost,
+  searched,
+  snapshot,
+  vantage,
+} from '../../unit/workflows/scenarios/volume-rebind/rebind-facts.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
 import { fail, LadderWorld } from '../engine/ladder-run.ts';
@@ -19,7 +27,7 @@ type Answers = Partial<Ec2Activities & ClaimActivities & S3Activities & Snapshot
 let bundle: WorkflowBundle;
 
 beforeAll(async () => {
-  bundle = await bundledWorkflows(new URL('../../../workflows/volume-rebind/workflow.ts', import.meta.url));
+  bundle = await bundledWorkflows(new URL('../../../workflows/scenarios/volume-rebind/workflow.ts', import.meta.url));
 });
 
 /** The report of a dry run for a claim whose volume is lost and has a snapshot, unless `answers` say otherwise. */

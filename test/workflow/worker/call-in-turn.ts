@@ -1,6 +1,6 @@
 /** Workflows that call activities with the options of recoveries. */
 import { continueAsNew, executeChild, proxyActivities } from '@temporalio/workflow';
-import { changing, waiting } from '../../../workflows/recovery/retries.ts';
+import { changing, waiting } from '../../../workflows/engine/retries.ts';
 
 type Activities = Record<'admit' | 'act' | 'waitBriefly', () => Promise<unknown>>;
 const { admit, act } = proxyActivities<Activities>(changing);

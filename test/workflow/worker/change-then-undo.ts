@@ -1,7 +1,7 @@
 /** A workflow that calls `change`, then rolls back whatever the outcome was. */
 import { CancellationScope, proxyActivities } from '@temporalio/workflow';
-import { delayForAbandonedAttempts } from '../../../workflows/recovery/interceptors/abandoned-attempts.ts';
-import { type CallOptions, changing } from '../../../workflows/recovery/retries.ts';
+import { delayForAbandonedAttempts } from '../../../workflows/engine/interceptors/abandoned-attempts.ts';
+import { type CallOptions, changing } from '../../../workflows/engine/retries.ts';
 
 export async function changeThenUndo(options: CallOptions): Promise<void> {
   const { change, next, undo } = proxyActivities<Record<'change' | 'next' | 'undo', () => Promise<void>>>({

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, inject, it, onTestFinished } from 'vitest';
-import { readEnvironment } from '../../../config/environment.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import { checkTemporalUnused } from '../../../worker/doctor/look-at-temporal.ts';
 import { openDeadAddress } from '../../worlds/dead-address.ts';

@@ -1,6 +1,6 @@
 /** Workflows for `authenticity.workflow.test.ts`. */
 import { condition, proxyActivities, setHandler } from '@temporalio/workflow';
-import { changing } from '../../../workflows/recovery/retries.ts';
+import { changing } from '../../../workflows/engine/retries.ts';
 import { approve, tell } from './listens-messages.ts';
 
 /** Tells what reached it until it is approved. */

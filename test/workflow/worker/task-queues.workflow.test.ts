@@ -1,15 +1,14 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Recoveries } from '../../../client/recoveries.ts';
-import { readEnvironment } from '../../../config/environment.ts';
+import { Recoveries } from '../../../client/recoveries/recoveries.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
 import type { Slug } from '../../../contracts/catalogue.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { connectClient, type TemporalClient } from '../../../temporal/client.ts';
-import { createOrchestrator } from '../../../worker/orchestrator.ts';
-import { polledQueues } from '../../../worker/polled-queues.ts';
-import { type StartableScenario, scenarios } from '../../../workflows/scenarios.ts';
+import { createOrchestrator, polledQueues } from '../../../worker/orchestrator.ts';
+import { type StartableScenario, scenarios } from '../../../workflows/scenarios/index.ts';
 import { startTemporal, type TemporaryTemporal } from '../../worlds/temporary-temporal.ts';
 import { MemoryLog } from './memory-log.ts';
 

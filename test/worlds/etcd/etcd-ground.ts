@@ -7,8 +7,8 @@ import { approveUpdate } from '../../../contracts/recovery/messages.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import * as backup from '../../../workflows/etcd-backup/contract.ts';
-import * as restore from '../../../workflows/etcd-restore/contract.ts';
+import * as backup from '../../../workflows/scenarios/etcd-backup/contract.ts';
+import * as restore from '../../../workflows/scenarios/etcd-restore/contract.ts';
 import {
   awaitsApproval,
   openRecoveryGround,

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Host } from '../../../activities/hosts/host.ts';
+import type { Host } from '../../../activities/etcd/agent/host/host.ts';
 import { loadAgentSettings } from '../../../config/agent.ts';
 
 export interface HostFolder {

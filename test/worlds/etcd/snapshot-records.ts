@@ -1,7 +1,7 @@
 /** The newest snapshot once more under another key, with a record that says something else of it. */
 import { CopyObjectCommand, GetObjectCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
-import type { SnapshotRecord } from '../../../activities/etcd/contract.ts';
-import { parseSnapshotRecord, recordKey, storedRecord } from '../../../activities/etcd/snapshot-record.ts';
+import type { SnapshotRecord } from '../../../activities/etcd/cluster/contract.ts';
+import { parseSnapshotRecord, recordKey, storedRecord } from '../../../activities/etcd/cluster/snapshot-record.ts';
 import { readKeyFile } from '../../../config/keys/key-file.ts';
 import { buckets } from '../../../sandbox/aws/account.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';

@@ -3,13 +3,28 @@
  * clients make it: lists by pages, effects one by one. What is launched joins at once; what a taint or an eviction frees goes at once.
  */
 
-import type { Machine } from '../../../activities/autoscaling/contract.ts';
-import { type AutoScalingRegion, type Group, type GroupSize, isCounted } from '../../../activities/autoscaling/port.ts';
-import type { ManagedNodeGroup } from '../../../activities/eks/port.ts';
-import { type Kind, kinds, type ObjectRef } from '../../../activities/kubernetes/kinds.ts';
-import type { Pod, VolumeAttachment } from '../../../activities/kubernetes/objects.ts';
-import type { KubernetesObject, ListSelection, MergePatch, Precondition } from '../../../activities/kubernetes/port.ts';
-import { leaseNamespace, type Node, nodeKinds, outOfService } from '../../../activities/nodes/node-objects.ts';
+import type { Machine } from '../../../activities/aws/autoscaling/contract.ts';
+import {
+  type AutoScalingRegion,
+  type Group,
+  type GroupSize,
+  isCounted,
+} from '../../../activities/aws/autoscaling/port.ts';
+import type { ManagedNodeGroup } from '../../../activities/aws/eks/port.ts';
+import { type Kind, kinds, type ObjectRef } from '../../../activities/kubernetes/api/kinds.ts';
+import type { Pod, VolumeAttachment } from '../../../activities/kubernetes/api/objects.ts';
+import type {
+  KubernetesObject,
+  ListSelection,
+  MergePatch,
+  Precondition,
+} from '../../../activities/kubernetes/api/port.ts';
+import {
+  leaseNamespace,
+  type Node,
+  nodeKinds,
+  outOfService,
+} from '../../../activities/kubernetes/nodes/node-objects.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 
 /** Pages of the real clients. */

@@ -16,7 +16,7 @@ import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-clie
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../../sandbox/seed/cluster-access.ts';
-import type { NodeReplacementInput } from '../../../workflows/node-replacement/contract.ts';
+import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
 
 /** The grace period of nodes is 50 s; what the sandbox does about a Node that stays ready takes 90 s and as much again. */
 const longestDeathMs = 170_000;

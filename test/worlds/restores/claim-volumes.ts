@@ -1,7 +1,7 @@
 /** Situations in which a PVC's name and its data have come apart. */
-import { kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { PersistentVolume } from '../../../activities/kubernetes/objects.ts';
-import type { KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deleteNamespace } from './restore-world.ts';
 

@@ -1,6 +1,6 @@
 /** Kinds of others as their own manifests define them, with objects of any shape: no controller stands behind them. */
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import { openDefinition } from '../../../sandbox/cluster/open-definition.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';

@@ -1,4 +1,4 @@
-import type { BackupSummary } from '../../../activities/velero/contract.ts';
+import type { BackupSummary } from '../../../activities/velero/api/contract.ts';
 
 /** A whole backup, for tables of verdicts on what is restored from it. */
 export const nightlyBackup = {

@@ -1,4 +1,4 @@
-import type { PlannedAction, RestoreSurvey } from '../../../activities/restores/contract.ts';
+import type { PlannedAction, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { nightlyBackup } from './nightly-backup.ts';
 
 const none = { create: 0, same: 0, update: 0, recreate: 0, keep: 0, conflict: 0, unserved: 0, leave: 0 };

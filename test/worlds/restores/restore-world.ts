@@ -1,11 +1,12 @@
 /** Velero's backups and what they hold, in the one shape that the tests, the matrix and the benches share. */
-import { connectKubernetes } from '../../../activities/kubernetes/client.ts';
-import { type Kind, kinds } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
-import { resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
-import { createVeleroActivities } from '../../../activities/velero/activities.ts';
-import { httpSignedFiles } from '../../../activities/velero/client.ts';
-import type { BackupSummary } from '../../../activities/velero/contract.ts';
+
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
+import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
+import { createVeleroActivities } from '../../../activities/velero/api/activities.ts';
+import { httpSignedFiles } from '../../../activities/velero/api/client.ts';
+import type { BackupSummary } from '../../../activities/velero/api/contract.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { webObjects } from '../../../sandbox/seed/web-objects.ts';

@@ -1,9 +1,9 @@
 /** A backup that is in the bucket as Velero stores it, without any Velero that would have to take it. */
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import type { Kind } from '../../../activities/kubernetes/kinds.ts';
-import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/port.ts';
-import { resourceOf } from '../../../activities/restores/objects/live-kinds.ts';
-import { veleroKinds } from '../../../activities/velero/kinds.ts';
+import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
+import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
+import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { findCluster } from '../../../sandbox/topology.ts';

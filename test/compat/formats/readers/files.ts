@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { readMarker } from '../../../../activities/hosts/data/restore-data.ts';
-import { AuditLog } from '../../../../client/server/audit-log.ts';
-import { digest, readTokens } from '../../../../client/server/tokens.ts';
+import { readMarker } from '../../../../activities/etcd/agent/data/restore-data.ts';
 import { loadAgentSettings } from '../../../../config/agent.ts';
 import { readKeyFile } from '../../../../config/keys/key-file.ts';
 import { parseInventory } from '../../../../config/load.ts';
 import { checkFormat } from '../../../../errors/formats.ts';
+import { AuditLog } from '../../../../server/auth/audit-log.ts';
+import { digest, readTokens } from '../../../../server/auth/tokens.ts';
 import { auditEntries } from '../subjects.ts';
 import { type FormatReader, newerJson, writeFixtureFile } from './reader.ts';
 

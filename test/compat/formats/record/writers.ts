@@ -2,7 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { kinds } from '../../../../activities/kubernetes/kinds.ts';
+import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import type { Fixture } from '../fixtures.ts';
 import {
   auditEntries,

@@ -1,0 +1,76 @@
+import type { z } from 'zod';
+import { closestName } from '../../config/closest-name.ts';
+import type { Cluster, Inventory } from '../../config/schema.ts';
+import { defaultBackupPolicy } from '../../config/schema.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { ownValue } from '../../lib/objects.ts';
+import { admit, findCluster } from './admission.ts';
+import type { BackupPolicyFacts, InventoryActivities } from './contract.ts';
+
+export interface InventoryDependencies {
+  readonly inventory: Inventory;
+  readonly inputSchemas: Readonly<Partial<Record<Slug, z.ZodType>>>;
+  /** Whether this worker can save checkpoints. */
+  readonly checkpoints?: boolean;
+}
+
+function getAccount({ roleArn }: Cluster): string | undefined {
+  return roleArn?.split(':')[4];
+}
+
+export function createInventoryActivities({
+  inventory,
+  inputSchemas,
+  checkpoints,
+}: InventoryDependencies): InventoryActivities {
+  return {
+    async admitRecovery({ slug, input }) {
+      const schema = inputSchemas[slug];
+      if (schema === undefined) throw new RekindleError('internal', `the scenario ${slug} has no input schema`);
+      const admitted = admit(inventory, schema, slug, input);
+      return checkpoints ? { ...admitted, settings: { ...admitted.settings, checkpoints } } : admitted;
+    },
+    async readVeleroSettings({ cluster }) {
+      const { velero, criticalNamespaces } = findCluster(inventory, cluster);
+      return { veleroNamespace: velero.namespace, criticalNamespaces };
+    },
+    async readBackupStore({ cluster }) {
+      const source = findCluster(inventory, cluster);
+      const { region, buckets, velero } = source;
+      const foreignClusters = Object.entries(inventory.clusters)
+        .filter(([, other]) => getAccount(other) !== getAccount(source))
+        .map(([name]) => name);
+      return {
+        region,
+        bucket: buckets.velero ?? null,
+        ...(buckets.veleroPrefix !== undefined && { prefix: buckets.veleroPrefix }),
+        readCredential: velero.readCredential ?? null,
+        artefactBucket: buckets.artefacts,
+        ...(foreignClusters.length > 0 && { foreignClusters }),
+      };
+    },
+    async readBackupPolicy({ cluster, policy }) {
+      return backupPolicy(policy, findCluster(inventory, cluster));
+    },
+  };
+}
+
+/** Pure. @throws RekindleError `policy-unknown` with the names that there are */
+function backupPolicy(name: string, { velero, policies }: Cluster): BackupPolicyFacts {
+  const known = policies?.backups ?? {};
+  const found = Object.hasOwn(known, name) ? known[name] : undefined;
+  const byKasten = ownValue(policies?.kasten ?? {}, name);
+  if (found === undefined && byKasten === undefined && name !== 'default') {
+    const names = [...new Set(['default', ...Object.keys({ ...known, ...policies?.kasten })])];
+    const meant = closestName(name, names);
+    const hint = meant === null ? '' : ` Did you mean ${meant}?`;
+    const message = `policy: got ${JSON.stringify(name)}, the inventory has ${names.join(', ')}.${hint}`;
+    throw new RekindleError('policy-unknown', message, { details: { policy: name, known: names } });
+  }
+  const { schedule = null, namespaces = null, ...rest } = found ?? defaultBackupPolicy;
+  const facts = { ...rest, name, veleroNamespace: velero.namespace, schedule, namespaces };
+  if (byKasten === undefined) return facts;
+  const { policy, importInto, ...scope } = byKasten;
+  return { ...facts, ...scope, kasten: { policy, importInto: importInto ?? null } };
+}

@@ -1,0 +1,107 @@
+import type { z } from 'zod';
+import { getAwsClusterName } from '../../config/aws-access.ts';
+import { checkInput } from '../../config/check-input.ts';
+import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/schema.ts';
+import { unknownCluster } from '../../config/settings.ts';
+import { approvalFor } from '../../config/warnings.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
+import type { NotificationSettings } from '../../contracts/notifications/contract.ts';
+import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+
+/**
+ * Pure: checks the input of a recovery and fills in what the inventory decides. Throws the refusals `invalid-input` and
+ * `unknown-cluster`; what the input says itself wins over the inventory,
+ * but for the approval: whoever starts a recovery may ask for more of it than the inventory does, never for less.
+ */
+export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given: unknown): Admitted<RecoveryInput> {
+  const checked = checkInput(schema, given);
+  if (!checked.ok) {
+    throw new RekindleError('invalid-input', checked.message, {
+      details: { fields: checked.problems.map(({ path }) => path) },
+    });
+  }
+  const input = checked.input as unknown as RecoveryInput;
+  const cluster = findCluster(inventory, input.cluster);
+  const approval = approvalFor(inventory, input.cluster, slug);
+  return {
+    input: { ...input, dryRun: input.dryRun ?? false, approval: stricter(input.approval, approval.mode) },
+    settings: {
+      ...settingsOf(inventory, cluster, approval.timeoutSeconds),
+      ...getClusterNames(inventory, input.cluster, cluster),
+      fourEyes: approval.fourEyes,
+      ...(approval.fourEyes && { comparesAccounts: true }),
+      ...proofOf(inventory, approval),
+    },
+  };
+}
+
+/** Clusters in different regions or accounts can have the same EKS name. */
+function getClusterNames({ clusters }: Inventory, name: string, cluster: Cluster) {
+  const awsClusterName = getAwsClusterName(name, cluster);
+  const others = Object.entries(clusters).flatMap(([other, facts]) =>
+    other === name ? [] : [other, getAwsClusterName(other, facts)],
+  );
+  return {
+    otherClusters: [...new Set(others)].filter((other) => other !== awsClusterName),
+    ...(cluster.kind === 'eks' && cluster.eks !== undefined && { awsClusterName }),
+  };
+}
+
+function proofOf({ server }: Inventory, { requireProof }: Pick<ReturnType<typeof approvalFor>, 'requireProof'>) {
+  return server === undefined ? {} : { actorKeys: server.actorKeys, requireProof };
+}
+
+function stricter(asked: ApprovalMode | undefined, policy: ApprovalMode): ApprovalMode {
+  return asked === 'required' ? asked : policy;
+}
+
+/** @throws RekindleError `unknown-cluster` with the names that there are */
+export function findCluster(inventory: Inventory, name: string): Cluster {
+  const names = Object.keys(inventory.clusters);
+  const cluster = Object.hasOwn(inventory.clusters, name) ? inventory.clusters[name] : undefined;
+  if (cluster !== undefined) return cluster;
+  throw new RekindleError('unknown-cluster', unknownCluster(name, names), { details: { cluster: name, known: names } });
+}
+
+function settingsOf(inventory: Inventory, cluster: Cluster, approvalTimeoutSeconds: number): RunSettings {
+  const { recoveryTimeMinutes, recoveryPointMinutes } = cluster.targets;
+  return {
+    approvalTimeoutSeconds,
+    region: cluster.region,
+    artefactBucket: cluster.buckets.artefacts,
+    targets: {
+      recoveryTimeSeconds: recoveryTimeMinutes === undefined ? null : recoveryTimeMinutes * 60,
+      recoveryPointSeconds: recoveryPointMinutes === undefined ? null : recoveryPointMinutes * 60,
+    },
+    contacts: (cluster.contacts ?? inventory.contacts).map(contactLine),
+    ...(inventory.notifications !== undefined && {
+      notifications: notificationsOf(inventory.notifications, cluster.contacts ?? inventory.contacts),
+    }),
+    ...(cluster.snapshotCopies !== undefined && { snapshotCopies: cluster.snapshotCopies }),
+    checkedNamespaces: [...new Set(cluster.consistencyChecks.map(({ namespace }) => namespace))].sort(),
+  };
+}
+
+/** Without what a channel is: the history must not know its address, and a change of it counts at once. */
+function notificationsOf(
+  { channels }: NonNullable<Inventory['notifications']>,
+  contacts: readonly Contact[],
+): NotificationSettings {
+  const escalation = contacts.flatMap((contact) => {
+    const { escalateAfterMinutes: minutes, email = null, notify = null } = contact;
+    return minutes === undefined
+      ? []
+      : [{ afterSeconds: minutes * 60, contact: contactLine(contact), email, channels: notify }];
+  });
+  return {
+    channels: channels.map(({ name, on }) => ({ name, on })),
+    escalation: escalation.sort((one, other) => one.afterSeconds - other.afterSeconds),
+  };
+}
+
+/** `Jo Meyer (head of platform): +1 555 0100, jo@example.com, #incidents`. */
+function contactLine({ name, role, phone, email, chat }: Contact): string {
+  const ways = [phone, email, chat].filter((way) => way !== undefined);
+  return `${name}${role === undefined ? '' : ` (${role})`}: ${ways.join(', ')}`;
+}

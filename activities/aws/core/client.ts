@@ -1,0 +1,145 @@
+import { Agent, type AgentOptions } from 'node:https';
+import { AssumeRoleCommand, STSClient, type STSClientConfig } from '@aws-sdk/client-sts';
+import { defaultProvider } from '@aws-sdk/credential-provider-node';
+import { loadConfig, NODE_REGION_CONFIG_FILE_OPTIONS } from '@smithy/core/config';
+import { AdaptiveRetryStrategy, DefaultRateLimiter } from '@smithy/core/retry';
+import { HttpsProxyAgent } from 'hpagent';
+import type { OutgoingProxy } from '../../../config/environment/proxy.ts';
+import { inSpan } from '../../runtime/activity-runtime.ts';
+import { fenced } from '../../runtime/attempt-fence.ts';
+import type { AwsCredentials, AwsRole } from './port.ts';
+import { translateAwsError } from './translate.ts';
+
+/**
+ * What the SDK itself repeats. `what-failed` for calls whose repeat is harmless: reads, absolute values, client tokens. `throttled-only`
+ * for a call that counts (one less each time): AWS refuses a throttled call before it has any effect, but of one without a reply
+ * only the resulting state shows whether it was carried out, and that look is the activity's.
+ */
+export type Repeats = 'what-failed' | 'throttled-only';
+
+class ThrottledOnly extends AdaptiveRetryStrategy {
+  override async refreshRetryTokenForRetry(
+    ...[token, failure]: Parameters<AdaptiveRetryStrategy['refreshRetryTokenForRetry']>
+  ) {
+    if (failure.errorType !== 'THROTTLING') throw new Error('not repeated: it may have been carried out');
+    return super.refreshRetryTokenForRetry(token, failure);
+  }
+}
+
+const limiters = new Map<string, DefaultRateLimiter>();
+
+/**
+ * Retries of the clients of one service in one region. All of them, of whichever recovery, share one rate: AWS throttles by account
+ * and region, so what AWS throttles in one recovery, the others must slow down for as well. The rate is not bounded before
+ * AWS throttles for the first time. Several workers need no common counter: each is throttled, and slows down, by its own share,
+ * as with TCP (docs/decisions).
+ */
+export function sharedRetryStrategy(
+  service: string,
+  region: string,
+  attempts: number,
+  repeats: Repeats = 'what-failed',
+): AdaptiveRetryStrategy {
+  const key = `${service}/${region}`;
+  const rateLimiter = limiters.get(key) ?? new DefaultRateLimiter();
+  limiters.set(key, rateLimiter);
+  const Strategy = repeats === 'throttled-only' ? ThrottledOnly : AdaptiveRetryStrategy;
+  return new Strategy(attempts, { rateLimiter });
+}
+
+/** Tunnels through the proxy, except to the hosts that it does not carry, such as VPC endpoints. */
+export function proxiedAgent(proxy: OutgoingProxy, sockets: AgentOptions): Agent {
+  const agent = new HttpsProxyAgent({ ...sockets, proxy: proxy.url });
+  const tunnel = agent.createConnection;
+  agent.createConnection = (options, done) => {
+    const open = proxy.carries(options.host ?? '', Number(options.port)) ? tunnel : Agent.prototype.createConnection;
+    return open.call(agent, options, done);
+  };
+  return agent;
+}
+
+type Middleware = <Input, Output>(
+  next: (input: Input) => Promise<Output>,
+  context: { readonly clientName?: string; readonly commandName?: string },
+) => (input: Input) => Promise<Output>;
+
+const asSpan: Middleware =
+  (next, { clientName = '', commandName = '' }) =>
+  (input) => {
+    const [service, method] = [clientName.replace(/Client$/, ''), commandName.replace(/Command$/, '')];
+    return inSpan(
+      `${service}.${method}`,
+      { 'rpc.system': 'aws-api', 'rpc.service': service, 'rpc.method': method },
+      () => next(input),
+    );
+  };
+
+/** Any other command counts as a change. An attempt can abort only an upload that it started itself. */
+const unfencedCommands = /^(Describe|Get|Head|List|AbortMultipartUpload|AssumeRole)/;
+
+const fenceChanges: Middleware =
+  (next, { commandName = '' }) =>
+  (input) =>
+    unfencedCommands.test(commandName) ? next(input) : fenced(() => next(input));
+
+interface MiddlewareStack {
+  add(middleware: Middleware): void;
+  add(middleware: Middleware, place: { step: 'deserialize'; priority: 'low' }): void;
+}
+
+/** Makes each command a span, with its retries, and fences each single request of a command that changes something. */
+export function withMiddleware<Client extends { readonly middlewareStack: MiddlewareStack }>(client: Client): Client {
+  client.middlewareStack.add(asSpan);
+  // The innermost place: inside the SDK's retries and rate limit, and after the credentials.
+  client.middlewareStack.add(fenceChanges, { step: 'deserialize', priority: 'low' });
+  return client;
+}
+
+/**
+ * The region from AWS_REGION, AWS_DEFAULT_REGION or the current profile, in the order that the AWS CLI uses; null when none is set. Unlike
+ * the SDK's own chain, it never queries the instance metadata service: a command may run in another region than its target.
+ */
+export function findConfiguredRegion(): Promise<string | null> {
+  return loadConfig<string | null>(
+    {
+      environmentVariableSelector: (variables) => variables.AWS_REGION || variables.AWS_DEFAULT_REGION || undefined,
+      configFileSelector: (profile) => profile.region || undefined,
+      default: async () => null,
+    },
+    NODE_REGION_CONFIG_FILE_OPTIONS,
+  )();
+}
+
+/** The SDK's default credential chain: environment, profile, web identity, container and instance role. */
+export function defaultCredentials(): () => Promise<AwsCredentials> {
+  return defaultProvider();
+}
+
+/** Starts a one-hour session of the role, which is the maximum when the caller is a role itself. */
+export async function assumeRole(
+  connection: STSClientConfig & { readonly region: string },
+  { roleArn, externalId }: AwsRole,
+): Promise<AwsCredentials> {
+  const sts = withMiddleware(new STSClient(connection));
+  try {
+    const command = new AssumeRoleCommand({ RoleArn: roleArn, RoleSessionName: 'rekindle', ExternalId: externalId });
+    const { AccessKeyId, SecretAccessKey, SessionToken, Expiration } = (await sts.send(command)).Credentials ?? {};
+    if (!AccessKeyId || !SecretAccessKey || !SessionToken || !Expiration)
+      throw new Error('no credentials in the reply');
+    return {
+      accessKeyId: AccessKeyId,
+      secretAccessKey: SecretAccessKey,
+      sessionToken: SessionToken,
+      expiration: Expiration,
+    };
+  } catch (error) {
+    throw translateAwsError(error, {
+      operation: 'STS AssumeRole',
+      target: roleArn,
+      region: connection.region,
+      effect: false,
+    });
+  } finally {
+    sts.destroy();
+  }
+}

@@ -1,0 +1,73 @@
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import { readProxy } from '../../../config/environment/proxy.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fenceAgent } from '../../runtime/attempt-fence.ts';
+import { assumeRole, defaultCredentials, proxiedAgent, type Repeats, sharedRetryStrategy } from './client.ts';
+import type { AwsAccess, AwsCredentials, AwsRole } from './port.ts';
+
+/**
+ * Options of every AWS client. Addresses and credentials come by the SDK's own chain (environment, profile, web identity,
+ * instance role), so that a worker on AWS needs no keys. Few attempts: Temporal does the patient retrying, visibly.
+ */
+export function awsConnection(
+  service: string,
+  region: string,
+  repeats: Repeats = 'what-failed',
+  role: AwsRole | null = null,
+) {
+  const sockets = { keepAlive: true, maxSockets: 128 } as const;
+  const proxy = readProxy();
+  return {
+    region,
+    /** Lets CloudTrail distinguish what Rekindle did from what people and controllers did. */
+    customUserAgent: 'rekindle',
+    retryStrategy: sharedRetryStrategy(`${service}/${role === null ? '' : getRoleAccount(role)}`, region, 3, repeats),
+    requestHandler: {
+      connectionTimeout: 3_000,
+      requestTimeout: 15_000,
+      throwOnRequestTimeout: true,
+      httpAgent: fenceAgent(new HttpAgent(sockets)),
+      httpsAgent: fenceAgent(proxy === null ? new HttpsAgent(sockets) : proxiedAgent(proxy, sockets)),
+    },
+  } as const;
+}
+
+export function getRoleAccount({ roleArn }: AwsRole): string {
+  return roleArn.split(':')[4] ?? '';
+}
+
+/** The options of a client that acts as the role, if there is one. */
+export function roleConnection(service: string, access: AwsAccess, repeats?: Repeats) {
+  const connection = awsConnection(service, access.region, repeats, access.role);
+  return { ...connection, ...(access.role !== null && { credentials: credentialsFor(access) }) };
+}
+
+/** The role's credentials, or those of the process if it may not assume the role. For reading from S3, where a bucket's name is global. */
+export function roleOrOwnCredentials(access: AwsAccess): () => Promise<AwsCredentials> {
+  const [ofRole, own] = [credentialsFor(access), defaultCredentials()];
+  return () =>
+    ofRole().catch(async (error: unknown) => {
+      if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
+      // The SDK keeps credentials until they expire: try the role again in a minute.
+      return { ...(await own()), expiration: new Date(Date.now() + renewBeforeMs + 60_000) };
+    });
+}
+
+/** The SDK asks for new credentials when fewer than five minutes remain. */
+const renewBeforeMs = 5 * 60_000;
+
+/** Credentials for one cluster: a session of its role, or the default chain. Concurrent callers share one AssumeRole call. */
+export function credentialsFor({ region, role }: AwsAccess): () => Promise<AwsCredentials> {
+  if (role === null) return defaultCredentials();
+  let session: AwsCredentials | null = null;
+  let pending: Promise<AwsCredentials> | null = null;
+  return async () => {
+    if (session?.expiration !== undefined && session.expiration.getTime() - Date.now() > renewBeforeMs) return session;
+    pending ??= assumeRole(awsConnection('sts', region), role).finally(() => {
+      pending = null;
+    });
+    session = await pending;
+    return session;
+  };
+}

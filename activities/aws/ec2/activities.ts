@@ -1,0 +1,254 @@
+import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type {
+  AwsVantage,
+  CreationRehearsal,
+  Ec2Activities,
+  VolumeFacts,
+  VolumeInitialization,
+  WaitVolumeInput,
+} from './contract.ts';
+import { type Settlement, settle, volumeRequest } from './creation-request.ts';
+import { deleteRecoveryVolume } from './deletion.ts';
+import type { Ec2Region, Ec2Regions, Ec2Volume } from './port.ts';
+import {
+  deleteCopies,
+  newestFirst,
+  snapshotCandidates,
+  snapshotQueries,
+  startFetch,
+  surveyed,
+  surveyQueries,
+  waitFetched,
+} from './snapshot-search.ts';
+import { copyTags, madeForTags, recoveryTags, volumeCandidates, volumeQueries } from './tags.ts';
+
+export type { Ec2Activities } from './contract.ts';
+
+export interface Ec2Dependencies {
+  readonly regions: Ec2Regions;
+  readonly pace?: ActivityRuntime;
+}
+
+/** First and longest pause between two looks at a volume. */
+const pauses = { firstMs: 250, longestMs: 3_000, perLook: 1 } as const;
+
+/** EC2 adds an encoded explanation of some thousand characters to a missing permission. */
+const longestRefusal = 400;
+
+/** Of all accounts that share theirs: a person has to look at each. */
+const mostShared = 10;
+/** An account may share tens of thousands, in no order. */
+const mostSharedPages = 10;
+
+const initializationUnknown: VolumeInitialization = { state: 'unknown', progressPercent: null };
+
+export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Dependencies): Ec2Activities {
+  /** The account behind the credentials; asked again each time, because it is part of a proof. */
+  async function vantageOf(region: Ec2Region): Promise<AwsVantage> {
+    return { accountId: await region.callerAccountId(pace.signal()), region: region.region };
+  }
+
+  async function factsOf(region: Ec2Region, volumeId: string, vantage: AwsVantage): Promise<VolumeFacts> {
+    const answer = await region.volume(volumeId, pace.signal());
+    if ('notFound' in answer) return missingVolume(volumeId, vantage, answer.notFound);
+    return { ...answer, vantage, notFoundMessage: null, ...(await readStatus(region, answer)) };
+  }
+
+  /** A failed status call must not block the recovery of a volume that an operator has declared lost. */
+  async function readStatus(region: Ec2Region, volume: Ec2Volume): ReturnType<Ec2Region['volumeStatus']> {
+    if (volume.state !== 'available' && volume.state !== 'in-use') return { initialization: initializationUnknown };
+    try {
+      const status = await region.volumeStatus(volume.volumeId, pace.signal());
+      return volume.sourceSnapshotId === null ? { ...status, initialization: initializationUnknown } : status;
+    } catch (error) {
+      if (!(error instanceof RekindleError)) throw error;
+      const detail = error.message.slice(0, longestRefusal);
+      return { initialization: initializationUnknown, health: { status: 'unreadable', isIoDisabled: false, detail } };
+    }
+  }
+
+  return {
+    /** Safe to retry: reads only. Source: EC2 DescribeVolumes, DescribeVolumeStatus; STS GetCallerIdentity. */
+    async readVolume(input) {
+      const region = regions.region(input.region);
+      const volumeId = parseVolumeHandle(input.volumeId)?.volumeId ?? input.volumeId;
+      return factsOf(region, volumeId, await vantageOf(region));
+    },
+
+    /** Safe to retry: reads only. Source: EC2 DescribeVolumes, all pages. */
+    async findVolumes(input) {
+      const region = regions.region(input.region);
+      const [vantage, ...found] = await Promise.all([
+        vantageOf(region),
+        ...volumeQueries(input).map((query) => region.volumesLike(query, pace.signal())),
+      ]);
+      const unasked = { vantage, notFoundMessage: null, initialization: initializationUnknown };
+      const candidates = volumeCandidates(found.flat(), input).map((volume) => ({ ...volume, ...unasked }));
+      return { vantage, candidates };
+    },
+
+    /**
+     * Safe to retry: reads only. Source: EC2 DescribeSnapshots, all pages.
+     * @throws RekindleError `invalid-input` when nothing is given to search by
+     */
+    async findSnapshots(input) {
+      const queries = snapshotQueries(input);
+      const { sharedBy = [] } = input;
+      if (queries.length === 0 && sharedBy.length === 0) {
+        throw new RekindleError(
+          'invalid-input',
+          'Snapshots are searched by a volume id, a PersistentVolume, a claim, handles or a snapshot id; none was given',
+        );
+      }
+      const region = regions.region(input.region);
+      const [vantage, ...found] = await Promise.all([
+        vantageOf(region),
+        ...queries.map((query) => region.snapshots(query, pace.signal())),
+      ]);
+      const answer = { vantage, ...snapshotCandidates(found.flat(), input) };
+      if (sharedBy.length === 0) return answer;
+      const shared = await region.snapshots(
+        { owner: sharedBy, filters: {}, mostPages: mostSharedPages },
+        pace.signal(),
+      );
+      return { ...answer, shared: shared.toSorted(newestFirst).slice(0, mostShared) };
+    },
+
+    /** Safe to retry: reads only. Source: EC2 DescribeSnapshots, DescribeVolumes, all pages. */
+    async surveySnapshots(input) {
+      const region = regions.region(input.region);
+      const [vantage, made, ...found] = await Promise.all([
+        vantageOf(region),
+        region.volumesLike({ 'tag-key': [recoveryTags.recovery] }, pace.signal()),
+        ...surveyQueries(input).map((query) => region.snapshots(query, pace.signal())),
+      ]);
+      const survey = surveyed(found.flat(), input);
+      const known = new Set(survey.snapshots.map(({ snapshotId }) => snapshotId));
+      const restored = made.flatMap(({ sourceSnapshotId: snapshotId, tags }) =>
+        snapshotId !== null && known.has(snapshotId)
+          ? [{ snapshotId, recoveryId: tags[recoveryTags.recovery] ?? '' }]
+          : [],
+      );
+      return { vantage, ...survey, restored };
+    },
+
+    /** Safe to retry: asks EC2 for a dry run, which has no effect. */
+    rehearseCreateVolume: (input) => rehearsed(regions.region(input.region).rehearseCreateVolume(volumeRequest(input))),
+
+    /** Safe to retry: reads only. */
+    findFastRestores: ({ region, snapshotId }) => regions.region(region).fastRestoreZones(snapshotId, pace.signal()),
+
+    /** Safe to retry: a dry run. */
+    rehearseSnapshotFetch: ({ region, fetch, recoveryId, pvName }) =>
+      rehearsed(regions.region(region).fetchSnapshot(fetch, copyTags(recoveryId, pvName), true)),
+
+    /** Safe to retry: a copy is looked for by its tags, a restore from the archive by its status. */
+    startSnapshotFetch: (input) => startFetch(regions.region(input.region), input, pace),
+
+    /** Safe to retry: reads only. @throws RekindleError `snapshot-fetch-failed`; `not-yet` at the limit */
+    waitSnapshotFetched: ({ region, snapshotId, limitSeconds }) =>
+      waitFetched(regions.region(region), snapshotId, limitSeconds, pace),
+
+    /** Safe to retry: deletes only copies with this recovery's tags. */
+    deleteSnapshotCopies: (input) => deleteCopies(regions.region(input.region), input, pace),
+
+    /**
+     * Safe to retry: looks for the attempt's own tags first, and the client token makes EC2 answer a repeat with the same volume.
+     * @throws RekindleError `client-token-burned` when this attempt's creation failed before: take the next attempt
+     */
+    async createVolumeFromSnapshot(input) {
+      const region = regions.region(input.region);
+      const tagged = await region.volumesTagged(
+        madeForTags(input.recoveryId, input.pvName, input.attempt),
+        pace.signal(),
+      );
+      const found = tagged.filter((volume) => volume.state !== 'deleting' && volume.state !== 'deleted');
+      if (found.length > 1) {
+        const ids = found.map((volume) => volume.volumeId).sort();
+        throw new RekindleError('volume-duplicated', `One attempt has ${found.length} volumes: ${ids.join(', ')}`, {
+          details: { volumeIds: ids, pvName: input.pvName, attempt: input.attempt },
+        });
+      }
+      const volume = found[0] ?? (await region.createVolume(volumeRequest(input)));
+      return {
+        volumeId: volume.volumeId,
+        state: volume.state,
+        zone: volume.zone,
+        attempt: input.attempt,
+        alreadyThere: found.length === 1,
+      };
+    },
+
+    /**
+     * Safe to retry: reads only. `available` says that the volume can be attached, not that its blocks are there: see
+     * `initialization` of the answer.
+     * @throws RekindleError `not-yet` at the limit
+     */
+    async waitVolumeAvailable(input) {
+      const region = regions.region(input.region);
+      const settlement = await settled(region, input, pace);
+      const volume = await factsOf(region, input.volumeId, await vantageOf(region));
+      return settlement === 'available'
+        ? { outcome: 'available', volume }
+        : { outcome: 'failed', state: settlement, volume };
+    },
+
+    /** Safe to retry: deletes only what carries this recovery's tags; what is gone is done. */
+    deleteRecoveryVolume: (input) => deleteRecoveryVolume(regions.region(input.region), input, pace),
+  };
+}
+
+async function rehearsed(dryRun: Promise<unknown>): Promise<CreationRehearsal> {
+  try {
+    await dryRun;
+    return { outcome: 'accepted' };
+  } catch (error) {
+    if (!(error instanceof RekindleError) || error.retryable) throw error;
+    return { outcome: 'refused', code: error.code, message: error.message.slice(0, longestRefusal) };
+  }
+}
+
+async function settled(
+  region: Ec2Region,
+  input: WaitVolumeInput,
+  pace: ActivityRuntime,
+): Promise<Exclude<Settlement, 'wait'>> {
+  let seenBefore = false;
+  let missingSince: number | null = null;
+  return poll(
+    pace,
+    input.limitSeconds,
+    'not-yet',
+    async () => {
+      const answer = await region.volume(input.volumeId, pace.signal());
+      const now = pace.now();
+      const state = 'notFound' in answer ? 'missing' : answer.state;
+      missingSince = state === 'missing' ? (missingSince ?? now) : null;
+      const settlement = settle({ state, seenBefore, missingForMs: missingSince === null ? 0 : now - missingSince });
+      if (settlement !== 'wait') return { done: settlement };
+      seenBefore ||= state !== 'missing';
+      return { missing: `${input.volumeId} is ${state} in ${input.region}` };
+    },
+    pace.now(),
+    pauses,
+  );
+}
+
+function missingVolume(volumeId: string, vantage: AwsVantage, notFoundMessage: string): VolumeFacts {
+  return {
+    volumeId,
+    state: 'missing',
+    vantage,
+    notFoundMessage,
+    shape: null,
+    zone: null,
+    createdAt: null,
+    sourceSnapshotId: null,
+    attachments: [],
+    tags: {},
+    initialization: initializationUnknown,
+  };
+}

@@ -1,0 +1,330 @@
+import {
+  CopySnapshotCommand,
+  CreateVolumeCommand,
+  type CreateVolumeCommandInput,
+  DeleteSnapshotCommand,
+  DeleteVolumeCommand,
+  DescribeVolumeStatusCommand,
+  DescribeVolumesCommand,
+  DetachVolumeCommand,
+  EC2Client,
+  type Filter,
+  paginateDescribeFastSnapshotRestores,
+  paginateDescribeSnapshots,
+  paginateDescribeSnapshotTierStatus,
+  paginateDescribeVolumeStatus,
+  paginateDescribeVolumes,
+  RestoreSnapshotTierCommand,
+  type VolumeType,
+} from '@aws-sdk/client-ec2';
+import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
+import { unarchivedDays } from '../../../contracts/backup-tools.ts';
+import { BatchedReads, SharedReads } from '../../../lib/shared-reads.ts';
+import { withMiddleware } from '../core/client.ts';
+import { clientsByAccess, type RoleResolver } from '../core/cluster-scope.ts';
+import { roleConnection } from '../core/connection.ts';
+import type { AwsAccess } from '../core/port.ts';
+import { awsErrorName, translateAwsError } from '../core/translate.ts';
+import type { SnapshotFetch, VolumeFacts, VolumeHealth } from './contract.ts';
+import type {
+  Ec2Region,
+  Ec2Regions,
+  Ec2Snapshot,
+  Ec2Volume,
+  SnapshotQuery,
+  VolumeQuery,
+  VolumeRequest,
+} from './port.ts';
+import {
+  copyOf,
+  ec2ErrorCodes,
+  findVolumeHealth,
+  initializationOf,
+  literalFilterValue,
+  snapshotOf,
+  volumeOf,
+} from './translate.ts';
+
+const perPage = 500;
+/** Values that one filter of EC2 takes. */
+const valuesPerFilter = 200;
+
+/** What DetachVolume says of a volume that is gone, free, or attached elsewhere. */
+const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'];
+
+type SeenVolume = Ec2Volume | { readonly notFound: string };
+
+/** The real EC2 and STS. */
+export function awsEc2Regions(getRole: RoleResolver = () => null): Ec2Regions & { close(): void } {
+  return clientsByAccess(getRole, (access) => new AwsEc2Region(access));
+}
+
+class AwsEc2Region implements Ec2Region {
+  readonly region: string;
+  readonly #ec2: EC2Client;
+  readonly #sts: STSClient;
+  readonly #shared = new SharedReads();
+  readonly #volumes = new BatchedReads<SeenVolume>((ids) => this.#volumesById(ids));
+
+  constructor(access: AwsAccess) {
+    this.region = access.region;
+    this.#ec2 = withMiddleware(new EC2Client(roleConnection('ec2', access)));
+    this.#sts = withMiddleware(new STSClient(roleConnection('sts', access)));
+  }
+
+  close(): void {
+    this.#ec2.destroy();
+    this.#sts.destroy();
+  }
+
+  callerAccountId(signal?: AbortSignal): Promise<string> {
+    const ask = () =>
+      this.#call('STS GetCallerIdentity', 'the caller', false, async () => {
+        const answer = await this.#sts.send(new GetCallerIdentityCommand({}));
+        return answer.Account ?? '';
+      });
+    return this.#shared.read('caller', ask, signal);
+  }
+
+  /** Recoveries that look after their volumes at once share the calls, of which EC2 grants an account only so many a second. */
+  volume(volumeId: string, signal?: AbortSignal): Promise<SeenVolume> {
+    return this.#volumes.read(volumeId, signal);
+  }
+
+  async #volumesById(ids: readonly string[]): Promise<ReadonlyMap<string, SeenVolume>> {
+    const seen = new Map<string, SeenVolume>();
+    for (let start = 0; ids.length > 1 && start < ids.length; start += valuesPerFilter) {
+      const filters = { 'volume-id': ids.slice(start, start + valuesPerFilter) };
+      for (const volume of await this.#volumesWhere(filters, `${ids.length} volumes`))
+        seen.set(volume.volumeId, volume);
+    }
+    // A filter says nothing of what it did not find; asked by its id, EC2 says in its own words that there is none.
+    const rest = ids.filter((id) => !seen.has(id));
+    await Promise.all(rest.map(async (id) => seen.set(id, await this.#volumeAlone(id))));
+    return seen;
+  }
+
+  #volumeAlone(volumeId: string): Promise<SeenVolume> {
+    return this.#call('EC2 DescribeVolumes', volumeId, false, async () => {
+      try {
+        const answer = await this.#ec2.send(
+          new DescribeVolumesCommand({ VolumeIds: [volumeId], IncludeManagedResources: true }),
+        );
+        // An empty list is no evidence of a deletion: the volume's state is `unknown`.
+        return volumeOf(answer.Volumes?.[0] ?? { VolumeId: volumeId });
+      } catch (error) {
+        if (awsErrorName(error) !== 'InvalidVolume.NotFound') throw error;
+        return { notFound: error instanceof Error ? error.message : String(error) };
+      }
+    });
+  }
+
+  volumesTagged(tags: Readonly<Record<string, string>>, signal?: AbortSignal): Promise<readonly Ec2Volume[]> {
+    const wanted = Object.entries(tags).map(([key, value]) => [`tag:${key}`, [value]] as const);
+    return this.#volumesWhere(Object.fromEntries(wanted), describeTags(tags), signal);
+  }
+
+  volumesLike(query: VolumeQuery, signal?: AbortSignal): Promise<readonly Ec2Volume[]> {
+    return this.#volumesWhere(query, JSON.stringify(query), signal);
+  }
+
+  #volumesWhere(
+    filters: Readonly<Record<string, readonly string[]>>,
+    target: string,
+    signal?: AbortSignal,
+  ): Promise<readonly Ec2Volume[]> {
+    return this.#call('EC2 DescribeVolumes', target, false, async () => {
+      const pages = paginateDescribeVolumes(
+        { client: this.#ec2, pageSize: perPage },
+        { Filters: filtersOf(filters), IncludeManagedResources: true },
+        during(signal),
+      );
+      const found: Ec2Volume[] = [];
+      for await (const page of pages) found.push(...(page.Volumes ?? []).map(volumeOf));
+      return found;
+    });
+  }
+
+  volumeStatus(volumeId: string, signal?: AbortSignal): Promise<Pick<VolumeFacts, 'initialization' | 'health'>> {
+    return this.#call('EC2 DescribeVolumeStatus', volumeId, false, async () => {
+      const command = new DescribeVolumeStatusCommand({ VolumeIds: [volumeId], IncludeManagedResources: true });
+      const [item] = (await this.#ec2.send(command, during(signal))).VolumeStatuses ?? [];
+      const health = findVolumeHealth(item);
+      return { initialization: initializationOf(item), ...(health !== undefined && { health }) };
+    });
+  }
+
+  impairedVolumes(signal?: AbortSignal): Promise<ReadonlyMap<string, VolumeHealth>> {
+    const list = () =>
+      this.#call('EC2 DescribeVolumeStatus', 'impaired volumes', false, async () => {
+        const pages = paginateDescribeVolumeStatus(
+          { client: this.#ec2, pageSize: perPage },
+          { Filters: filtersOf({ 'volume-status.status': ['impaired'] }), IncludeManagedResources: true },
+        );
+        const found = new Map<string, VolumeHealth>();
+        for await (const page of pages) {
+          for (const item of page.VolumeStatuses ?? []) {
+            const health = findVolumeHealth(item);
+            if (health !== undefined) found.set(item.VolumeId ?? '', health);
+          }
+        }
+        return found;
+      });
+    return this.#shared.read('impaired volumes', list, signal);
+  }
+
+  snapshots(query: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]> {
+    return this.#call('EC2 DescribeSnapshots', JSON.stringify(query.filters), false, async () => {
+      const pages = paginateDescribeSnapshots(
+        { client: this.#ec2, pageSize: perPage },
+        { Filters: filtersOf(query.filters), ...ownersOf(query.owner) },
+        during(signal),
+      );
+      const found: Ec2Snapshot[] = [];
+      let read = 0;
+      for await (const page of pages) {
+        found.push(...(page.Snapshots ?? []).map(snapshotOf));
+        read += 1;
+        if (read === query.mostPages) break;
+      }
+      return found;
+    });
+  }
+
+  fastRestoreZones(snapshotId: string, signal?: AbortSignal): Promise<readonly string[]> {
+    return this.#call('EC2 DescribeFastSnapshotRestores', snapshotId, false, async () => {
+      const Filters = filtersOf({ 'snapshot-id': [snapshotId], state: ['enabled'] });
+      const zones: string[] = [];
+      for await (const page of paginateDescribeFastSnapshotRestores({ client: this.#ec2 }, { Filters }, during(signal)))
+        zones.push(...(page.FastSnapshotRestores ?? []).flatMap((one) => one.AvailabilityZone ?? []));
+      return zones;
+    });
+  }
+
+  tieringStatus(snapshotId: string, signal?: AbortSignal): Promise<string | null> {
+    return this.#call('EC2 DescribeSnapshotTierStatus', snapshotId, false, async () => {
+      const Filters = filtersOf({ 'snapshot-id': [snapshotId] });
+      for await (const page of paginateDescribeSnapshotTierStatus({ client: this.#ec2 }, { Filters }, during(signal))) {
+        const status = page.SnapshotTierStatuses?.[0]?.LastTieringOperationStatus;
+        if (status !== undefined) return status;
+      }
+      return null;
+    });
+  }
+
+  fetchSnapshot(fetch: SnapshotFetch, tags: Readonly<Record<string, string>>, DryRun: boolean): Promise<string> {
+    const { kind, snapshotId } = fetch;
+    return this.#call(
+      kind === 'copy' ? 'EC2 CopySnapshot' : 'EC2 RestoreSnapshotTier',
+      snapshotId,
+      !DryRun,
+      async () => {
+        try {
+          if (kind === 'copy')
+            return (await this.#ec2.send(new CopySnapshotCommand({ ...copyOf(fetch, tags), DryRun }))).SnapshotId ?? '';
+          await this.#ec2.send(
+            new RestoreSnapshotTierCommand({ SnapshotId: snapshotId, TemporaryRestoreDays: unarchivedDays, DryRun }),
+          );
+        } catch (error) {
+          if (awsErrorName(error) !== 'DryRunOperation') throw error;
+        }
+        return snapshotId;
+      },
+    );
+  }
+
+  deleteSnapshot(snapshotId: string): Promise<void> {
+    return this.#call('EC2 DeleteSnapshot', snapshotId, true, async () => {
+      try {
+        await this.#ec2.send(new DeleteSnapshotCommand({ SnapshotId: snapshotId }));
+      } catch (error) {
+        if (awsErrorName(error) !== 'InvalidSnapshot.NotFound') throw error;
+      }
+    });
+  }
+
+  createVolume(request: VolumeRequest): Promise<Ec2Volume> {
+    return this.#call('EC2 CreateVolume', `a volume from ${request.snapshotId}`, true, async () => {
+      return volumeOf(await this.#ec2.send(new CreateVolumeCommand(creationOf(request))));
+    });
+  }
+
+  rehearseCreateVolume(request: VolumeRequest): Promise<void> {
+    return this.#call('EC2 CreateVolume (dry run)', `a volume from ${request.snapshotId}`, false, async () => {
+      try {
+        // Without the token: a rehearsal must not use up that of the creation.
+        const { ClientToken: _token, ...rehearsed } = creationOf(request);
+        await this.#ec2.send(new CreateVolumeCommand({ ...rehearsed, DryRun: true }));
+      } catch (error) {
+        if (awsErrorName(error) !== 'DryRunOperation') throw error;
+      }
+    });
+  }
+
+  deleteVolume(volumeId: string): Promise<'accepted' | 'already-gone'> {
+    return this.#call('EC2 DeleteVolume', volumeId, true, async () => {
+      try {
+        await this.#ec2.send(new DeleteVolumeCommand({ VolumeId: volumeId }));
+        return 'accepted';
+      } catch (error) {
+        if (awsErrorName(error) !== 'InvalidVolume.NotFound') throw error;
+        return 'already-gone';
+      }
+    });
+  }
+
+  tearOffVolume(volumeId: string, instanceId: string): Promise<void> {
+    return this.#call('EC2 DetachVolume', volumeId, true, async () => {
+      try {
+        await this.#ec2.send(new DetachVolumeCommand({ VolumeId: volumeId, InstanceId: instanceId, Force: true }));
+      } catch (error) {
+        if (!notAttached.includes(awsErrorName(error))) throw error;
+      }
+    });
+  }
+
+  async #call<Answer>(operation: string, target: string, effect: boolean, run: () => Promise<Answer>): Promise<Answer> {
+    try {
+      return await run();
+    } catch (error) {
+      throw translateAwsError(error, { operation, target, region: this.region, effect }, ec2ErrorCodes);
+    }
+  }
+}
+
+function during(signal: AbortSignal | undefined): { abortSignal?: AbortSignal } {
+  return signal === undefined ? {} : { abortSignal: signal };
+}
+
+function filtersOf(filters: Readonly<Record<string, readonly string[]>>): Filter[] {
+  return Object.entries(filters).map(([Name, values]) => ({ Name, Values: values.map(literalFilterValue) }));
+}
+
+function ownersOf(owner: SnapshotQuery['owner']) {
+  if (owner === 'anyone') return {};
+  return owner === 'self' ? { OwnerIds: ['self'] } : { OwnerIds: [...owner], RestorableByUserIds: ['self'] };
+}
+
+function describeTags(tags: Readonly<Record<string, string>>): string {
+  const words = Object.entries(tags).map(([key, value]) => `${key}=${value}`);
+  return `volumes tagged ${words.join(', ')}`;
+}
+
+function creationOf(request: VolumeRequest): CreateVolumeCommandInput {
+  return {
+    ClientToken: request.clientToken,
+    SnapshotId: request.snapshotId,
+    AvailabilityZone: request.zone,
+    Size: request.sizeGiB,
+    VolumeType: request.type as VolumeType,
+    ...(request.iops === null ? {} : { Iops: request.iops }),
+    ...(request.throughputMiBps === null ? {} : { Throughput: request.throughputMiBps }),
+    ...(request.encrypted ? { Encrypted: true } : {}),
+    ...(request.kmsKeyId === null ? {} : { KmsKeyId: request.kmsKeyId }),
+    ...(request.multiAttach ? { MultiAttachEnabled: true } : {}),
+    ...(request.initializationRateMiBps === null ? {} : { VolumeInitializationRate: request.initializationRateMiBps }),
+    TagSpecifications: [
+      { ResourceType: 'volume', Tags: Object.entries(request.tags).map(([Key, Value]) => ({ Key, Value })) },
+    ],
+  };
+}

@@ -1,0 +1,214 @@
+import { backedUpVolume, snapshotMaker, unrelatedVolume } from '../../../contracts/backup-tools.ts';
+import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { newestOfEach } from '../../../lib/newest-of-each.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type {
+  FetchInput,
+  SnapshotCandidate,
+  SnapshotFacts,
+  SnapshotMatch,
+  SnapshotSearch,
+  SnapshotSurveyInput,
+  SurveyedSnapshot,
+} from './contract.ts';
+import type { Ec2Region, Ec2Snapshot, SnapshotQuery } from './port.ts';
+import { claimTags, copyTags } from './tags.ts';
+
+/** EC2 takes at most 200 values in one filter. */
+const valuesPerFilter = 200;
+
+/** Tags whose value is the name of the PersistentVolume: the CSI driver's, the provisioner's and, for Velero, its own. */
+const pvTags: readonly { readonly key: string; readonly match: SnapshotMatch }[] = [
+  { key: 'kubernetes.io/created-for/pv/name', match: 'created-for-pv' },
+  { key: 'CSIVolumeName', match: 'created-for-pv' },
+  { key: 'velero.io/pv', match: 'velero-pv' },
+];
+
+/** The requests whose answers together hold every snapshot that may belong to the claim. Empty when nothing is known. */
+export function snapshotQueries(search: SnapshotSearch): readonly SnapshotQuery[] {
+  const queries: SnapshotQuery[] = [];
+  queries.push(...queriesById(knownIds(search)));
+  const volumeId = volumeIdOf(search);
+  if (volumeId !== null) queries.push({ owner: 'self', filters: { 'volume-id': [volumeId] } });
+  if (search.claim) {
+    const { namespace, name } = search.claim;
+    queries.push({
+      owner: 'self',
+      filters: { [`tag:${claimTags.namespace}`]: [namespace], [`tag:${claimTags.name}`]: [name] },
+    });
+  }
+  // One request for all three tags: the value is looked for under any key, and the key is checked afterwards.
+  if (search.pvName) queries.push({ owner: 'self', filters: { 'tag-value': [search.pvName] } });
+  return queries;
+}
+
+/** Also those of other accounts, whose snapshots a person may have shared and named. */
+export function queriesById(snapshotIds: readonly string[]): readonly SnapshotQuery[] {
+  return chunks(snapshotIds).map((ids) => ({ owner: 'anyone', filters: { 'snapshot-id': ids } }));
+}
+
+/** Every reason why a snapshot may belong to the claim, the surest first. */
+function snapshotMatches(snapshot: Ec2Snapshot, search: SnapshotSearch): readonly SnapshotMatch[] {
+  const matches = new Set<SnapshotMatch>();
+  if (snapshot.snapshotId === search.snapshotId) matches.add('named');
+  if (snapshot.volumeId !== null && snapshot.volumeId === volumeIdOf(search)) matches.add('volume-id');
+  if (volumeIdOf(search) !== null && backedUpVolume(snapshot.tags) === volumeIdOf(search))
+    matches.add('backed-up-volume');
+  if (search.snapshotHandles?.includes(snapshot.snapshotId)) matches.add('csi-snapshot-handle');
+  const { claim, pvName } = search;
+  if (claim && snapshot.tags[claimTags.namespace] === claim.namespace && snapshot.tags[claimTags.name] === claim.name) {
+    matches.add('created-for-claim');
+  }
+  for (const { key, match } of pvTags) if (pvName && snapshot.tags[key] === pvName) matches.add(match);
+  return [...matches];
+}
+
+/** Candidates once each, newest first; those that match for no reason are left out. */
+export function snapshotCandidates(
+  found: readonly Ec2Snapshot[],
+  search: SnapshotSearch,
+): { readonly candidates: readonly SnapshotCandidate[]; readonly missing: readonly string[] } {
+  const byId = new Map(found.map((snapshot) => [snapshot.snapshotId, snapshot]));
+  const candidates = [...byId.values()]
+    .map((snapshot) => ({
+      ...snapshot,
+      region: search.region,
+      clusters: clustersOf(snapshot.tags),
+      veleroBackup: snapshot.tags['velero.io/backup'] ?? null,
+      matches: snapshotMatches(snapshot, search),
+    }))
+    .filter((candidate) => candidate.matches.length > 0)
+    .sort(newestFirst);
+  return { candidates, missing: knownIds(search).filter((id) => !byId.has(id)) };
+}
+
+export function newestFirst(left: SnapshotFacts, right: SnapshotFacts): number {
+  const [leftStart, rightStart] = [left.startedAt ?? '', right.startedAt ?? ''];
+  if (leftStart !== rightStart) return leftStart < rightStart ? 1 : -1;
+  return left.snapshotId < right.snapshotId ? -1 : 1;
+}
+
+function knownIds(search: SnapshotSearch): readonly string[] {
+  return [...new Set([...(search.snapshotId ? [search.snapshotId] : []), ...(search.snapshotHandles ?? [])])];
+}
+
+function volumeIdOf(search: SnapshotSearch): string | null {
+  return search.volumeId ? (parseVolumeHandle(search.volumeId)?.volumeId ?? null) : null;
+}
+
+/** As many as one filter of EC2 takes at once. */
+export function chunks(ids: readonly string[]): readonly (readonly string[])[] {
+  const found: (readonly string[])[] = [];
+  for (let start = 0; start < ids.length; start += valuesPerFilter)
+    found.push(ids.slice(start, start + valuesPerFilter));
+  return found;
+}
+
+/** Of each volume. */
+const mostOfVolume = 5;
+
+/** The requests whose answers together hold the snapshots of all these volumes, those that are named, and those of claims that are gone. */
+export function surveyQueries({ volumeIds, snapshotIds, namespaces }: SnapshotSurveyInput): readonly SnapshotQuery[] {
+  return [
+    ...queriesById(snapshotIds),
+    ...chunks(volumeIds).map((ids) => ({ owner: 'self', filters: { 'volume-id': ids } }) as const),
+    ...chunks(namespaces).map(
+      (names) => ({ owner: 'self', filters: { [`tag:${claimTags.namespace}`]: names } }) as const,
+    ),
+  ];
+}
+
+/** Each once, the newest of each volume. */
+export function surveyed(found: readonly Ec2Snapshot[], { snapshotIds }: Pick<SnapshotSurveyInput, 'snapshotIds'>) {
+  const byId = new Map(found.map((snapshot) => [snapshot.snapshotId, snapshot]));
+  const { kept, omitted } = newestOfEach([...byId.values()].map(surveyedSnapshot), {
+    groupOf: ({ volumeId, claim, snapshotId }) =>
+      volumeId ?? (claim === null ? snapshotId : `${claim.namespace}/${claim.name}`),
+    takenAt: ({ startedAt }) => startedAt,
+    isGood: ({ state, storageTier }) => state === 'completed' && storageTier !== 'archive',
+    most: mostOfVolume,
+  });
+  return { snapshots: kept, omitted, missing: snapshotIds.filter((id) => !byId.has(id)) };
+}
+
+function surveyedSnapshot(snapshot: Ec2Snapshot): SurveyedSnapshot {
+  const { snapshotId, state, progressPercent, ownerAccountId, startedAt, sizeGiB, storageTier, tags } = snapshot;
+  const { [claimTags.namespace]: namespace, [claimTags.name]: name } = tags;
+  return {
+    ...{ snapshotId, state, progressPercent, ownerAccountId, startedAt, sizeGiB, storageTier },
+    volumeId: backedUpVolume(tags) ?? (snapshot.volumeId === unrelatedVolume ? null : snapshot.volumeId),
+    maker: snapshotMaker(tags),
+    isCopy: snapshot.volumeId === unrelatedVolume,
+    claim: namespace === undefined || name === undefined ? null : { namespace, name },
+    clusters: clustersOf(tags),
+  };
+}
+
+// Makes a snapshot usable where the cluster is: out of the archive tier, or by a copy from another region or account.
+
+/** It takes minutes to days. */
+const pauses = { firstMs: 500, longestMs: 30_000, perLook: 1 } as const;
+/** EC2 may not list a new copy at once. */
+const unlistedMs = 300_000;
+
+export async function startFetch(region: Ec2Region, input: FetchInput, pace: ActivityRuntime): Promise<string> {
+  const { fetch, recoveryId, pvName } = input;
+  const { snapshotId } = fetch;
+  if (fetch.kind === 'copy') {
+    const earliest = (await copiesOf(region, input, pace)).findLast(({ state }) => state !== 'error');
+    if (earliest !== undefined) return earliest.snapshotId;
+  } else {
+    // In this order: a restore that ends between the two looks is seen by the second.
+    if ((await region.tieringStatus(snapshotId, pace.signal()))?.endsWith('restore-in-progress')) return snapshotId;
+    if ((await ownSnapshot(region, snapshotId, pace))?.storageTier === 'standard') return snapshotId;
+  }
+  return region.fetchSnapshot(fetch, copyTags(recoveryId, pvName), false);
+}
+
+export function waitFetched(
+  region: Ec2Region,
+  snapshotId: string,
+  limitSeconds: number,
+  pace: ActivityRuntime,
+): Promise<void> {
+  const began = pace.now();
+  const look = async () => {
+    const { state = 'missing', storageTier, progressPercent } = (await ownSnapshot(region, snapshotId, pace)) ?? {};
+    if (state === 'completed' && storageTier === 'standard') return { done: undefined };
+    const tiering = storageTier === 'archive' ? await region.tieringStatus(snapshotId, pace.signal()) : null;
+    const gone = state === 'missing' && pace.now() - began > unlistedMs;
+    if (state === 'error' || gone || tiering?.endsWith('restore-failed'))
+      throw new RekindleError('snapshot-fetch-failed', `EC2 reports ${snapshotId} as ${tiering ?? state}`);
+    return { missing: `${snapshotId}: ${tiering ?? `${state}, ${progressPercent ?? 0} % copied`}` };
+  };
+  return poll(pace, limitSeconds, 'not-yet', look, began, pauses);
+}
+
+export async function deleteCopies(
+  region: Ec2Region,
+  input: Omit<FetchInput, 'fetch'>,
+  pace: ActivityRuntime,
+): Promise<string[]> {
+  const ids = (await copiesOf(region, input, pace)).map(({ snapshotId }) => snapshotId);
+  for (const id of ids) await region.deleteSnapshot(id);
+  return ids;
+}
+
+/** Newest first. */
+async function copiesOf(region: Ec2Region, { recoveryId, pvName }: Omit<FetchInput, 'fetch'>, pace: ActivityRuntime) {
+  const filters = Object.fromEntries(
+    Object.entries(copyTags(recoveryId, pvName)).map(([key, value]) => [`tag:${key}`, [value]]),
+  );
+  return (await region.snapshots({ owner: 'self', filters }, pace.signal())).toSorted(newestFirst);
+}
+
+async function ownSnapshot(
+  region: Ec2Region,
+  snapshotId: string,
+  pace: ActivityRuntime,
+): Promise<Ec2Snapshot | undefined> {
+  return (await region.snapshots({ owner: 'self', filters: { 'snapshot-id': [snapshotId] } }, pace.signal()))[0];
+}

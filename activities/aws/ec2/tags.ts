@@ -1,0 +1,149 @@
+import { createHash } from 'node:crypto';
+import { clustersOf, getRequiredTags } from '../../../contracts/cluster-tags.ts';
+import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
+import { marks } from '../../../contracts/marks.ts';
+import type { VolumeMatch, VolumeSearch } from './contract.ts';
+import type { Ec2Volume, VolumeQuery } from './port.ts';
+
+/** Tags by which a repeat, an undo and an audit find what a recovery made. */
+export const recoveryTags = {
+  recovery: marks.recovery,
+  workflowId: marks.workflow,
+  attempt: 'rekindle.io/attempt',
+  pv: marks.persistentVolume,
+} as const;
+
+/** Tags by which the provisioner says for which claim it made a volume or a snapshot. */
+export const claimTags = {
+  namespace: 'kubernetes.io/created-for/pvc/namespace',
+  name: 'kubernetes.io/created-for/pvc/name',
+} as const;
+
+/** Without it AmazonEBSCSIDriverPolicy does not let the driver manage the volume. */
+const csiClusterTag = 'ebs.csi.aws.com/cluster';
+
+/** Limits of EC2: tags a resource, characters of a value. */
+const mostTags = 50;
+const longestValue = 256;
+
+/** The tags that name what a recovery made for one PersistentVolume, or one attempt at it; also the filter that finds it again. */
+export function madeForTags(recoveryId: string, pvName: string, attempt?: number): Record<string, string> {
+  return {
+    [recoveryTags.recovery]: recoveryId,
+    [recoveryTags.pv]: fitted(pvName),
+    ...(attempt === undefined ? {} : { [recoveryTags.attempt]: String(attempt) }),
+  };
+}
+
+/** Of a copied snapshot. The tag that allows its deletion is on no volume, so that no backup of a recovered volume inherits it. */
+export function copyTags(recoveryId: string, pvName: string): Record<string, string> {
+  return { ...madeForTags(recoveryId, pvName), 'rekindle.io/copy': 'true' };
+}
+
+/**
+ * Old tags that a new volume may carry. Left out: EC2's reserved ones, marks of a recovery or backup that are true only for the
+ * resource they were on, and the CSI driver's own volume name, by which it would take the volume for one that it is creating.
+ */
+function keptTags(tags: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(tags).filter(([key]) => !misleading(key)));
+}
+
+function misleading(key: string): boolean {
+  const prefixes = ['aws:', 'rekindle.io/', 'velero.io/', 'dlm:'];
+  const names = ['Name', 'CSIVolumeName', 'CSIVolumeSnapshotName', csiClusterTag];
+  return names.includes(key) || prefixes.some((prefix) => key.toLowerCase().startsWith(prefix));
+}
+
+/** All tags of a new volume: ours and those that IAM policies require first, then as many of the kept ones as EC2 allows, in the order of their names. */
+export function volumeTags(input: {
+  readonly recoveryId: string;
+  readonly workflowId: string;
+  readonly pvName: string;
+  readonly attempt: number;
+  readonly name: string;
+  readonly tags?: Readonly<Record<string, string>>;
+  readonly lineageTags?: Readonly<Record<string, string>>;
+}): Record<string, string> {
+  const ours = {
+    ...getRequiredTags(input.tags ?? {}),
+    ...input.lineageTags,
+    ...madeForTags(input.recoveryId, input.pvName, input.attempt),
+    [recoveryTags.workflowId]: fitted(input.workflowId),
+    [csiClusterTag]: 'true',
+    Name: fitted(input.name),
+  };
+  // A later recovery finds the volume by the tags that name its PVC.
+  const rank = (key: string) => (key.startsWith('kubernetes.io/created-for/') ? 0 : 1);
+  const kept = Object.entries(keptTags(input.tags ?? {}))
+    .filter(([key]) => !Object.hasOwn(ours, key))
+    .sort(([left], [right]) => rank(left) - rank(right) || (left < right ? -1 : 1));
+  return { ...Object.fromEntries(kept.slice(0, mostTags - Object.keys(ours).length)), ...ours };
+}
+
+/** A value that EC2 takes; a longer one keeps its start and ends in a digest, so that two long ones stay different. */
+function fitted(value: string): string {
+  if (value.length <= longestValue) return value;
+  const digest = createHash('sha256').update(value).digest('hex').slice(0, 16);
+  return `${value.slice(0, longestValue - digest.length - 1)}-${digest}`;
+}
+
+/** EC2 takes at most 200 values in one filter. */
+const valuesPerFilter = 200;
+
+/** Among so many a person must choose in any case; more would only swell the history. */
+const mostCandidates = 50;
+
+/** Tags whose value is the name of a PersistentVolume, by who writes them: the EBS driver, its provisioner, Velero, ourselves. */
+const pvTags = ['CSIVolumeName', 'kubernetes.io/created-for/pv/name', 'velero.io/pv', recoveryTags.pv] as const;
+
+/** The in-tree plugin names the PersistentVolume only here, behind a prefix. */
+const inTreeName = (pvName: string) => `kubernetes-dynamic-${pvName}`;
+
+/** The requests whose answers together hold every volume that any record connects with the claim. */
+export function volumeQueries(search: VolumeSearch): readonly VolumeQuery[] {
+  const queries: VolumeQuery[] = [
+    { [`tag:${claimTags.namespace}`]: [search.claim.namespace], [`tag:${claimTags.name}`]: [search.claim.name] },
+  ];
+  const ids = knownIds(search);
+  if (ids.length > 0) queries.push({ 'volume-id': ids });
+  const pvNames = search.pvNames.slice(0, valuesPerFilter);
+  if (pvNames.length > 0) {
+    for (const tag of pvTags) queries.push({ [`tag:${tag}`]: pvNames });
+    queries.push({ 'tag:Name': pvNames.map(inTreeName) });
+  }
+  return queries;
+}
+
+/** Every record that connects a volume with the claim. */
+function volumeMatches(volume: Pick<Ec2Volume, 'volumeId' | 'tags'>, search: VolumeSearch) {
+  const { tags, volumeId } = volume;
+  const matches = new Set<VolumeMatch>();
+  if (volumeId === search.volumeId) matches.add('named');
+  if (knownIds(search).includes(volumeId) && volumeId !== search.volumeId) matches.add('known-id');
+  const names = pvTags.map((tag) => tags[tag]);
+  const byPv = search.pvNames.some((name) => names.includes(name) || tags.Name === inTreeName(name));
+  if (byPv) matches.add('created-for-pv');
+  if (tags[claimTags.namespace] === search.claim.namespace && tags[claimTags.name] === search.claim.name) {
+    matches.add('created-for-claim');
+  }
+  return [...matches];
+}
+
+/** Once each, newest first. */
+export function volumeCandidates(found: readonly Ec2Volume[], search: VolumeSearch) {
+  const byId = new Map(found.map((volume) => [volume.volumeId, volume]));
+  return [...byId.values()]
+    .map((volume) => ({ ...volume, clusters: clustersOf(volume.tags), matches: volumeMatches(volume, search) }))
+    .filter(({ matches }) => matches.length > 0)
+    .sort((left, right) => keyOf(right).localeCompare(keyOf(left)))
+    .slice(0, mostCandidates);
+}
+
+function keyOf({ createdAt, volumeId }: Ec2Volume): string {
+  return `${createdAt ?? ''} ${volumeId}`;
+}
+
+function knownIds({ volumeId, volumeIds }: VolumeSearch): readonly string[] {
+  const ids = [volumeId ?? '', ...volumeIds].flatMap((handle) => parseVolumeHandle(handle)?.volumeId ?? []);
+  return [...new Set(ids)].slice(0, valuesPerFilter);
+}

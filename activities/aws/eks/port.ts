@@ -1,0 +1,54 @@
+import type { AwsAccess, AwsCredentials } from '../core/port.ts';
+
+export interface EksCluster {
+  readonly arn: string;
+  /** CREATING, ACTIVE, UPDATING, DELETING, FAILED or PENDING. */
+  readonly status: string;
+  /** Null until the control plane has been created. */
+  readonly endpoint: string | null;
+  /** PEM. Null until the control plane has been created. */
+  readonly certificateAuthority: string | null;
+  /** API, API_AND_CONFIG_MAP or CONFIG_MAP. */
+  readonly authenticationMode: string;
+  readonly autoMode: boolean;
+  readonly zonalShiftEnabled: boolean;
+  readonly healthIssues: readonly string[];
+}
+
+export interface ManagedNodeGroup {
+  readonly name: string;
+  /** CREATING, ACTIVE, UPDATING, DEGRADED, DELETING, CREATE_FAILED or DELETE_FAILED. */
+  readonly status: string;
+  readonly autoScalingGroups: readonly string[];
+}
+
+export interface AccessEntry {
+  readonly principalArn: string;
+  readonly kubernetesGroups: readonly string[];
+}
+
+/** The EKS API for one cluster. */
+export interface EksApi {
+  getCluster(): Promise<EksCluster>;
+  listNodeGroups(): Promise<readonly ManagedNodeGroup[]>;
+  /** ARNs of the principals that have an access entry. */
+  listAccessEntries(): Promise<readonly string[]>;
+  getAccessEntry(principalArn: string): Promise<AccessEntry>;
+}
+
+export interface TokenRequest extends AwsAccess {
+  readonly clusterName: string;
+  /** Those of `role`, if there is one. */
+  readonly credentials: () => Promise<AwsCredentials>;
+  /** The profile whose endpoint settings apply. Default: AWS_PROFILE. */
+  readonly profile?: string;
+}
+
+/** Times are milliseconds since the epoch. */
+export interface EksToken {
+  readonly token: string;
+  readonly signedAt: number;
+  readonly credentialsExpireAt: number | null;
+  /** Asks STS whose credentials signed the token. */
+  getCallerArn(): Promise<string>;
+}

@@ -1,0 +1,42 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { grouped } from '../../../lib/objects.ts';
+import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import type { QuotaActivities } from './contract.ts';
+import type { QuotaRegions } from './port.ts';
+
+export type { QuotaActivities } from './contract.ts';
+
+export interface QuotaDependencies {
+  readonly regions: QuotaRegions;
+  readonly pace?: ActivityRuntime;
+}
+
+export function createQuotaActivities({ regions, pace = activityRuntime }: QuotaDependencies): QuotaActivities {
+  return {
+    /**
+     * Safe to retry: reads only. What cannot be read (a right that is missing, a partition without Service Quotas) is reported and stops
+     * nothing: a launch beyond the quota says so itself.
+     */
+    async readVcpuQuota({ region: name, groups }) {
+      const region = regions.region(name);
+      try {
+        const [limit, machines] = await Promise.all([
+          region.standardVcpus(pace.signal()),
+          region.machines(pace.signal()),
+        ]);
+        const byGroup = grouped(machines, ({ group }) => group ?? '');
+        return {
+          limit,
+          used: machines.reduce((sum, { runs, vcpus }) => sum + (runs ? vcpus : 0), 0),
+          each: groups.map((group) => {
+            const known = byGroup.get(group) ?? [];
+            return { group, vcpus: known.length === 0 ? null : Math.max(...known.map(({ vcpus }) => vcpus)) };
+          }),
+        };
+      } catch (error) {
+        if (!(error instanceof RekindleError)) throw error;
+        return { unread: error.message };
+      }
+    },
+  };
+}

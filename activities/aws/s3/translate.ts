@@ -1,0 +1,67 @@
+import { region } from '../../../contracts/name-schemas.ts';
+import type { Code } from '../../../errors/codes.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+
+/** Names of errors that only S3 knows, beside `activities/aws/core/translate.ts`. */
+export const s3ErrorCodes: Readonly<Record<string, Code>> = {
+  NoSuchBucket: 'bucket-missing',
+  NoSuchKey: 'not-found',
+  NoSuchVersion: 'not-found',
+  NotFound: 'not-found',
+  PermanentRedirect: 'rejected-by-api',
+  AuthorizationHeaderMalformed: 'rejected-by-api',
+  IllegalLocationConstraintException: 'rejected-by-api',
+  // Two conditional writes at once; nothing was written by ours.
+  ConditionalRequestConflict: 'conflict',
+  OperationAborted: 'conflict',
+  // The body arrived damaged and was not stored.
+  BadDigest: 'unavailable',
+  IncompleteBody: 'unavailable',
+  XAmzContentChecksumMismatch: 'unavailable',
+  'KMS.DisabledException': 'key-unusable',
+  'KMS.InvalidStateException': 'key-unusable',
+  'KMS.KMSInvalidStateException': 'key-unusable',
+  'KMS.NotFoundException': 'key-unusable',
+};
+
+/** The region that S3 names when it rejects a request that was sent to, or signed for, another one. */
+export function findRedirectRegion(error: unknown, calledRegion: string): string | null {
+  const { $response } = Object(error) as { $response?: { statusCode?: number; headers?: Record<string, string> } };
+  if (![301, 307, 400].includes($response?.statusCode ?? 0)) return null;
+  const named = region.safeParse($response?.headers?.['x-amz-bucket-region']);
+  return named.success && named.data !== calledRegion ? named.data : null;
+}
+
+/** What S3 answers to a conditional write whose condition does not hold. */
+export function isAlreadyThere(errorName: string): boolean {
+  return errorName === 'PreconditionFailed';
+}
+
+export function isNoSuchObject(errorName: string): boolean {
+  return errorName === 'NoSuchKey' || errorName === 'NotFound';
+}
+
+/** What Rekindle reads whole are records, lists and archives of configuration: the largest have some megabytes. */
+const longest = 64 * 1024 * 1024;
+
+interface Answer {
+  readonly ContentLength?: number | undefined;
+  readonly Body?: { transformToString(encoding: 'utf-8'): Promise<string>; destroy?: () => unknown } | undefined;
+}
+
+/**
+ * The text of an object. Others may write to the bucket: its length is judged before a byte is kept.
+ * @throws RekindleError `object-too-large`
+ */
+export async function textOf({ Body, ContentLength = 0 }: Answer, uri: string): Promise<string> {
+  demandReadable(Body, ContentLength, uri);
+  return (await Body?.transformToString('utf-8')) ?? '';
+}
+
+/** Closes a body whose content would not fit in memory. @throws RekindleError `object-too-large` */
+export function demandReadable(body: { destroy?: () => unknown } | undefined, bytes: number, uri: string): void {
+  if (bytes <= longest) return;
+  body?.destroy?.();
+  const message = `${uri} has ${bytes} bytes; at most ${longest} are read`;
+  throw new RekindleError('object-too-large', message, { details: { uri, bytes } });
+}

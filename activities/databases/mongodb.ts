@@ -1,0 +1,51 @@
+import { type AnswerLines, emptyDatabase, finding, findLoginFailure, judged, unreadAdvice } from './answer-lines.ts';
+import type { CheckAnswer } from './contract.ts';
+
+const must = { decides: true } as const;
+
+/** Judges what `scripts/mongodb.sh` printed. Indexes are not read: only `validate` does that, and it writes. Pure. */
+export function judgeMongodb(lines: AnswerLines): CheckAnswer {
+  const server = lines.first('server');
+  const complete = lines.first('read') !== undefined && lines.first('shell-status')?.[0] === '0';
+  if (server === undefined) {
+    const login = findLoginFailure(
+      lines,
+      'answers',
+      "the container's MONGO_INITDB_ROOT_PASSWORD or MONGODB_ROOT_PASSWORD",
+    );
+    if (login !== null) return { server: 'MongoDB', findings: [login], figures: {} };
+    const missing = lines.first('missing')?.[0];
+    const detail = missing === undefined ? 'serverStatus was not answered' : `the container has no ${missing}`;
+    const passing = missing === undefined;
+    return { server: 'MongoDB', findings: [finding('answers', 'unknown', detail, { ...must, passing })], figures: {} };
+  }
+  const [version = ''] = server;
+  const role = lines.first('role')?.[0] ?? 'none';
+  const counted = lines.all('rows');
+  const unread = lines.all('unread').map(([name, why]) => `${name} was not read (${why})`);
+  const total = counted.reduce((sum, [, count]) => sum + Number(count), 0);
+  return {
+    server: `MongoDB ${version}`,
+    findings: [
+      finding('answers', 'proved', `MongoDB ${version} answers`, must),
+      role === 'none'
+        ? finding('role', 'disproved', 'neither primary nor secondary of its replica set', {
+            ...must,
+            passing: true,
+            next: 'Run rs.status() to see why the member has not joined its replica set.',
+          })
+        : finding('role', 'proved', role, must),
+      complete && total === 0 && unread.length === 0
+        ? emptyDatabase('collections', 'the database is empty: no collection has a document')
+        : judged(
+            'collections',
+            [],
+            complete ? unread : [...unread, 'not all collections were counted'],
+            `read ${total} documents in ${counted.length} collections; validate was not run, because it writes`,
+            { ...must, next: unreadAdvice },
+          ),
+    ],
+    figures: lines.figures('rows', 'database'),
+    uncounted: complete ? lines.all('unread').map(([name]) => `rows ${name}`) : ['rows '],
+  };
+}

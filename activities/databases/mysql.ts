@@ -1,0 +1,130 @@
+import {
+  type AnswerLines,
+  customFigures,
+  emptyDatabase,
+  finding,
+  findLoginFailure,
+  judged,
+  named,
+  unreadAdvice,
+  volatileTables,
+} from './answer-lines.ts';
+import type { CheckAnswer, CheckFinding } from './contract.ts';
+
+const must = { decides: true } as const;
+
+/** Judges what `scripts/mysql.sh` printed for a MariaDB or MySQL. Pure; what is missing is `unknown`, never success. */
+export function judgeMysql(lines: AnswerLines): CheckAnswer {
+  const server = lines.first('server');
+  const missing = lines.first('missing');
+  if (missing) return only(finding('accepts-connections', 'unknown', `the container has no ${missing[0]}`, must));
+  const login = findLoginFailure(
+    lines,
+    'accepts-connections',
+    "the container's MYSQL_ROOT_PASSWORD or MARIADB_ROOT_PASSWORD, or set `defaultsFile` in the inventory",
+  );
+  if (login !== null) return only(login);
+  if (server === undefined) {
+    const detail = `the client ended with ${lines.first('server-status')?.[0] ?? 'no status'}`;
+    return only(finding('accepts-connections', 'unknown', detail, { ...must, passing: true }));
+  }
+  const [version = '', forced = ''] = server;
+  const title = /mariadb/i.test(version) ? `MariaDB ${version.split('-')[0]}` : `MySQL ${version}`;
+  return {
+    server: title,
+    findings: [
+      finding('accepts-connections', 'proved', `${title} answers`, must),
+      judged(
+        'forced-recovery',
+        forced === '0' ? [] : [`innodb_force_recovery = ${forced}: the server runs to be copied from, not to be used`],
+        [],
+        'innodb_force_recovery = 0',
+        { ...must, next: 'Dump the data, load it into a new server, and remove innodb_force_recovery.' },
+      ),
+      tables(lines),
+      ...rows(lines),
+      ...volatileTables(
+        'MEMORY',
+        lines.all('table').flatMap(([name = '', engine]) => (engine === 'MEMORY' ? [name] : [])),
+      ),
+      ...replication(lines),
+      ...customFigures(lines),
+    ],
+    figures: lines.figures('rows', 'database', 'figure'),
+    uncounted: isListed(lines) ? listUncounted(lines).map((name) => `rows ${name}`) : ['rows '],
+  };
+}
+
+function only(one: CheckFinding): CheckAnswer {
+  return { server: 'MySQL', findings: [one], figures: {} };
+}
+
+/** CHECK TABLE answers a table with one row or more: the last one must say OK, and none may say `error`. */
+function tables(lines: AnswerLines): CheckFinding {
+  const [status, asked = '', good = '', last = ''] = lines.first('check') ?? [];
+  const answers = new Map<string, string[]>();
+  const damaged = new Set<string>();
+  const unsupported = new Set<string>();
+  for (const [table = '', , type = '', text = ''] of lines.all('answer')) {
+    answers.set(table, [...(answers.get(table) ?? []), text]);
+    if (type.toLowerCase() === 'error' || type === 'status') damaged.add(table);
+    else if (/doesn't support check/i.test(text)) unsupported.add(table);
+  }
+  const wrong = [...damaged].map((table) => `${table}: ${answers.get(table)?.join(' / ')}`);
+  const timedOut = status === '124' || status === '143';
+  const lost = (status !== '0' && !timedOut) || lines.first('gone') !== undefined;
+  if (lost && last !== '') wrong.push(`the server went away while it checked ${last}`);
+  const left = Number(asked) - Number(good) - damaged.size - unsupported.size;
+  const open = [
+    ...(timedOut ? [`the time budget ended after ${good} tables were checked`] : []),
+    ...(lines.first('tables-status')?.[0] === '0' ? [] : ['the tables could not be listed']),
+    ...(asked === '' || Number(asked) === 0 ? ['no table was checked'] : []),
+    ...(left > 0 ? [`${left} of ${asked} tables had no answer`] : []),
+  ];
+  const skipped =
+    unsupported.size === 0 ? '' : `; not checked, as their engine has no check: ${[...unsupported].join(', ')}`;
+  const next =
+    wrong.length > 0
+      ? 'Stop writes to the database. Rebuild the table if only a secondary index is corrupt; otherwise restore an older snapshot or backup.'
+      : unreadAdvice;
+  return judged('tables', wrong, open, `CHECK TABLE: ${good} of ${asked} tables OK${skipped}`, { ...must, next });
+}
+
+function isListed(lines: AnswerLines): boolean {
+  return lines.first('user-tables-status')?.[0] === '0';
+}
+
+function listUncounted(lines: AnswerLines): readonly string[] {
+  const counted = new Set(lines.all('rows').map(([name]) => name));
+  return lines.all('table').flatMap(([name = '']) => (counted.has(name) ? [] : [name]));
+}
+
+function rows(lines: AnswerLines): readonly CheckFinding[] {
+  const counted = lines.all('rows');
+  const uncounted = listUncounted(lines);
+  const options = { ...must, next: unreadAdvice };
+  if (!isListed(lines)) return [finding('rows', 'unknown', 'the tables could not be listed', options)];
+  if (uncounted.length > 0) {
+    const detail = `counted ${counted.length} of ${counted.length + uncounted.length} tables; not counted: ${named(uncounted)}`;
+    return [finding('rows', 'unknown', detail, options)];
+  }
+  const total = counted.reduce((sum, [, count]) => sum + Number(count), 0);
+  return [
+    finding('rows', 'proved', `${total} rows in ${counted.length} tables`, must),
+    ...(total === 0 ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
+  ];
+}
+
+function replication(lines: AnswerLines): readonly CheckFinding[] {
+  if (lines.first('replication-status')?.[0] !== '0') {
+    const next = 'Grant the user REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).';
+    return [finding('replication', 'unknown', 'the replica status could not be read', { ...must, next })];
+  }
+  const threads = lines.all('replication').map(([text = '']) => text);
+  if (threads.length === 0) return [];
+  const stopped = threads.filter((text) => text.endsWith(' No'));
+  const connecting = threads.filter((text) => !text.endsWith(' Yes'));
+  const next =
+    'Read the last error in SHOW REPLICA STATUS, fix its cause, and run START REPLICA. Re-create the replica if the source no longer has its binary logs.';
+  return [judged('replication', stopped, connecting, threads.join(', '), { ...must, next })];
+}

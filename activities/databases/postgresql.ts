@@ -1,0 +1,248 @@
+import {
+  type AnswerLines,
+  customFigures,
+  emptyDatabase,
+  finding,
+  findLoginFailure,
+  judged,
+  named,
+  unreadAdvice,
+  volatileTables,
+} from './answer-lines.ts';
+import type { CheckAnswer, CheckFinding } from './contract.ts';
+
+/** Exit codes of pg_isready; everything else is no answer. */
+const readiness: Readonly<Record<string, string>> = {
+  '0': 'accepts connections',
+  '1': 'rejects connections, as while starting up',
+  '2': 'does not answer',
+  '3': 'was not asked: bad arguments',
+};
+
+const must = { decides: true } as const;
+const startupAdvice =
+  'Read the server log with `kubectl logs`. Run consistency-check once the server has replayed its WAL.';
+const reindexAdvice =
+  'If only indexes are damaged, rebuild them with REINDEX. Otherwise stop writes and restore an older snapshot or backup.';
+
+/** SQLSTATE class XX: the data is corrupt; class 58: the system cannot read it. */
+const isDamage = (state = '') => /^(XX|58)/.test(state);
+const unreadCauses: Readonly<Record<string, string>> = {
+  '57014': 'time budget exceeded',
+  '55P03': 'locked',
+  '42501': 'permission denied',
+};
+
+/** Judges what `scripts/postgresql.sh` printed. Pure; what is missing is `unknown`, never success. */
+export function judgePostgresql(lines: AnswerLines): CheckAnswer {
+  const [ready] = lines.first('ready') ?? [];
+  const server = lines.first('server');
+  const missing = lines.first('missing');
+  if (missing) return only(finding('accepts-connections', 'unknown', `the container has no ${missing[0]}`, must));
+  if (ready !== undefined && ready !== '0') {
+    const starting = ready === '1' || ready === '2';
+    const said = `pg_isready: ${readiness[ready] ?? `ended with ${ready}`}`;
+    return only(
+      finding('accepts-connections', starting ? 'disproved' : 'unknown', said, {
+        ...must,
+        passing: starting,
+        next: startupAdvice,
+      }),
+    );
+  }
+  const login = findLoginFailure(
+    lines,
+    'accepts-connections',
+    "`user` and `database` in the inventory, and the container's POSTGRES_PASSWORD or POSTGRES_POSTGRES_PASSWORD",
+  );
+  if (login !== null) return only(login);
+  if (server === undefined) {
+    const detail = `psql ended with ${lines.first('server-status')?.[0] ?? 'no status'}`;
+    return only(finding('accepts-connections', 'unknown', detail, { ...must, passing: true }));
+  }
+  const [, version = '', recovering, standby, receiver, checksums] = server;
+  const { figures, uncounted } = countRows(lines);
+  return {
+    server: `PostgreSQL ${version}`,
+    findings: [
+      finding('accepts-connections', 'proved', `PostgreSQL ${version} answers`, must),
+      role(recovering === 'yes', standby === 'yes', receiver ?? 'none'),
+      ...tables(lines),
+      ...volatileTables(
+        'UNLOGGED',
+        lines.all('unlogged').map(([name = '']) => name),
+      ),
+      ...pages(lines, checksums ?? ''),
+      ...indexes(lines),
+      ...customFigures(lines),
+    ],
+    figures: { ...figures, ...lines.figures('figure', 'database') },
+    uncounted,
+  };
+}
+
+function only(one: CheckFinding): CheckAnswer {
+  return { server: 'PostgreSQL', findings: [one], figures: {} };
+}
+
+/** A standby is in recovery for all its life; any other server only until it has replayed its log. */
+function role(recovering: boolean, standby: boolean, receiver: string): CheckFinding {
+  if (!recovering) return finding('role', 'proved', 'out of recovery, takes writes', must);
+  if (!standby)
+    return finding('role', 'disproved', 'still replays its log', { ...must, passing: true, next: startupAdvice });
+  if (receiver === 'streaming') return finding('role', 'proved', 'a standby that streams from its primary', must);
+  const detail = `a standby that does not stream (receiver: ${receiver}): how far behind its primary it is, nothing says`;
+  const next =
+    'Check that the primary is reachable and still has the WAL that this standby needs; otherwise re-create the standby.';
+  return finding('role', 'unknown', detail, { ...must, next });
+}
+
+/** Databases whose scan did not finish, or did not report every table that it listed. */
+function listIncomplete(lines: AnswerLines): readonly string[] {
+  const counted = new Set(lines.all('counted').map(([name]) => name));
+  const totals = new Map(lines.all('tables').map(([name, total]) => [name, Number(total)]));
+  const reported = ['rows', 'unread', 'dropped'].flatMap((word) => lines.all(word));
+  const scans = lines.all('scanned');
+  const isComplete = (database: string) => {
+    const catalogs = sumColumn(
+      scans.filter(([name]) => name === database),
+      1,
+    );
+    const others = reported.filter(([name]) => name?.startsWith(`${database}.`)).length;
+    return counted.has(database) && catalogs + others >= (totals.get(database) ?? Number.POSITIVE_INFINITY);
+  };
+  return lines
+    .all('listed')
+    .map(([name = '']) => name)
+    .filter((name) => !isComplete(name));
+}
+
+/** Each table is read once. The count of a partitioned or inherited table includes its descendants, as `count(*)` does. */
+function countRows(lines: AnswerLines): Required<Pick<CheckAnswer, 'figures' | 'uncounted'>> {
+  const own = new Map(lines.all('rows').map(([name = '', count]) => [name, Number(count)]));
+  const children = new Map<string, string[]>();
+  for (const [child = '', parent = ''] of lines.all('inherits')) {
+    if (!children.has(parent)) children.set(parent, []);
+    children.get(parent)?.push(child);
+  }
+  const figures: Record<string, number> = {};
+  const uncounted = [...lines.all('unread').map(([name]) => name), ...listIncomplete(lines).map((name) => `${name}.`)];
+  for (const name of own.keys()) {
+    const family = new Set([name]);
+    for (const member of family) for (const child of children.get(member) ?? []) family.add(child);
+    const total = [...family].reduce((sum, member) => sum + (own.get(member) ?? Number.NaN), 0);
+    if (Number.isNaN(total)) uncounted.push(name);
+    else figures[`rows ${name}`] = total;
+  }
+  if (lines.first('databases-status')?.[0] !== '0') uncounted.push('');
+  return { figures, uncounted: uncounted.map((name) => `rows ${name}`) };
+}
+
+/** Every heap and TOAST page of every database was read, or the table is named. */
+function tables(lines: AnswerLines): readonly CheckFinding[] {
+  const databases = lines.all('listed').map(([name = '']) => name);
+  const rows = lines.all('rows');
+  const unread = lines.all('unread');
+  const incomplete = listIncomplete(lines);
+  const damaged = unread
+    .filter(([, state]) => isDamage(state))
+    .map(([name, state]) => `${name} cannot be read (${state})`);
+  const open = [
+    ...incomplete.map((name) => `the tables of ${name} were not all read`),
+    ...unread.map(([name, state = '']) => `${name} was not read (${unreadCauses[state] ?? state})`),
+    ...(databases.length === 0 ? ['no database was found'] : []),
+  ];
+  const readBytes = sumColumn([...rows, ...lines.all('scanned')], 2);
+  const totalBytes = readBytes + sumColumn(unread, 2);
+  const total = `${incomplete.length > 0 ? 'at least ' : ''}${mebibytes(totalBytes)}`;
+  const coverage = `read ${mebibytes(readBytes)} of ${total} MiB of heap and TOAST pages`;
+  if (damaged.length > 0) {
+    const next =
+      'Stop writes to the database, keep a snapshot of the damaged volume, and restore an older snapshot or backup.';
+    return [finding('tables', 'disproved', `${coverage}; ${named(damaged)}`, { ...must, next })];
+  }
+  if (open.length > 0)
+    return [finding('tables', 'unknown', `${coverage}; ${named(open)}`, { ...must, next: unreadAdvice })];
+  const byValue = rows.filter(([, , , , toast]) => toast === 'values').length;
+  const note =
+    byValue === 0 ? '' : `; the TOAST data of ${byValue} tables was read by value, because the user is no superuser`;
+  const detail = `${sumColumn(rows, 1)} rows in ${rows.length} tables of ${named(databases)}; ${coverage}${note}`;
+  // Extensions such as PostGIS fill their own tables in a new database.
+  const isEmpty = !rows.some(([, count, , origin]) => Number(count) > 0 && origin !== 'extension');
+  return [
+    finding('tables', 'proved', detail, must),
+    ...(isEmpty ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
+  ];
+}
+
+function sumColumn(rows: readonly (readonly string[])[], column: number): number {
+  return rows.reduce((sum, row) => sum + Number(row[column] ?? 0), 0);
+}
+
+function mebibytes(bytes: number): string {
+  return (bytes / 2 ** 20).toFixed(1);
+}
+
+function pages(lines: AnswerLines, checksums: string): readonly CheckFinding[] {
+  const before = Number(lines.first('failures-before')?.[0]);
+  const after = Number(lines.first('failures-after')?.[0]);
+  const damaged = [...new Set(lines.all('damaged').map(([text = '']) => text.replace(/[:,].*$/, '')))];
+  const runs = lines.all('amcheck');
+  const open = runs.filter(([, code]) => code !== '0' && code !== '2' && code !== 'absent');
+  const checked = runs.filter(([, code]) => code === '0').map(([name]) => name);
+  const corrupt = runs.filter(([, code]) => code === '2').map(([name]) => `database ${name}`);
+  return [
+    // Off is a property of the cluster, no damage: damage would just stay unseen.
+    checksums !== 'on'
+      ? finding('checksums', 'not-available', `data_checksums ${checksums}`)
+      : judged(
+          'checksums',
+          after > before ? [`${after - before} pages failed their checksum while the tables were read`] : [],
+          Number.isNaN(after - before) ? ['checksum failures were not reported'] : [],
+          'no page failed its checksum while the tables were read',
+          { next: `The server log names the damaged files. ${reindexAdvice}` },
+        ),
+    checked.length + corrupt.length + open.length === 0
+      ? finding('amcheck', 'not-available', 'pg_amcheck or its extension is not installed in any database')
+      : judged(
+          'amcheck',
+          damaged.length > 0 ? damaged : corrupt,
+          open.map(([name, code]) => `pg_amcheck of ${name} ended with ${code}`),
+          `pg_amcheck --heapallindexed found no damage in ${named(checked.map((name) => name ?? ''))}`,
+          { next: reindexAdvice },
+        ),
+  ];
+}
+
+function indexes(lines: AnswerLines): readonly CheckFinding[] {
+  const invalid = lines.all('invalid-index').map(([name = '']) => name);
+  const collations = lines
+    .all('collation')
+    .map(([name]) => `${name} was created with another version of its collation`);
+  const next =
+    'Run REINDEX, then ALTER DATABASE ... REFRESH COLLATION VERSION or ALTER COLLATION ... REFRESH VERSION. Alternatively, run the image that created the data.';
+  // A failed CREATE INDEX CONCURRENTLY leaves an invalid index. Queries ignore it, so it does not decide the result.
+  const warning = `${named(invalid)}: no data is lost; run REINDEX INDEX CONCURRENTLY or DROP INDEX`;
+  return [
+    invalid.length === 0
+      ? finding('indexes', 'proved', 'none is invalid')
+      : finding('invalid-indexes', 'unknown', warning),
+    ...indexPages(lines),
+    judged('collations', collations, [], 'no version has changed', { next }),
+  ];
+}
+
+/** Indexes of databases without amcheck. An index can be rebuilt from its table, so one that was not read is only named. */
+function indexPages(lines: AnswerLines): readonly CheckFinding[] {
+  const all = lines.all('index');
+  const total = sumColumn(lines.all('indexes'), 0);
+  if (total === 0) return [];
+  const damaged = all
+    .filter(([, state]) => isDamage(state))
+    .map(([name, state]) => `${name} cannot be scanned (${state})`);
+  if (damaged.length > 0) return [finding('index-pages', 'disproved', named(damaged), { next: reindexAdvice })];
+  const read = sumColumn(lines.all('scanned'), 3);
+  const coverage = `read the leaf pages of ${read} of ${total} indexes`;
+  if (read >= total) return [finding('index-pages', 'proved', coverage)];
+  return [finding('index-pages', 'unknown', `${coverage}; not read: ${named(all.map(([name = '']) => name))}`)];
+}

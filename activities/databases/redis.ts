@@ -1,0 +1,88 @@
+import { type AnswerLines, emptyDatabase, finding, findLoginFailure, judged } from './answer-lines.ts';
+import type { CheckAnswer, CheckFinding } from './contract.ts';
+
+const must = { decides: true } as const;
+
+/** Judges what `scripts/redis.sh` printed for a Redis or Valkey. Pure. An empty one is not proved: whether it should be, nothing says. */
+export function judgeRedis(lines: AnswerLines): CheckAnswer {
+  const told = (field: string): string | undefined => lines.first(field)?.[0];
+  const valkey = told('valkey_version');
+  const version = valkey ?? told('redis_version');
+  if (version === undefined) {
+    const login = findLoginFailure(
+      lines,
+      'answers',
+      "the container's REDIS_PASSWORD or VALKEY_PASSWORD, and its TLS variables",
+    );
+    if (login !== null) return { server: 'Redis', findings: [login], figures: {} };
+    const missing = told('missing');
+    const detail = missing === undefined ? 'INFO was not answered' : `the container has no ${missing}`;
+    const passing = missing === undefined;
+    return { server: 'Redis', findings: [finding('answers', 'unknown', detail, { ...must, passing })], figures: {} };
+  }
+  const title = `${valkey === undefined ? 'Redis' : 'Valkey'} ${version}`;
+  const spaces = lines
+    .words()
+    .filter((word) => /^db\d+$/.test(word))
+    .flatMap((name) => {
+      const [, keys, expiring = 0] = /^keys=(\d+)(?:,expires=(\d+))?/.exec(told(name) ?? '') ?? [];
+      return keys === undefined ? [] : [[name, Number(keys), Number(keys) - Number(expiring)] as const];
+    });
+  return {
+    server: title,
+    findings: [
+      finding('answers', 'proved', `${title} answers INFO`, must),
+      told('loading') === '0'
+        ? finding('loaded', 'proved', 'loading:0', must)
+        : finding('loaded', 'disproved', 'it still loads its data', {
+            ...must,
+            passing: true,
+            next: 'Run consistency-check once the server has loaded its data.',
+          }),
+      role(told('role'), told('master_link_status')),
+      persistence(told),
+      keys(spaces, told('role'), Number(told('connected_slaves') ?? 0)),
+    ],
+    figures: Object.fromEntries(
+      spaces.flatMap(([name, count, persistent]) => [
+        [`keys ${name}`, count],
+        [`persistent-keys ${name}`, persistent],
+      ]),
+    ),
+  };
+}
+
+function role(is: string | undefined, link: string | undefined): CheckFinding {
+  if (is === 'master') return finding('role', 'proved', 'role:master', must);
+  if (is !== 'slave') return finding('role', 'unknown', 'it did not report its role', must);
+  return link === 'up'
+    ? finding('role', 'proved', 'a replica whose link to its master is up', must)
+    : finding('role', 'disproved', `a replica whose link to its master is ${link}`, {
+        ...must,
+        passing: true,
+        next: 'Check that the master is reachable and that `masterauth` is correct.',
+      });
+}
+
+function persistence(told: (field: string) => string | undefined): CheckFinding {
+  const files = ['rdb_last_bgsave_status', ...(told('aof_enabled') === '1' ? ['aof_last_write_status'] : [])];
+  const failed = files.filter((field) => told(field) !== 'ok' && told(field) !== undefined);
+  const silent = files.filter((field) => told(field) === undefined);
+  const inWords = (field: string) => `${field}:${told(field) ?? 'not reported'}`;
+  return judged('persistence', failed.map(inWords), silent.map(inWords), files.map(inWords).join(', '), {
+    ...must,
+    next: 'Check the free space and permissions of the volume, then run BGSAVE.',
+  });
+}
+
+function keys(
+  spaces: readonly (readonly [string, number, number])[],
+  role: string | undefined,
+  replicas: number,
+): CheckFinding {
+  if (spaces.length > 0)
+    return finding('keys', 'proved', spaces.map(([name, count]) => `${name} ${count}`).join(', '), must);
+  const wiped = role === 'master' && replicas > 0 ? `, and its ${replicas} replicas copy that` : '';
+  const detail = `no key space has a key${wiped}; with appendonly on, a restored dump.rdb is not read`;
+  return emptyDatabase('keys', detail);
+}

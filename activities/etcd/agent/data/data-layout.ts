@@ -1,0 +1,170 @@
+/**
+ * Where a recovery keeps a member's data, old and new, and the renames between. Everything stays on its own file system.
+ *
+ * <data dir>/member                                     what etcd opens
+ * <data dir>/rekindle-<recovery>/restored/member        made from the snapshot, not yet in use
+ * <data dir>/rekindle-<recovery>/before-<time>/member   the old data
+ *
+ * Where --wal-dir puts the log elsewhere, it moves along: an old log is replayed onto whatever data it finds.
+ *
+ * <wal dir>                                             what etcd replays
+ * <wal dir>/../rekindle-<recovery>-log/{restored,before}
+ */
+import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import type { Host } from '../host/host.ts';
+import { inside } from '../host/host.ts';
+import { memberPlaces } from '../host/member-places.ts';
+
+/** A folder that etcd opens, and where the one restored for its place lies until it is used. */
+export interface Part {
+  readonly live: string;
+  readonly restored: string;
+}
+
+export interface LogPart extends Part {
+  readonly folder: string;
+  readonly before: string;
+}
+
+export interface Layout {
+  readonly folder: string;
+  readonly member: Part;
+  /** Null: the log is a part of `member`. */
+  readonly log: LogPart | null;
+  readonly marker: string;
+}
+
+export function layoutOf(host: Host, recoveryId: string): Layout {
+  const { data, log } = memberPlaces(host);
+  mkdirSync(data, { recursive: true, mode: 0o700 });
+  const folder = inside(data, `rekindle-${recoveryId}`);
+  return {
+    folder,
+    member: { live: join(data, 'member'), restored: join(folder, 'restored', 'member') },
+    log: log === null ? null : logPart(log, recoveryId),
+    marker: join(folder, 'prepared.json'),
+  };
+}
+
+function logPart(live: string, recoveryId: string): LogPart {
+  mkdirSync(dirname(live), { recursive: true, mode: 0o700 });
+  const folder = inside(dirname(live), `rekindle-${recoveryId}-log`);
+  return { live, folder, restored: join(folder, 'restored'), before: join(folder, 'before') };
+}
+
+/** The folder that holds the old data, once a swap has begun. */
+export function beforeFolder({ folder }: Pick<Layout, 'folder'>): string | null {
+  if (!existsSync(folder)) return null;
+  const found = readdirSync(folder).find((name) => name.startsWith('before-'));
+  return found === undefined ? null : join(folder, found);
+}
+
+/** Made before the first rename: that it is there means that data may have been moved. */
+export function newBeforeFolder({ folder, log }: Layout, pace: ActivityRuntime): string {
+  const before = join(folder, `before-${new Date(pace.now()).toISOString().replaceAll(':', '-')}`);
+  mkdirSync(before, { recursive: true, mode: 0o700 });
+  if (log !== null) mkdirSync(log.folder, { recursive: true, mode: 0o700 });
+  return before;
+}
+
+/** All that was restored and not used yet is there. */
+export function isPrepared({ member, log }: Layout): boolean {
+  return existsSync(member.restored) && (log === null || existsSync(log.restored));
+}
+
+/** Something that was restored waits for its place. */
+export function isWaiting({ member, log }: Layout): boolean {
+  return existsSync(member.restored) || (log !== null && existsSync(log.restored));
+}
+
+export function dropRestored({ member, log }: Layout): void {
+  rmSync(dirname(member.restored), { recursive: true, force: true });
+  if (log !== null) rmSync(log.restored, { recursive: true, force: true });
+}
+
+/** Moves what etcd opens to its place among the old data, unless that was done before. */
+export function moveAside({ live }: Part, aside: string): void {
+  if (existsSync(live) && !existsSync(aside)) renameSync(live, aside);
+}
+
+/** The restored part takes its place; what was there goes aside. A part that is not waiting any more is in its place. */
+export function exchange(part: Part, aside: string): void {
+  if (!existsSync(part.restored)) return;
+  moveAside(part, aside);
+  renameSync(part.restored, part.live);
+}
+
+/**
+ * The old part comes back; the restored one goes to where it was made. `madeHere`: this recovery restored data, so that where none was before
+ * there is none again. Where nothing was restored, an attempt before put the old part back.
+ */
+export function putBack({ live, restored }: Part, aside: string, madeHere: boolean): void {
+  const inUse = !existsSync(restored);
+  const hadOne = existsSync(aside);
+  if (inUse && existsSync(live) && (hadOne || madeHere)) {
+    mkdirSync(dirname(restored), { recursive: true, mode: 0o700 });
+    renameSync(live, restored);
+  }
+  if (hadOne) renameSync(aside, live);
+}
+
+/** Renames last through a power cut once the folders that they were in are written. */
+export function syncFolders(paths: readonly string[]): void {
+  for (const path of paths) {
+    const handle = openSync(path, 'r');
+    try {
+      fsyncSync(handle);
+    } finally {
+      closeSync(handle);
+    }
+  }
+}
+
+/** The folders in which renames of this recovery happened. */
+export function renamedIn({ folder, member, log }: Layout): readonly string[] {
+  return [folder, dirname(member.live), ...(log === null ? [] : [log.folder, dirname(log.live)])].filter((path) =>
+    existsSync(path),
+  );
+}
+
+/** Whether a file system call failed because the disk or the quota is full. */
+export function isDiskFull(error: unknown): boolean {
+  const code = (error as NodeJS.ErrnoException | null)?.code;
+  return code === 'ENOSPC' || code === 'EDQUOT';
+}
+
+/** Whether the stderr of etcdutl reports a full disk or quota. */
+export function reportsDiskFull(stderr: string): boolean {
+  return /no space left on device|disk quota exceeded/i.test(stderr);
+}
+
+/** `restore-failed` with advice that names the disk. `directory` is the directory that could not be written. */
+export function diskFullError(operation: string, directory: string, cause?: unknown): RekindleError {
+  return new RekindleError('restore-failed', `${operation}: the disk that holds ${directory} is full`, {
+    cause,
+    advice: `Free space on the host's disk that holds ${directory} (check \`df -h\` and \`df -i\`) or enlarge it, then decide \`retry\`.`,
+  });
+}
+
+/** Translates a full disk in any file system call of a restore, which would otherwise be reported as `internal`. */
+export function translateDiskFull(host: string, error: unknown): unknown {
+  if (!isDiskFull(error)) return error;
+  // A failed write to an open file has no path.
+  const { path } = error as NodeJS.ErrnoException;
+  const directory = path === undefined ? 'the etcd data directory or the static pod manifests' : dirname(path);
+  return diskFullError(`${host}: a write failed`, directory, error);
+}
+
+/** Translates any failed file system call of a restore: it is a fault of the host, not a defect of Rekindle. */
+export function translateFileError(host: string, error: unknown): unknown {
+  if (isDiskFull(error)) return translateDiskFull(host, error);
+  const { code, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
+  if (syscall === undefined || path === undefined) return error;
+  return new RekindleError('restore-failed', `${host}: ${syscall} ${path} failed with ${code}`, {
+    cause: error,
+    advice: `Make ${dirname(path)} writable for the agent on ${host}, restart the agent if that directory was replaced, then decide \`retry\`.`,
+  });
+}

@@ -1,0 +1,150 @@
+/**
+ * What a return to a snapshot takes back: the keys of the snapshot against those of now, by names and revisions, never values. Reads
+ * only; works in the scratch folder and empties it.
+ */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { S3Region } from '../../../aws/s3/port.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import { parseExactJson } from '../../cluster/snapshot-record.ts';
+import type { CountedNames, ReadRewindInput, Rewind } from '../host/contract.ts';
+import { etcdctl, type Host } from '../host/host.ts';
+import { memberPlaces } from '../host/member-places.ts';
+import { readKeys } from './bolt-keys.ts';
+import { oldMember } from './restore-data.ts';
+import { downloadSnapshot, freshScratch, keptSnapshot } from './snapshot-files.ts';
+
+const prefix = '/registry/';
+/** Keys a question: their names and revisions must stay below what is kept of a program's output. */
+const pageKeys = 5_000;
+
+/** Null when neither a member answers nor the data of this host can be read. */
+export async function readRewind(
+  host: Host,
+  store: S3Region,
+  { snapshot, sha256, endpoints, movedAsideBy }: ReadRewindInput,
+  pace: ActivityRuntime,
+): Promise<Rewind | null> {
+  const now =
+    movedAsideBy === undefined
+      ? ((await liveKeys(host, endpoints, pace)) ?? (await ownKeys(host)))
+      : await keysIn(oldMember(host, movedAsideBy), `the old data of ${host.settings.host}`);
+  if (now === null) return null;
+  const scratch = freshScratch(host, 'rewind');
+  try {
+    const kept = keptSnapshot(host, sha256);
+    const file = kept ?? join(scratch, 'snapshot.db');
+    if (kept === null) {
+      pace.report('downloading the snapshot');
+      await downloadSnapshot(store, snapshot, sha256, file, pace.signal());
+    }
+    pace.report('comparing its keys with those of now');
+    return rewindOf(await readKeys(file, prefix), now.keys, now.basis);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+interface KeysOfNow {
+  readonly keys: ReadonlyMap<string, number>;
+  readonly basis: string;
+}
+
+/** Of a member that answers, also without a quorum. */
+async function liveKeys(host: Host, endpoints: readonly string[], pace: ActivityRuntime): Promise<KeysOfNow | null> {
+  if (endpoints.length === 0) return null;
+  const keys = new Map<string, number>();
+  for (let from = prefix; ; ) {
+    const range = [
+      'get',
+      '--keys-only',
+      `--limit=${pageKeys}`,
+      '--consistency=s',
+      '-w',
+      'json',
+      '--',
+      from,
+      '/registry0',
+    ];
+    const { exitCode, stdout } = await etcdctl(host, endpoints, range, 30, pace.signal());
+    if (exitCode !== 0) return null;
+    const page = parseExactJson(stdout) as { kvs?: { key: string; mod_revision: number }[]; more?: boolean };
+    const kvs = page.kvs ?? [];
+    for (const { key, mod_revision } of kvs) keys.set(Buffer.from(key, 'base64').toString(), mod_revision);
+    const last = kvs.at(-1);
+    // The last key of a page is the first of the next.
+    if (!page.more || last === undefined) break;
+    from = Buffer.from(last.key, 'base64').toString();
+  }
+  return { keys, basis: 'the members that answer' };
+}
+
+/** Of this host's data directory, as far as it can be read while the member is down. */
+function ownKeys(host: Host): Promise<KeysOfNow | null> {
+  const basis = `the data of ${host.settings.host}, without its latest writes`;
+  return keysIn(join(memberPlaces(host).data, 'member'), basis);
+}
+
+async function keysIn(member: string | null, basis: string): Promise<KeysOfNow | null> {
+  const file = join(member ?? '', 'snap', 'db');
+  if (member === null || !existsSync(file)) return null;
+  try {
+    return { keys: await readKeys(file, prefix), basis };
+  } catch {
+    return null; // damaged, or written at this moment
+  }
+}
+
+const namedAtMost = 60;
+
+/** Renewed all the time or derived from others: counted, and named last. */
+const lesser = [
+  'events',
+  'leases',
+  'masterleases',
+  'peerserverleases',
+  'endpointslices',
+  'endpoints',
+  'ipaddresses',
+  'ranges',
+  'controllerrevisions',
+  'replicasets',
+  'pods',
+];
+const weighty = ['namespaces', 'persistentvolumes', 'persistentvolumeclaims', 'nodes', 'statefulsets', 'deployments'];
+
+/** Pure. Keys with the revision of their last change. */
+export function rewindOf(then: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>, basis: string): Rewind {
+  const lost = [...now.keys()].filter((key) => !then.has(key));
+  const returning = [...then.keys()].filter((key) => !now.has(key));
+  const changed = [...then].filter(([key, revision]) => now.has(key) && now.get(key) !== revision).map(([key]) => key);
+  let revision = 0;
+  for (const changedAt of now.values()) revision = Math.max(revision, changedAt);
+  return { basis, revision, lost: counted(lost), returning: counted(returning), changed: counted(changed) };
+}
+
+function counted(keys: readonly string[]): CountedNames {
+  const objects = keys.map(objectOf);
+  const kinds: Record<string, number> = {};
+  for (const { kind } of objects) kinds[kind] = (kinds[kind] ?? 0) + 1;
+  const names = objects
+    .map((object) => ({ weight: weightOf(object.kind), text: `${object.kind} ${object.name}` }))
+    .sort((left, right) => left.weight - right.weight || (left.text < right.text ? -1 : 1))
+    .slice(0, namedAtMost)
+    .map(({ text }) => text);
+  return { count: keys.length, kinds, names };
+}
+
+function weightOf(kind: string): number {
+  const index = weighty.indexOf(kind);
+  if (index >= 0) return index;
+  return lesser.includes(kind) ? 100 + lesser.indexOf(kind) : 50;
+}
+
+/** `/registry/<kind>/[<namespace>/]<name>`; custom kinds have their group before them. */
+function objectOf(key: string): { readonly kind: string; readonly name: string } {
+  const [first = '', second = '', ...rest] = key.slice('/registry/'.length).split('/');
+  if (first === 'services') return { kind: second === 'specs' ? 'services' : second, name: rest.join('/') };
+  if (first.includes('.')) return { kind: `${first}/${second}`, name: rest.join('/') };
+  return { kind: first === 'minions' ? 'nodes' : first, name: [second, ...rest].join('/') };
+}

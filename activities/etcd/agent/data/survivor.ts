@@ -1,0 +1,100 @@
+/**
+ * A member that starts alone from a copy of its data, so that a snapshot of it can be taken. Its real data is left as it is. Only while
+ * every other member is proved stopped: with `--force-new-cluster` it takes itself for the whole cluster.
+ */
+import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import { confirmAttempt } from '../../../runtime/attempt-fence.ts';
+import type { SurvivingData } from '../host/contract.ts';
+import type { Host } from '../host/host.ts';
+import { inside } from '../host/host.ts';
+import { keepManifest, withFlags } from '../host/join-manifest.ts';
+import { manifestOf } from '../host/manifests.ts';
+import { memberPlaces } from '../host/member-places.ts';
+import { proveStopped, startPods, stopPods } from '../host/pods.ts';
+import { opensAsDatabase } from './bolt-keys.ts';
+import { readRaftLog } from './raft-log.ts';
+
+const limitSeconds = 120;
+
+/** Null when the host has no data, or none that etcd could open. */
+export async function readSurvivingData(host: Host): Promise<SurvivingData | null> {
+  const { data, log: elsewhere } = memberPlaces(host);
+  const log = await readRaftLog(elsewhere ?? join(data, 'member', 'wal')).catch(() => null);
+  if (log === null || !(await opensAsDatabase(join(data, 'member', 'snap', 'db')))) return null;
+  return { ...log, member: manifestOf(host, 'etcd').pod.flags.name ?? '' };
+}
+
+interface Copy {
+  /** Whether the manifest names it already. */
+  readonly inUse: boolean;
+  readonly onHost: string;
+  readonly inContainer: string;
+}
+
+/** The copy of this recovery lies below the data directory of the manifest that was there before. */
+function copyOf(host: Host, recoveryId: string): Copy {
+  const names = [`rekindle-${recoveryId}`, 'survivor'];
+  const mark = `/${names.join('/')}`;
+  const inContainer = manifestOf(host, 'etcd').pod.flags['data-dir'] ?? '';
+  const { data } = memberPlaces(host);
+  const inUse = inContainer.endsWith(mark);
+  const original = inUse ? data.slice(0, -mark.length) : data;
+  return {
+    inUse,
+    onHost: inside(original, ...names),
+    inContainer: inUse ? inContainer : join(inContainer, ...names),
+  };
+}
+
+export async function startSurvivor(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<string> {
+  const { parked, host: name } = host.settings;
+  const copy = copyOf(host, recoveryId);
+  if (!copy.inUse) {
+    const { file, place, pod } = manifestOf(host, 'etcd');
+    await proveStopped(host, ['etcd'], pace);
+    if (place !== 'parked') throw new RekindleError('not-proved-stopped', `${name}: the manifest of etcd is in place`);
+    await confirmAttempt();
+    copyData(host, copy);
+    const kept = keepManifest(host, file, recoveryId);
+    const peer = pod.flags['initial-advertise-peer-urls'] ?? '';
+    const flags = {
+      'data-dir': copy.inContainer,
+      // Never the log of the real data.
+      ...(pod.flags['wal-dir'] && { 'wal-dir': join(copy.inContainer, 'member', 'wal') }),
+      'force-new-cluster': 'true',
+      'initial-cluster': `${pod.flags.name}=${peer}`,
+    };
+    writeFileSync(join(parked, `${file}.new`), withFlags(readFileSync(kept, 'utf8'), flags), { mode: 0o600 });
+    renameSync(join(parked, `${file}.new`), join(parked, file));
+  }
+  await startPods(host, ['etcd'], limitSeconds, true, pace);
+  return `${name}: etcd runs alone on a copy of its data`;
+}
+
+function copyData(host: Host, { onHost }: Copy): void {
+  const { data, log } = memberPlaces(host);
+  const copied = { recursive: true, preserveTimestamps: true };
+  rmSync(onHost, { recursive: true, force: true });
+  cpSync(join(data, 'member'), join(onHost, 'member'), copied);
+  if (log !== null) cpSync(log, join(onHost, 'member', 'wal'), copied);
+}
+
+/** Stops it, puts the previous manifest back, parked, and takes the copy away. Harmless where it never ran. */
+export async function endSurvivor(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<string> {
+  const { parked, host: name } = host.settings;
+  const copy = copyOf(host, recoveryId);
+  if (copy.inUse) {
+    const { file } = manifestOf(host, 'etcd');
+    await stopPods(host, { pods: ['etcd'], limitSeconds }, pace);
+    await confirmAttempt();
+    const kept = inside(parked, `${file}.before-${recoveryId}`);
+    if (!existsSync(kept)) throw new RekindleError('host-not-ready', `${name}: ${kept} is gone`);
+    writeFileSync(join(parked, `${file}.new`), readFileSync(kept), { mode: 0o600 });
+    renameSync(join(parked, `${file}.new`), join(parked, file));
+  }
+  rmSync(copy.onHost, { recursive: true, force: true });
+  return `${name}: the copy is gone, etcd has its previous manifest again`;
+}

@@ -1,0 +1,93 @@
+import { lstatSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
+import type { AgentSettings } from '../../../../config/agent.ts';
+import type { KeyRing } from '../../../../config/keys/key-ring.ts';
+import type { Code } from '../../../../errors/codes.ts';
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import { type Look, type Pauses, poll } from '../../../runtime/polling.ts';
+import { runTool, type ToolResult } from './run-tool.ts';
+
+/** The host on which the agent runs. */
+export interface Host {
+  readonly settings: AgentSettings;
+  /** PATH and HOME for child processes. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** Keys of the codec; null or absent: the agent has none. */
+  readonly keys?: KeyRing | null;
+}
+
+export function firstUrl(text: string | undefined): string {
+  return (text ?? '').split(',')[0]?.trim() ?? '';
+}
+
+/** etcdctl against these endpoints, with the client certificate that kubeadm keeps for health checks. */
+export function etcdctl(
+  host: Host,
+  endpoints: readonly string[],
+  args: readonly string[],
+  limitSeconds: number,
+  signal?: AbortSignal,
+): Promise<ToolResult> {
+  const { pki, tools } = host.settings;
+  return runTool({
+    program: tools.etcdctl,
+    args: ['--dial-timeout=2s', `--command-timeout=${limitSeconds}s`, ...args],
+    env: {
+      ...host.environment,
+      ETCDCTL_ENDPOINTS: endpoints.join(','),
+      ETCDCTL_CACERT: join(pki, 'etcd', 'ca.crt'),
+      ETCDCTL_CERT: join(pki, 'etcd', 'healthcheck-client.crt'),
+      ETCDCTL_KEY: join(pki, 'etcd', 'healthcheck-client.key'),
+    },
+    limitSeconds: limitSeconds + 5,
+    ...(signal && { signal }),
+  });
+}
+
+export function etcdutl(
+  host: Host,
+  args: readonly string[],
+  limitSeconds: number,
+  signal?: AbortSignal,
+): Promise<ToolResult> {
+  const { tools } = host.settings;
+  return runTool({ program: tools.etcdutl, args, env: host.environment, limitSeconds, ...(signal && { signal }) });
+}
+
+/** Looks at the host itself: what is awaited takes a second or two, and a port or the runtime may be asked often. */
+const onThisHost: Pauses = { firstMs: 100, longestMs: 400, perLook: 1 };
+
+/** Polls for `limitSeconds` from now. The error reports the time since the activity's first attempt, not since the last retry. */
+export function pollHost<T>(
+  pace: ActivityRuntime,
+  limitSeconds: number,
+  code: Code,
+  look: () => Promise<Look<T>>,
+): Promise<T> {
+  const began = pace.began();
+  return poll(pace, limitSeconds + (pace.now() - began) / 1000, code, look, began, onThisHost);
+}
+
+// Paths that are built from a name. Whatever the name is, and whatever somebody linked on the host, they stay below their folder.
+
+/** The path of `names` below the folder. Throws `host-not-ready` where it leads out of it, symbolic links resolved. */
+export function inside(folder: string, ...names: readonly string[]): string {
+  const path = join(folder, ...names);
+  const plain = names.every((name) => name !== '' && name !== '.' && name !== '..' && !/[/\0]/.test(name));
+  if (plain && resolved(path).startsWith(`${resolved(folder)}${sep}`)) return path;
+  throw new RekindleError('host-not-ready', `${path.slice(0, 200)} leads out of ${folder}`);
+}
+
+/** As the system resolves the path; what does not exist yet has no links to follow. */
+function resolved(path: string): string {
+  if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) {
+    try {
+      return realpathSync(path);
+    } catch (cause) {
+      throw new RekindleError('host-not-ready', `${path} is a link that leads nowhere`, { cause });
+    }
+  }
+  const parent = dirname(path);
+  return parent === path ? path : join(resolved(parent), basename(path));
+}

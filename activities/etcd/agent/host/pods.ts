@@ -1,0 +1,167 @@
+import { existsSync, mkdirSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import { confirmAttempt } from '../../../runtime/attempt-fence.ts';
+import type { Look } from '../../../runtime/polling.ts';
+import { answersPeers } from './answers.ts';
+import { clearBackOff, monitorStart, removeContainers } from './back-off.ts';
+import { readContainers } from './containers.ts';
+import type { StopPodsInput, StopProof } from './contract.ts';
+import { firstUrl, type Host, pollHost } from './host.ts';
+import { listens } from './listens.ts';
+import { doubtAbout, type FoundManifest, findManifest, manifestOf } from './manifests.ts';
+import { findUnwritable, memberPlaces } from './member-places.ts';
+import { runTool } from './run-tool.ts';
+import { addressesOf, addressText, type StaticPodName } from './static-pod.ts';
+
+/** A member that is ready answers within milliseconds; one that is not keeps the question until it is. */
+const answerMs = 5_000;
+/** The kubelet rereads its manifests at least every 20 s. */
+const lateRestartMs = 25_000;
+
+/** The addresses of a pod whose manifest is parked, all closed at this moment; else what speaks against it. */
+async function closedPorts({ settings }: Host, name: StaticPodName, manifest: FoundManifest | null) {
+  if (manifest === null) return `${settings.host}: no manifest of ${name}, so its ports are not known`;
+  if (manifest.place === 'in-place') return `${settings.host}: the manifest of ${name} is in place`;
+  const addresses = addressesOf(manifest.pod);
+  if (addresses.length === 0) return `${settings.host}: the manifest of ${name} names no port`;
+  for (const address of addresses) {
+    if (await listens(address)) return `${settings.host}: ${addressText(address)} of ${name} is open`;
+  }
+  return addresses.map(addressText);
+}
+
+/** The proof of each pod, or of the first that has none why. The runtime is asked once no port is open: that costs more. */
+async function proofsOf(
+  host: Host,
+  names: readonly StaticPodName[],
+  pace: ActivityRuntime,
+): Promise<StopProof[] | string> {
+  const closed: [StaticPodName, readonly string[]][] = [];
+  for (const name of names) {
+    const doubt = findManifest(host, name) === null ? null : doubtAbout(host, name);
+    if (doubt !== null) return `${host.settings.host}: ${doubt}`;
+    const ports = await closedPorts(host, name, findManifest(host, name));
+    if (typeof ports === 'string') return ports;
+    closed.push([name, ports]);
+  }
+  const containers = await readContainers(host);
+  const provedAt = new Date(pace.now()).toISOString();
+  const proofs: StopProof[] = [];
+  for (const [pod, ports] of closed) {
+    const { running, exited, doubtful } = containers(pod);
+    const [alive] = [...running, ...doubtful];
+    if (alive !== undefined) return `${host.settings.host}: ${pod} runs in container ${alive.slice(0, 12)}`;
+    proofs.push({ pod, exitedContainers: exited, closedPorts: ports, provedAt });
+  }
+  return proofs;
+}
+
+/**
+ * Throws `not-proved-stopped` unless each pod is proved stopped when it returns. A kubelet that has not yet noticed the parked manifest
+ * can restart a crash-looping container once more, and then stops it; that is waited for.
+ */
+export async function proveStopped(
+  host: Host,
+  names: readonly StaticPodName[],
+  pace: ActivityRuntime,
+): Promise<StopProof[]> {
+  const isParked = names.every((name) => findManifest(host, name)?.place === 'parked');
+  const deadline = pace.now() + (isParked ? lateRestartMs : 0);
+  // Not `pollHost`: a runtime that does not answer must fail as `unavailable`, which is retried.
+  for (;;) {
+    const proofs = await proofsOf(host, names, pace);
+    if (typeof proofs !== 'string') return proofs;
+    if (pace.now() >= deadline) throw new RekindleError('not-proved-stopped', proofs);
+    pace.report(proofs);
+    await pace.sleep(1_000);
+  }
+}
+
+/**
+ * Parks the manifests, then waits for the proof of each. Moving a manifest is only a wish; the kubelet acts on it later. With
+ * `graceSeconds` the runtime ends what hangs: without its manifest nothing starts it again.
+ */
+export async function stopPods(
+  host: Host,
+  { pods: names, limitSeconds, graceSeconds }: StopPodsInput,
+  pace: ActivityRuntime,
+): Promise<StopProof[]> {
+  const { manifests, parked } = host.settings;
+  // All is understood before anything is stopped: also how the data of etcd lies, which is moved next.
+  const found = names.map((name) => manifestOf(host, name));
+  const places = findManifest(host, 'etcd') === null ? null : memberPlaces(host);
+  const unwritable = places === null ? null : findUnwritable(host, places);
+  if (unwritable !== null) throw new RekindleError('host-not-ready', `${host.settings.host}: ${unwritable}`);
+  mkdirSync(parked, { recursive: true, mode: 0o700 });
+  for (const { file, place } of found) {
+    if (place === 'in-place') renameSync(join(manifests, file), join(parked, file));
+  }
+  const began = pace.now();
+  const look = async () => {
+    const proofs = await proofsOf(host, names, pace);
+    if (typeof proofs !== 'string') return { done: proofs };
+    if (graceSeconds !== undefined && pace.now() - began >= graceSeconds * 1000) await endContainers(host, names);
+    return { missing: proofs };
+  };
+  const proofs = await pollHost(pace, limitSeconds, 'static-pod-running', look);
+  // Now, so that the kubelet's cached pod status has dropped them by the time the manifests return.
+  await removeContainers(
+    host,
+    proofs.flatMap(({ exitedContainers }) => exitedContainers),
+  );
+  return proofs;
+}
+
+/** At once. The proof that follows shows how it went. */
+async function endContainers(host: Host, names: readonly StaticPodName[]): Promise<void> {
+  const { settings, environment } = host;
+  const containers = await readContainers(host);
+  const ids = names.flatMap((name) => containers(name).running).filter((id) => /^[0-9a-f]+$/.test(id));
+  if (ids.length === 0) return;
+  const args = ['stop', '--timeout=0', ...ids];
+  await runTool({ program: settings.tools.crictl, args, env: environment, limitSeconds: 45 });
+}
+
+/** Clears the kubelet's crash back-off and puts the manifests back; with `untilListening` waits until each has begun to serve. */
+export async function startPods(
+  host: Host,
+  names: readonly StaticPodName[],
+  limitSeconds: number,
+  untilListening: boolean,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const { manifests, parked } = host.settings;
+  const stopped = names.filter((name) => manifestOf(host, name).place === 'parked');
+  if (stopped.length > 0) await clearBackOff(host, stopped);
+  await confirmAttempt();
+  for (const name of names) {
+    const { file, place } = manifestOf(host, name);
+    if (place === 'parked') renameSync(join(parked, file), join(manifests, file));
+    else if (existsSync(join(parked, file))) renameSync(join(parked, file), join(parked, `${file}.superseded`));
+  }
+  if (!untilListening) return `manifests in place: ${names.join(', ')}`;
+  await Promise.all(
+    names.map((name) => {
+      const containerState = monitorStart(host, name, limitSeconds, pace);
+      return pollHost(pace, limitSeconds, 'static-pod-not-started', async () => {
+        const seen = await lookForStart(host, name);
+        return 'done' in seen ? seen : { missing: `${seen.missing}${await containerState()}` };
+      });
+    }),
+  );
+  return `running: ${names.join(', ')}`;
+}
+
+/** Every port is open; a member of etcd answers its peers as well. */
+async function lookForStart(host: Host, name: StaticPodName): Promise<Look<true>> {
+  const { pod } = manifestOf(host, name);
+  for (const address of addressesOf(pod)) {
+    if (await listens(address)) continue;
+    return { missing: `${host.settings.host}: ${name} does not listen on ${addressText(address)} yet` };
+  }
+  const forPeers = firstUrl(pod.flags['listen-peer-urls']);
+  if (await answersPeers(host, forPeers, answerMs)) return { done: true };
+  return { missing: `${host.settings.host}: ${name} does not answer its peers on ${forPeers} yet` };
+}

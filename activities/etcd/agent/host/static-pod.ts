@@ -1,0 +1,202 @@
+import { parse } from 'yaml';
+
+import { type Mount, type MountSpec, mountsOf, type VolumeSpec } from './host-paths.ts';
+
+/** A static pod's manifest as far as a recovery reads it. */
+export interface StaticPodFacts {
+  readonly name: string;
+  readonly namespace: string;
+  /** Null: the kubelet makes one of the manifest's digest. */
+  readonly uid: string | null;
+  readonly image: string;
+  /** The flags and environment of its program. */
+  readonly flags: Readonly<Record<string, string>>;
+  readonly mounts: readonly Mount[];
+  /** What of it cannot be read for certain, one clause each: then nothing may be moved by its flags. */
+  readonly unclear: readonly string[];
+}
+
+interface PodManifest {
+  readonly metadata?: { readonly name?: string; readonly namespace?: string; readonly uid?: string };
+  readonly spec?: {
+    readonly containers?: readonly (ContainerSpec & {
+      readonly volumeMounts?: readonly MountSpec[];
+      readonly securityContext?: { readonly runAsUser?: number };
+    })[];
+    readonly volumes?: readonly VolumeSpec[];
+    readonly securityContext?: { readonly runAsUser?: number };
+  };
+}
+
+/** Reads a manifest; null when it is no pod. */
+export function parseStaticPod(text: string): StaticPodFacts | null {
+  try {
+    return readPod(parse(text, { maxAliasCount: 100 }) as PodManifest | null);
+  } catch {
+    return null;
+  }
+}
+
+function readPod(manifest: PodManifest | null): StaticPodFacts | null {
+  const { metadata, spec } = manifest ?? {};
+  const container = spec?.containers?.[programContainer(spec.containers, metadata?.name)];
+  if (typeof metadata?.name !== 'string' || container === undefined) return null;
+  const { flags, unclear } = readCommandLine(metadata.name, container);
+  const user = container.securityContext?.runAsUser ?? spec?.securityContext?.runAsUser ?? 0;
+  return {
+    name: metadata.name,
+    namespace: metadata.namespace ?? 'default',
+    uid: metadata.uid ?? null,
+    image: container.image ?? '',
+    flags,
+    mounts: mountsOf(spec?.volumes, container.volumeMounts),
+    unclear:
+      user === 0 || metadata.name !== 'etcd'
+        ? unclear
+        : [...unclear, `it runs as user ${user}, who could not open restored data`],
+  };
+}
+
+/** Index of the container that runs the pod's program: the one of its name, else the first. */
+export function programContainer(containers: readonly { readonly name?: string }[] = [], pod?: string): number {
+  return Math.max(
+    0,
+    containers.findIndex(({ name }) => name !== undefined && name === pod),
+  );
+}
+
+export const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+export type StaticPodName = (typeof staticPods)[number];
+
+export interface ListenAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Where a pod answers, by its flags. Of etcd both, so that neither a client nor a peer reaches it. */
+export function addressesOf({ name, flags }: StaticPodFacts): ListenAddress[] {
+  const urls = (flag: string) => (flags[flag] ?? '').split(',').flatMap(addressOfUrl);
+  const secure = (fallback: number) => [
+    { host: reachable(flags['bind-address'] ?? '0.0.0.0'), port: Number(flags['secure-port'] ?? fallback) },
+  ];
+  switch (name as StaticPodName) {
+    case 'etcd':
+      return [...urls('listen-client-urls'), ...urls('listen-peer-urls')];
+    case 'kube-apiserver':
+      return secure(6443);
+    case 'kube-controller-manager':
+      return secure(10257);
+    case 'kube-scheduler':
+      return secure(10259);
+    default:
+      return [];
+  }
+}
+
+/** None when the text is no URL. */
+export function addressOfUrl(text: string): ListenAddress[] {
+  if (!URL.canParse(text.trim())) return [];
+  const { hostname, port, protocol } = new URL(text.trim());
+  return [{ host: reachable(hostname), port: Number(port || (protocol === 'https:' ? 443 : 80)) }];
+}
+
+/** An address that stands for all of the host's own is asked on the loopback. */
+function reachable(host: string): string {
+  const bare = host.replace(/^\[|\]$/g, '');
+  if (bare === '0.0.0.0' || bare === '') return '127.0.0.1';
+  return bare === '::' ? '::1' : bare;
+}
+
+export function addressText({ host, port }: ListenAddress): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** `prod-1=https://a:2380,prod-2=https://b:2380` */
+export function parseInitialCluster(text: string): { readonly name: string; readonly peerUrl: string }[] {
+  return text
+    .split(',')
+    .map((entry) => entry.trim())
+    .filter((entry) => entry.includes('='))
+    .map((entry) => ({
+      name: entry.slice(0, entry.indexOf('=')),
+      peerUrl: entry.slice(entry.indexOf('=') + 1),
+    }));
+}
+
+/** `registry.k8s.io/etcd:3.6.16-0` gives `3.6.16`. */
+export function versionOfImage(image: string): string | null {
+  return /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? null;
+}
+
+// The flags and environment of a container's program, as kubelet and program read it. What cannot be read for certain is named instead of guessed: a
+// recovery moves data by these values.
+
+export interface ContainerSpec {
+  readonly name?: string;
+  readonly image?: string;
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly env?: readonly { readonly name: string; readonly value?: string; readonly valueFrom?: unknown }[];
+  readonly envFrom?: readonly unknown[];
+}
+
+export interface CommandLine {
+  /** By name without dashes; of a flag that occurs twice the last value counts. */
+  readonly flags: Readonly<Record<string, string>>;
+  /** What keeps the flags from being known, one clause each. */
+  readonly unclear: readonly string[];
+}
+
+/** `etcd` takes every flag from the environment as well: `--data-dir` from ETCD_DATA_DIR. The other programs take none. */
+export function environmentName(flag: string): string {
+  return `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
+}
+
+/** All that a recovery reads of a program other than etcd for certain: where it listens. */
+const ofPorts = ['bind-address', 'secure-port'];
+
+export function readCommandLine(program: string, container: ContainerSpec): CommandLine {
+  const { command = [], args = [], env = [], envFrom = [] } = container;
+  const unclear: string[] = [];
+  const words = [...command, ...args].map((word) => expanded(String(word), env));
+  const start = words.findIndex(
+    (word) => word === program || (/^[\w./-]+$/.test(word) && word.endsWith(`/${program}`)),
+  );
+  if (start < 0) unclear.push(`its command line does not start ${program} itself`);
+  const flags = new Map<string, string>();
+  if (program === 'etcd') {
+    for (const { name, value } of env) {
+      if (name.startsWith('ETCD_') && value) flags.set(name.slice(5).toLowerCase().replaceAll('_', '-'), value);
+    }
+    if (envFrom.length > 0) unclear.push('it takes settings from envFrom');
+    const computed = env.find(({ name, valueFrom }) => name.startsWith('ETCD_') && valueFrom !== undefined);
+    if (computed !== undefined) unclear.push(`the value of ${computed.name} is not in its manifest`);
+  }
+  for (const [flag, value] of flagsOf(words.slice(start + 1))) flags.set(flag, value);
+  if (program === 'etcd' && flags.has('config-file')) {
+    unclear.push('with --config-file it ignores every flag: write its settings as flags');
+  }
+  const unknown = [...flags].find(
+    ([flag, value]) => value.includes('$(') && (program === 'etcd' || ofPorts.includes(flag)),
+  );
+  if (unknown !== undefined) unclear.push(`the value of --${unknown[0]} is not in its manifest`);
+  return { flags: Object.fromEntries(flags), unclear };
+}
+
+/** `--flag=value`, `--flag value` and `--flag`, each with one dash or two. */
+function flagsOf(words: readonly string[]): [string, string][] {
+  return words.flatMap((word, index): [string, string][] => {
+    const [, flag, value] = /^--?([A-Za-z][\w-]*)(?:=(.*))?$/s.exec(word) ?? [];
+    if (flag === undefined) return [];
+    const next = words[index + 1];
+    return [[flag, value ?? (next === undefined || next.startsWith('-') ? 'true' : next)]];
+  });
+}
+
+/** The kubelet puts values of the environment in for `$(NAME)`; a name that it does not know stays as it is. */
+function expanded(word: string, env: NonNullable<ContainerSpec['env']>): string {
+  return word.replace(
+    /\$\(([\w.-]+)\)/g,
+    (whole, name: string) => env.find((one) => one.name === name)?.value ?? whole,
+  );
+}

@@ -1,0 +1,105 @@
+/** Whether the members agree, and the wait until they do. */
+
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import { greets } from '../host/answers.ts';
+import type { DisarmInput, EtcdAlarm, EtcdClusterFacts, HealthyEtcd, HealthyEtcdInput } from '../host/contract.ts';
+import type { Host } from '../host/host.ts';
+import { pollHost } from '../host/host.ts';
+import { etcdClusterFacts } from './etcd-members.ts';
+import { changeEtcd, ledFacts } from './leader-operations.ts';
+
+/** How long a member may take to answer one question while it is waited for. Not for the hash, which one with much data has to compute. */
+const waitedForSeconds = 3;
+
+/** What is wrong with the cluster, first thing first; null when all members agree. Pure. */
+export function etcdComplaint(
+  facts: EtcdClusterFacts,
+  expected: readonly string[],
+  minimumRevision: number,
+): string | null {
+  const { members, statuses, silent, alarms, hashes, unanswered = [] } = facts;
+  if (silent.length > 0) return `no answer from ${silent.join(', ')}`;
+  if (unanswered.length > 0) return `etcd did not report its ${unanswered.join(' and ')}`;
+  const names = members.map(({ name }) => name).sort();
+  if (names.join() !== [...expected].sort().join()) return `the members are ${names.join(', ') || 'not known'}`;
+  const learner = members.find((member) => member.learner);
+  if (learner !== undefined) return `${learner.name} is a learner`;
+  const distinct = <T>(values: readonly T[]) => new Set(values).size;
+  if (distinct(statuses.map(({ clusterId }) => clusterId)) !== 1) return 'the members are of different clusters';
+  if (distinct(statuses.map(({ leaderId }) => leaderId)) !== 1) return 'the members name different leaders';
+  if (statuses.some(({ leaderId }) => leaderId === '0')) return 'there is no leader';
+  const [alarm] = alarms;
+  if (alarm !== undefined) return `alarm ${alarm.alarm} of member ${alarm.memberId}`;
+  const complaint = statuses.flatMap(({ errors }) => errors)[0];
+  if (complaint !== undefined) return complaint;
+  const behind = statuses.find(({ revision }) => revision < minimumRevision);
+  if (behind !== undefined) return `${behind.endpoint} is at revision ${behind.revision}, wanted ${minimumRevision}`;
+  if (hashes.length !== expected.length) return 'not every member reported its hash';
+  if (distinct(hashes.map(({ hash, compactRevision }) => `${hash}/${compactRevision}`)) !== 1) {
+    return `the hashes at revision ${facts.hashRevision} differ`;
+  }
+  return null;
+}
+
+/**
+ * Waits until the members agree, beyond the given revision. A repeat clears no alarm twice; what an attempt before it cleared is not reported
+ * again.
+ */
+export async function waitEtcdHealthy(
+  host: Host,
+  { endpoints, members, minimumRevision, limitSeconds: limit, clearLeftAlarms = false }: HealthyEtcdInput,
+  pace: ActivityRuntime,
+): Promise<HealthyEtcd> {
+  const clearedAlarms: EtcdAlarm[] = [];
+  const look = async () => {
+    const served = await Promise.all(endpoints.map((endpoint) => greets(endpoint, waitedForSeconds * 1000)));
+    const waiting = endpoints.filter((_endpoint, index) => !served[index]);
+    if (waiting.length > 0) return { missing: `${waiting.join(', ')} does not serve yet` };
+    const facts = await etcdClusterFacts(host, endpoints, pace.signal(), waitedForSeconds);
+    const left = clearLeftAlarms ? leftAlarms(facts, members) : [];
+    if (left.length > 0) {
+      await clearAlarms(host, endpoints, pace);
+      clearedAlarms.push(...left);
+      return { missing: `alarms that came with the data were cleared: ${left.map(({ alarm }) => alarm).join(', ')}` };
+    }
+    const complaint = etcdComplaint(facts, members, minimumRevision);
+    return complaint === null ? { done: { ...facts, clearedAlarms } } : { missing: complaint };
+  };
+  return pollHost(pace, limit, 'etcd-not-healthy', look);
+}
+
+// Alarms that have no cause any more. An alarm keeps everybody from writing, and no member takes one back by itself.
+
+/** etcdctl clears all alarms or none: so it is asked only when there is no other than CORRUPT of the given members. */
+export async function disarmCorrupt(
+  host: Host,
+  { endpoints, memberIds }: DisarmInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const { alarms } = await ledFacts(host, endpoints, pace, 'alarms');
+  if (alarms.length === 0) return 'no alarm';
+  const other = alarms.find(({ alarm, memberId }) => alarm !== 'CORRUPT' || !memberIds.includes(memberId));
+  if (other !== undefined) {
+    throw new RekindleError('other-etcd-alarm', `the alarm ${other.alarm} of member ${other.memberId} is not ours`);
+  }
+  await clearAlarms(host, endpoints, pace);
+  return `${alarms.length} alarms CORRUPT cleared`;
+}
+
+/**
+ * The alarms of a cluster that was recreated from a snapshot and has all its members, where each names a member of the cluster that the
+ * snapshot is of: alarms are kept in the data, and come with it. None where a member of this cluster has one, since all would be cleared.
+ * Pure.
+ */
+export function leftAlarms({ members, alarms }: EtcdClusterFacts, expected: readonly string[]): readonly EtcdAlarm[] {
+  const names = members.map(({ name }) => name);
+  if (expected.some((name) => !names.includes(name))) return [];
+  return alarms.some(({ memberId }) => members.some(({ id }) => id === memberId)) ? [] : alarms;
+}
+
+async function clearAlarms(host: Host, endpoints: readonly string[], pace: ActivityRuntime): Promise<void> {
+  await changeEtcd(host, endpoints, ['alarm', 'disarm'], pace);
+  const after = await ledFacts(host, endpoints, pace, 'alarms');
+  if (after.alarms.length > 0) throw new RekindleError('etcd-not-healthy', 'the alarm is still there');
+}

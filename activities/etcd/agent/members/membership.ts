@@ -1,0 +1,128 @@
+/**
+ * Changes of etcd's membership. Each looks at the members first, so that a repeat finds what the try before did, and projects the
+ * quorum before it takes a voter out.
+ */
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
+import type {
+  AddedLearner,
+  AddLearnerInput,
+  EtcdClusterFacts,
+  PromoteInput,
+  RemoveMemberInput,
+} from '../host/contract.ts';
+import { etcdctl, type Host, pollHost } from '../host/host.ts';
+import { etcdClusterFacts } from './etcd-members.ts';
+import { changeEtcd, changeLimitSeconds, ledFacts } from './leader-operations.ts';
+
+/** etcdctl takes ids in hexadecimal. */
+function hexId(decimal: string): string {
+  return BigInt(decimal).toString(16);
+}
+
+export async function removeMember(
+  host: Host,
+  { endpoints, memberId, onlyLearner }: RemoveMemberInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const facts = await ledFacts(host, endpoints, pace);
+  const member = facts.members.find(({ id }) => id === memberId);
+  if (member === undefined) return `member ${memberId} is not in the list`;
+  if (onlyLearner && !member.learner) return `member ${memberId} is a voter and stays`;
+  if (!member.learner) {
+    const against = quorumWithout(facts, memberId);
+    if (against !== null) throw new RekindleError('quorum-at-risk', against);
+  }
+  await changeEtcd(host, endpoints, ['member', 'remove', '--', hexId(memberId)], pace);
+  const voters = facts.members.filter(({ id, learner }) => id !== memberId && !learner).length;
+  return `member ${memberId} is removed, ${voters} voters are left`;
+}
+
+export async function addLearner(
+  host: Host,
+  { endpoints, name, peerUrl }: AddLearnerInput,
+  pace: ActivityRuntime,
+): Promise<AddedLearner> {
+  const before = await ledFacts(host, endpoints, pace);
+  const found = before.members.find((member) => member.peerUrl === peerUrl);
+  if (found === undefined) {
+    await changeEtcd(host, endpoints, ['member', 'add', '--learner', `--peer-urls=${peerUrl}`, '--', name], pace);
+  }
+  const { members } = found === undefined ? await ledFacts(host, endpoints, pace) : before;
+  const added = members.find((member) => member.peerUrl === peerUrl);
+  if (added === undefined) throw new RekindleError('etcd-not-healthy', `the members do not list ${peerUrl} yet`);
+  return {
+    memberId: added.id,
+    learner: added.learner,
+    // A member that never started has no name in the list.
+    initialCluster: members.map((member) => ({
+      name: member.id === added.id ? name : member.name,
+      peerUrl: member.peerUrl,
+    })),
+  };
+}
+
+export async function promoteLearner(
+  host: Host,
+  { endpoints, memberId, limitSeconds }: PromoteInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  return pollHost(pace, limitSeconds, 'learner-not-in-sync', async () => {
+    const facts = await etcdClusterFacts(host, endpoints, pace.signal());
+    const member = facts.members.find(({ id }) => id === memberId);
+    if (member === undefined) return { missing: `member ${memberId} is not in the list` };
+    const voters = facts.members.filter(({ learner }) => !learner).length;
+    if (!member.learner) return { done: `member ${memberId} is a voter, one of ${voters}` };
+    const missing = notInSync(facts, memberId);
+    if (missing !== null) return { missing };
+    const { exitCode } = await etcdctl(
+      host,
+      endpoints,
+      ['member', 'promote', '--', hexId(memberId)],
+      changeLimitSeconds,
+      pace.signal(),
+    );
+    return { missing: exitCode === 0 ? 'the promotion is not listed yet' : 'etcd does not promote the learner yet' };
+  });
+}
+
+/** Members of which a majority must be healthy for etcd to accept anything. */
+function quorumOf(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+/**
+ * Why a member must not be taken out: how the cluster would stand without it, with every member that does not answer as healthy taken
+ * for dead. Null when the rest keeps its quorum. Pure.
+ */
+export function quorumWithout(facts: EtcdClusterFacts, memberId: string): string | null {
+  const rest = facts.members.filter(({ id, learner }) => id !== memberId && !learner);
+  const good = rest.filter(({ id }) => isHealthy(facts, id));
+  const needed = quorumOf(rest.length);
+  if (rest.length > 0 && good.length >= needed) return null;
+  return `without ${memberId} the cluster would have ${rest.length} voters, of which ${good.length} are healthy; ${needed} are needed`;
+}
+
+function isHealthy({ statuses }: EtcdClusterFacts, memberId: string): boolean {
+  const status = statuses.find((candidate) => candidate.memberId === memberId);
+  if (status === undefined || status.leaderId === '0' || status.learner) return false;
+  // Every member reports an alarm; it says nothing of whether this one can vote.
+  return status.errors.every((error) => error.includes('alarm:'));
+}
+
+/**
+ * Why a learner must not be promoted yet; null when it is in sync: it has applied what the leader has. A learner reports no hash of its
+ * keys (etcd answers it a status and serializable reads only): the hashes are compared right after the promotion. Pure.
+ */
+export function notInSync({ statuses }: EtcdClusterFacts, memberId: string): string | null {
+  const learner = statuses.find((status) => status.memberId === memberId);
+  if (learner === undefined) return 'the learner does not answer yet';
+  const leader = statuses.find((status) => status.memberId === status.leaderId);
+  if (leader === undefined) return 'no member says that it is the leader';
+  if (learner.clusterId !== leader.clusterId) return 'the learner is of another cluster';
+  const behind = leader.raftAppliedIndex - learner.raftAppliedIndex;
+  return behind > entriesBehind ? `the learner is ${behind} entries behind the leader` : null;
+}
+
+/** The leader goes on writing while it is asked. */
+const entriesBehind = 100;

@@ -1,0 +1,123 @@
+import { apiFindingIds } from '../../../contracts/api-finding-ids.ts';
+import { marks } from '../../../contracts/marks.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import { CredentialError } from '../../kubernetes/client/credentials.ts';
+import type { ApiFinding, CheckApiInput } from './contract.ts';
+
+const secret: Kind = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
+
+const tokenReview: Kind = {
+  apiVersion: 'authentication.k8s.io/v1',
+  kind: 'TokenReview',
+  plural: 'tokenreviews',
+  namespaced: false,
+};
+/** For the event to come; a busy API server takes a second or two. */
+const watchSeconds = 8;
+
+/**
+ * What the API shows after a restore: something can be written, watched and read back, every kind can be listed, every Secret decrypted,
+ * tokens that Secrets hold since before are accepted, and a watcher with an earlier revision is told to list again. No value
+ * of a Secret leaves this function.
+ */
+export async function checkClusterApi(
+  port: KubernetesPort,
+  input: CheckApiInput,
+  signal?: AbortSignal,
+): Promise<readonly ApiFinding[]> {
+  return Promise.all([
+    finding(apiFindingIds.canary, 'POST, GET, DELETE configmaps', () => canary(port, input, signal)),
+    finding(apiFindingIds.kinds, 'GET of each list', () => everyKind(port, signal)),
+    finding(apiFindingIds.secrets, 'GET secrets', () => everySecret(port, signal)),
+    finding(apiFindingIds.tokens, 'POST tokenreviews', () => oldTokens(port, signal)),
+    finding(apiFindingIds.watchers, 'WATCH configmaps', () => oldWatch(port, input, signal)),
+  ]);
+}
+
+/** What was seen; nothing where there was nothing to look at, which proves nothing. */
+type Seen = string | { readonly nothing: string };
+
+async function finding(target: string, source: string, look: () => Promise<Seen>): Promise<ApiFinding> {
+  try {
+    const seen = await look();
+    return typeof seen === 'string'
+      ? { target, source, outcome: 'proved', detail: seen }
+      : { target, source, outcome: 'unknown', detail: seen.nothing };
+  } catch (error) {
+    if (!(error instanceof RekindleError) || error.retryable || error instanceof CredentialError) throw error;
+    return { target, source, outcome: 'disproved', detail: `${error.code}: ${error.message}` };
+  }
+}
+
+async function canary(port: KubernetesPort, input: CheckApiInput, signal?: AbortSignal): Promise<string> {
+  const ref = { namespace: 'kube-system', name: `rekindle-canary-${input.recoveryId}` };
+  const annotations = { [marks.recovery]: input.recoveryId, [marks.workflow]: input.workflowId };
+  const wanted = { metadata: { ...ref, annotations }, data: { recovery: input.recoveryId } } as KubernetesObject;
+  // A repeat after a kill finds the earlier one.
+  await port.remove(kinds.configMap, ref);
+  const made = await port.create(kinds.configMap, wanted);
+  const resourceVersion = made.metadata.resourceVersion ?? '';
+  const until = `MODIFIED ${ref.namespace}/${ref.name}`;
+  const watching = port.watch(kinds.configMap, { ...ref, resourceVersion, seconds: watchSeconds, until }, signal);
+  // Its failure is thrown where it is awaited below; before that nobody else hears it, and it would end the whole worker.
+  watching.catch(() => {});
+  await port.patch(kinds.configMap, ref, { metadata: { labels: { 'rekindle.io/canary': 'changed' } } });
+  const read = await port.read<KubernetesObject>(kinds.configMap, ref, signal);
+  if ((read?.data as { recovery?: string } | undefined)?.recovery !== input.recoveryId) {
+    throw new RekindleError('not-found', 'the canary was written and could not be read back');
+  }
+  const { events } = await watching;
+  await port.remove(kinds.configMap, ref);
+  if (!events.includes(until)) {
+    throw new RekindleError('not-found', `a watcher did not see the change within ${watchSeconds} s`);
+  }
+  return `written at resourceVersion ${made.metadata.resourceVersion}, seen by a watcher, read back, removed`;
+}
+
+/** Tokens without an end that Secrets hold: they were signed before the failure. */
+async function oldTokens(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
+  const selection = { fieldSelector: 'type=kubernetes.io/service-account-token' };
+  const secrets = await port.list<KubernetesObject>(secret, selection, signal);
+  let accepted = 0;
+  for (const { metadata, data } of secrets) {
+    const encoded = (data as { token?: string } | undefined)?.token;
+    if (encoded === undefined) continue;
+    const token = Buffer.from(encoded, 'base64').toString();
+    const asked = { metadata: { name: 'rekindle' }, spec: { token } } as KubernetesObject;
+    const { status } = await port.create(tokenReview, asked);
+    if (!(status as { authenticated?: boolean } | undefined)?.authenticated) {
+      throw new RekindleError(
+        'unauthenticated',
+        `the token in Secret ${metadata.namespace}/${metadata.name} is refused`,
+      );
+    }
+    accepted += 1;
+  }
+  return accepted === 0 ? { nothing: 'no Secret holds a token' } : `${accepted} tokens that Secrets hold are accepted`;
+}
+
+async function oldWatch(port: KubernetesPort, { staleRevision }: CheckApiInput, signal?: AbortSignal): Promise<Seen> {
+  if (staleRevision === null) return { nothing: 'nothing was rewound' };
+  const selection = { namespace: 'kube-system', resourceVersion: String(staleRevision), seconds: watchSeconds };
+  const { expired } = await port.watch(kinds.configMap, selection, signal);
+  if (expired) return `a watch from revision ${staleRevision} is told to list again`;
+  throw new RekindleError('drifted', `a watch from revision ${staleRevision} goes on as if nothing had been rewound`);
+}
+
+async function everyKind(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
+  const { kinds, silent } = await port.discover(signal);
+  if (kinds.length === 0) return { nothing: 'the API names no kind' };
+  let objects = 0;
+  for (const kind of kinds) objects += (await port.list(kind, {}, signal)).length;
+  const without = silent.length === 0 ? '' : `; no answer from ${silent.map(({ group }) => group).join(', ')}`;
+  return `${kinds.length} kinds listed, ${objects} objects${without}`;
+}
+
+async function everySecret(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
+  const secrets = await port.list<KubernetesObject>(secret, {}, signal);
+  if (secrets.length === 0) return { nothing: 'there is no Secret that could be decrypted' };
+  const namespaces = new Set(secrets.map(({ metadata }) => metadata.namespace));
+  return `${secrets.length} Secrets of ${namespaces.size} namespaces decrypted`;
+}

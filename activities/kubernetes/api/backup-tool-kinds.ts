@@ -1,0 +1,28 @@
+import { type Kind, kind } from './kinds.ts';
+import type { KubernetesObject } from './port.ts';
+
+/** By which a tool is known to be there. */
+export const toolKinds = {
+  snapshotSchedule: kind('snapscheduler.backube/v1', 'SnapshotSchedule', 'snapshotschedules'),
+  cephCluster: kind('ceph.rook.io/v1', 'CephCluster', 'cephclusters'),
+  cephBlockPool: kind('ceph.rook.io/v1', 'CephBlockPool', 'cephblockpools'),
+  /** A definition of its own, which stays when K10 is away. */
+  kastenPolicy: kind('config.kio.kasten.io/v1alpha1', 'Policy', 'policies'),
+} as const satisfies Record<string, Kind>;
+
+export interface SnapshotSchedule extends KubernetesObject {
+  readonly spec?: { readonly disabled?: boolean; readonly schedule?: string };
+}
+
+export interface CephCluster extends KubernetesObject {
+  readonly status?: {
+    readonly phase?: string;
+    readonly message?: string;
+    readonly ceph?: { readonly health?: string };
+    readonly version?: { readonly version?: string };
+  };
+}
+
+export interface KastenPolicy extends KubernetesObject {
+  readonly spec?: { readonly paused?: boolean };
+}

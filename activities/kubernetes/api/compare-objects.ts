@@ -1,0 +1,220 @@
+import { quantityBytes } from '../../../contracts/quantity.ts';
+import { isObject, objectsOf, ownValue } from '../../../lib/objects.ts';
+import { deepest } from './nesting.ts';
+import type { KubernetesObject } from './port.ts';
+
+/** Annotations that controllers, tools and recoveries write, and that say nothing of what a person wanted. */
+const ownAnnotations =
+  /^(deployment\.kubernetes\.io\/revision|deprecated\.daemonset\.template\.generation$|control-plane\.alpha\.kubernetes\.io\/leader$|kubectl\.kubernetes\.io\/last-applied-configuration|(pv|volume|volume\.beta)\.kubernetes\.io\/|([a-z-]+\.)?velero\.io\/|rekindle\.io\/|kubernetes\.io\/service-account\.uid$)/;
+const ownLabels = /^(velero\.io\/|kubernetes\.io\/metadata\.name$)/;
+
+/** Kinds whose content another system makes again: there is only whether they are there. */
+export const byPresence: ReadonlySet<string> = new Set([
+  'persistentvolumes',
+  'pods',
+  'jobs.batch',
+  'leases.coordination.k8s.io',
+  'volumesnapshots.snapshot.storage.k8s.io',
+  'volumesnapshotcontents.snapshot.storage.k8s.io',
+]);
+
+type Tree = Readonly<Record<string, unknown>>;
+
+/**
+ * What of an object must be equal before and after a restore: without what servers, controllers and Velero's own actions write. `to`
+ * is the namespace that it is called by in the cluster, where another one than in the object. Pure.
+ */
+export function comparable(
+  resource: string,
+  object: KubernetesObject,
+  mapping: Readonly<Record<string, string>> = {},
+): Tree {
+  const { apiVersion: _version, kind: _kind, status: _status, metadata, ...rest } = object;
+  const head = {
+    labels: without(metadata.labels ?? {}, ownLabels),
+    annotations: without(metadata.annotations ?? {}, ownAnnotations),
+  };
+  if (byPresence.has(resource)) return {};
+  // Security levels and injected sidecars hang on them; annotations are mostly those of controllers.
+  if (resource === 'namespaces') return { labels: head.labels };
+  return { ...head, ...bodyOf(resource, rest, mapping) };
+}
+
+function bodyOf(resource: string, rest: Tree, mapping: Readonly<Record<string, string>>): Tree {
+  switch (resource) {
+    case 'services':
+      return { ...rest, spec: withoutAddresses(treeOf(rest.spec)) };
+    case 'persistentvolumeclaims':
+      return { ...rest, spec: omit(treeOf(rest.spec), ['volumeName']) };
+    case 'serviceaccounts':
+      return omit(rest, ['secrets']);
+    case 'secrets':
+      return rest.type === 'kubernetes.io/service-account-token' ? { type: rest.type } : rest;
+    case 'rolebindings.rbac.authorization.k8s.io':
+    case 'clusterrolebindings.rbac.authorization.k8s.io':
+      return { ...rest, subjects: objectsOf(rest.subjects).map((subject) => mapped(subject, mapping)) };
+    default:
+      return rest;
+  }
+}
+
+/** Addresses and ports that the cluster gives out; a headless service keeps its `None`. */
+function withoutAddresses(spec: Tree): Tree {
+  const kept = omit(spec, ['clusterIPs', 'healthCheckNodePort', ...(spec.clusterIP === 'None' ? [] : ['clusterIP'])]);
+  return { ...kept, ports: objectsOf(spec.ports).map((port) => omit(port, ['nodePort'])) };
+}
+
+function mapped(subject: Tree, mapping: Readonly<Record<string, string>>): Tree {
+  const { namespace } = subject;
+  return typeof namespace === 'string' && ownValue(mapping, namespace) !== undefined
+    ? { ...subject, namespace: mapping[namespace] }
+    : subject;
+}
+
+/** Paths at which two values differ, `spec.template.spec.containers[0].image`; at most `most`. Never a value. Pure. */
+export function differences(left: unknown, right: unknown, most = 10): string[] {
+  const found: string[] = [];
+  // The API leaves out what is empty.
+  const isEmpty = emptiness((value) => value === undefined || value === null);
+  const walk = (one: unknown, other: unknown, path: string): void => {
+    if (found.length >= most || one === other || (isEmpty(one) && isEmpty(other))) return;
+    if (Array.isArray(one) && Array.isArray(other) && one.length === other.length) {
+      for (const [index, value] of one.entries()) walk(value, other[index], `${path}[${index}]`);
+    } else if (isObject(one) && isObject(other)) {
+      for (const field of [...new Set([...Object.keys(one), ...Object.keys(other)])].sort())
+        walk(one[field], other[field], path === '' ? field : `${path}.${field}`);
+    } else {
+      found.push(path.slice(0, longestPath));
+    }
+  };
+  walk(left, right, '');
+  return found;
+}
+
+function treeOf(value: unknown): Tree {
+  return isObject(value) ? value : {};
+}
+
+function omit(tree: Tree, fields: readonly string[]): Tree {
+  return Object.fromEntries(Object.entries(tree).filter(([field]) => !fields.includes(field)));
+}
+
+function without(tree: Readonly<Record<string, string>>, names: RegExp): Tree {
+  return Object.fromEntries(Object.entries(tree).filter(([name]) => !names.test(name)));
+}
+
+const mostPaths = 10;
+/** Longer lists are data, and have their order. */
+const longestMixed = 1_000;
+/** Values looked at in search of items that are not at their place, for the whole object: some tenths of a second. */
+const mostSteps = 200_000;
+/** A field's name may be as long as its writer likes; no path that people read is. */
+const longestPath = 500;
+
+/**
+ * Paths at which `found` lacks what `wanted` has, at most ten; never a value. What `found` has in addition is no difference, and neither is the order
+ * of a list. Looking for items elsewhere in their lists has an end, since lists within lists multiply it: after that, items are compared by their
+ * position, so that another order may be taken for a loss, but never a loss for another order. Pure.
+ */
+export function lostPaths(wanted: unknown, found: unknown): string[] {
+  const lost: string[] = [];
+  new Comparison().walk(wanted, found, '', lost, mostPaths);
+  return lost.map((path) => path.slice(0, longestPath));
+}
+
+class Comparison {
+  readonly #isEmpty = emptiness((value) => value === undefined || value === null || value === '');
+  /** The named items of each list, by their names. */
+  readonly #named = new Map<readonly unknown[], ReadonlyMap<unknown, unknown>>();
+  #steps = mostSteps;
+
+  /** With `most` it ends at so many: of one, all that counts is whether there is any. */
+  walk(wanted: unknown, found: unknown, path: string, lost: string[], most: number): void {
+    if (most === 1) this.#steps -= 1;
+    if (lost.length >= most || wanted === found || this.#isEmpty(wanted)) return;
+    if (Array.isArray(wanted) && Array.isArray(found)) {
+      this.#walkItems(wanted, found, path, lost, most);
+    } else if (isObject(wanted) && isObject(found)) {
+      const fields = Object.keys(wanted).sort();
+      if (most === 1) this.#steps -= fields.length;
+      for (const field of fields) {
+        if (lost.length >= most) return;
+        this.walk(wanted[field], found[field], path === '' ? field : `${path}.${field}`, lost, most);
+      }
+    } else if (!isRewritten(wanted, found, path)) {
+      lost.push(path);
+    }
+  }
+
+  #walkItems(wanted: readonly unknown[], found: readonly unknown[], path: string, lost: string[], most: number): void {
+    for (const [index, item] of wanted.entries()) {
+      if (lost.length >= most) return;
+      const place = `${path}[${index}]`;
+      const name = isObject(item) ? item.name : undefined;
+      if (typeof name === 'string') this.walk(item, this.#counterpart(name, found), place, lost, most);
+      else if (this.#steps <= 0) this.walk(item, found[index], place, lost, most);
+      else if (this.#holds(found, item, index)) continue;
+      // Whoever asks only whether anything is lost must not ask the same again a level deeper: that doubles with each.
+      else if (most === 1) lost.push(path);
+      else this.walk(item, found[index], place, lost, most);
+    }
+  }
+
+  /** Lists of named things are not of one order: a webhook may put its own first. */
+  #counterpart(name: string, found: readonly unknown[]): unknown {
+    let named = this.#named.get(found);
+    if (named === undefined) {
+      // Of two with one name the first counts, so it is the last that is put in.
+      named = new Map(
+        found.toReversed().flatMap((one): [unknown, unknown][] => (isObject(one) ? [[one.name, one]] : [])),
+      );
+      this.#named.set(found, named);
+    }
+    return named.get(name);
+  }
+
+  /** Whether a list has the item, at its place or elsewhere. */
+  #holds(found: readonly unknown[], item: unknown, index: number): boolean {
+    const isThere = (one: unknown) => {
+      const lost: string[] = [];
+      this.walk(item, one, '', lost, 1);
+      return lost.length === 0;
+    };
+    if (isThere(found[index])) return true;
+    return found.length <= longestMixed && found.some((one, at) => at !== index && this.#steps > 0 && isThere(one));
+  }
+}
+
+const isQuantity =
+  /^(spec|template)\.(?:.*\.)?(requests|limits|default|defaultRequest|hard|capacity|min|max|sizeLimit)(\.|$)/;
+
+/** Whether the cluster writes such a value again in its own way: a modifier may say `0.5` or `1024Mi`; the API server writes `500m` and `1Gi`. */
+function isRewritten(wanted: unknown, found: unknown, path: string): boolean {
+  if (path.length > longestPath) return false;
+  if (/(^|\.)caBundle$/.test(path)) return true;
+  const amount = isQuantity.test(path) ? amountOf(wanted) : null;
+  return amount !== null && amount === amountOf(found);
+}
+
+function amountOf(value: unknown): number | null {
+  return typeof value === 'string' || typeof value === 'number' ? quantityBytes(String(value)) : null;
+}
+
+/**
+ * Says of values whether the API leaves them out: what `isNothing` means, empty lists, and objects that hold no more than that. For one comparison:
+ * an object is looked through once, however often it is asked about. One of the cluster may be nested as deep as its writer likes.
+ */
+function emptiness(isNothing: (value: unknown) => boolean): (value: unknown) => boolean {
+  const known = new Map<object, boolean>();
+  const isEmpty = (value: unknown, depth: number): boolean => {
+    if (isNothing(value)) return true;
+    if (Array.isArray(value)) return value.length === 0;
+    if (!isObject(value)) return false;
+    const before = known.get(value);
+    if (before !== undefined) return before;
+    const empty = depth < deepest && Object.values(value).every((inner) => isEmpty(inner, depth + 1));
+    known.set(value, empty);
+    return empty;
+  };
+  return (value) => isEmpty(value, 0);
+}

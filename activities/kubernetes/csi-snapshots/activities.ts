@@ -1,0 +1,261 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { type Kind, kinds, type ObjectRef } from '../api/kinds.ts';
+import { madeBy } from '../api/marks.ts';
+import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../api/port.ts';
+import type { SnapshotActivities, SnapshotSettled, WaitSnapshotInput } from './contract.ts';
+import {
+  importedName,
+  importedPair,
+  type VolumeSnapshot,
+  type VolumeSnapshotClass,
+  type VolumeSnapshotContent,
+} from './objects.ts';
+import { claimSnapshots, classFor, objectOf } from './translate.ts';
+
+export type { SnapshotActivities } from './contract.ts';
+
+import { newestOfEach } from '../../../lib/newest-of-each.ts';
+import type { HeldSnapshot, HeldSnapshots, SnapshotContent, SnapshotObject } from './contract.ts';
+import { boundTogether, readSnapshots } from './translate.ts';
+
+export interface SnapshotDependencies {
+  readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+  readonly pace?: ActivityRuntime;
+  /** How long an error of the snapshot controller must stay to be its last word: it writes one and tries again. Default 20 s. */
+  readonly errorPatienceMs?: number;
+}
+
+const pauses = { firstMs: 250, longestMs: 3_000, perLook: 1 } as const;
+
+export function createSnapshotActivities({
+  clusters,
+  pace = activityRuntime,
+  errorPatienceMs = 20_000,
+}: SnapshotDependencies): SnapshotActivities {
+  return {
+    /** Safe to retry: reads only. */
+    async listClusterSnapshots(input) {
+      const cluster = clusters.cluster(input.cluster);
+      if (!(await cluster.serves(kinds.volumeSnapshotContent, pace.signal())))
+        return { supported: false, snapshots: [] };
+      const [contents, snapshots] = await Promise.all([
+        cluster.list<VolumeSnapshotContent>(kinds.volumeSnapshotContent, {}, pace.signal()),
+        cluster.list<VolumeSnapshot>(kinds.volumeSnapshot, { namespace: input.claim.namespace }, pace.signal()),
+      ]);
+      return { supported: true, ...claimSnapshots(contents, snapshots, input) };
+    },
+
+    /** Safe to retry: reads only. */
+    async surveyClusterSnapshots(input) {
+      const cluster = clusters.cluster(input.cluster);
+      if (!(await cluster.serves(kinds.volumeSnapshotContent, pace.signal()))) {
+        return { snapshots: [], omitted: 0, skipped: [] };
+      }
+      const [contents, snapshots] = await Promise.all([
+        cluster.list<VolumeSnapshotContent>(kinds.volumeSnapshotContent, {}, pace.signal()),
+        cluster.list<VolumeSnapshot>(kinds.volumeSnapshot, {}, pace.signal()),
+      ]);
+      return heldSnapshots(contents, snapshots);
+    },
+
+    /**
+     * Safe to retry: both names come from the recovery, and what is there already is kept if it is this recovery's.
+     * @throws RekindleError `already-exists` when another one holds the name
+     */
+    async importClusterSnapshot(input) {
+      const cluster = clusters.cluster(input.cluster);
+      const classes = input.snapshotClass
+        ? []
+        : await cluster.list<VolumeSnapshotClass>(kinds.volumeSnapshotClass, {}, pace.signal());
+      const pair = importedPair(input, input.snapshotClass ?? classFor(input.driver, classes));
+      const content = await ensure(cluster, kinds.volumeSnapshotContent, pair.content, input.recoveryId);
+      if (content.object.spec.source.snapshotHandle !== input.snapshotHandle) {
+        const { snapshotHandle } = content.object.spec.source;
+        throw new RekindleError(
+          'already-exists',
+          `${content.object.metadata.name} stands for ${snapshotHandle} already`,
+        );
+      }
+      const snapshot = await ensure(cluster, kinds.volumeSnapshot, pair.snapshot, input.recoveryId);
+      return {
+        contentName: content.object.metadata.name,
+        snapshotName: snapshot.object.metadata.name,
+        namespace: input.namespace,
+        alreadyThere: !content.made && !snapshot.made,
+      };
+    },
+
+    /**
+     * Safe to retry: reads only.
+     * @throws RekindleError `not-yet` at the limit
+     */
+    waitClusterSnapshotReady: (input) => settled(clusters.cluster(input.cluster), input, pace, errorPatienceMs),
+
+    /**
+     * Safe to retry: only objects with this recovery's annotation are deleted, by uid; what is gone is done. The content is set
+     * to `Retain` again before anything is deleted, so that the physical snapshot stays whatever was done to it meanwhile.
+     */
+    async removeImportedSnapshot(input) {
+      const cluster = clusters.cluster(input.cluster);
+      const name = importedName(input.recoveryId, { namespace: input.namespace, name: input.claim });
+      const refs: readonly (readonly [Kind, ObjectRef])[] = [
+        [kinds.volumeSnapshotContent, { name }],
+        [kinds.volumeSnapshot, { name, namespace: input.namespace }],
+      ];
+      const found = await Promise.all(refs.map(([kind, ref]) => ownOrNull(cluster, kind, ref, input.recoveryId)));
+      const content = found[0] as VolumeSnapshotContent | null | undefined;
+      if (content && content.spec.deletionPolicy !== 'Retain') {
+        const body = { spec: { deletionPolicy: 'Retain' } };
+        await cluster.patch(kinds.volumeSnapshotContent, { name }, body, uidOf(content));
+      }
+      const removed: string[] = [];
+      const alreadyGone: string[] = [];
+      // The VolumeSnapshot first: its content waits for it.
+      for (const index of [1, 0]) {
+        const [kind, ref] = refs[index] ?? [];
+        const object = found[index];
+        if (kind === undefined || ref === undefined) continue;
+        const label = `${kind.kind} ${ref.namespace === undefined ? name : `${ref.namespace}/${name}`}`;
+        const accepted = object ? await cluster.remove(kind, ref, uidOf(object)) : false;
+        (accepted ? removed : alreadyGone).push(label);
+      }
+      return { removed, alreadyGone };
+    },
+  };
+}
+
+async function ensure<T extends KubernetesObject>(
+  cluster: KubernetesPort,
+  kind: Kind,
+  wanted: T,
+  recoveryId: string,
+): Promise<{ readonly object: T; readonly made: boolean }> {
+  const ref = refOf(wanted);
+  const before = await ownOrNull<T>(cluster, kind, ref, recoveryId);
+  if (before !== null) return { object: before, made: false };
+  try {
+    return { object: await cluster.create<T>(kind, wanted), made: true };
+  } catch (error) {
+    // A repeat that overtook its lost answer.
+    const raced = error instanceof RekindleError && error.code === 'already-exists';
+    const after = raced ? await ownOrNull<T>(cluster, kind, ref, recoveryId) : null;
+    if (after === null) throw error;
+    return { object: after, made: false };
+  }
+}
+
+async function ownOrNull<T extends KubernetesObject>(
+  cluster: KubernetesPort,
+  kind: Kind,
+  ref: ObjectRef,
+  recoveryId: string,
+): Promise<T | null> {
+  const object = await cluster.read<T>(kind, ref);
+  if (object === null) return null;
+  const owner = madeBy(object);
+  if (owner === recoveryId) return object;
+  throw new RekindleError('already-exists', `${kind.kind} ${ref.name} exists and was not made by this recovery`, {
+    details: { name: ref.name, madeBy: owner },
+  });
+}
+
+async function settled(
+  cluster: KubernetesPort,
+  input: WaitSnapshotInput,
+  pace: ActivityRuntime,
+  errorPatienceMs: number,
+): Promise<SnapshotSettled> {
+  const ref = { namespace: input.namespace, name: input.snapshotName };
+  const label = `VolumeSnapshot ${input.namespace}/${input.snapshotName}`;
+  let error: Complaint | null = null;
+  return poll<SnapshotSettled>(
+    pace,
+    input.limitSeconds,
+    'not-yet',
+    async () => {
+      const snapshot = await cluster.read<VolumeSnapshot>(kinds.volumeSnapshot, ref, pace.signal());
+      if (snapshot === null) return { done: { outcome: 'failed', message: `${label} is gone` } };
+      const object = objectOf(snapshot);
+      if (object.readyToUse) return { done: { outcome: 'ready', object } };
+      const now = pace.now();
+      error = complaintAfter(error, object.error, now);
+      if (error !== null && now - error.since >= errorPatienceMs) {
+        return { done: { outcome: 'failed', message: error.message } };
+      }
+      return { missing: `${label} is not ready to use${error === null ? '' : `: ${error.message}`}` };
+    },
+    pace.now(),
+    pauses,
+  );
+}
+
+interface Complaint {
+  readonly message: string;
+  readonly since: number;
+}
+
+/** The error that the controller shows now, and since when it has shown this very one. */
+function complaintAfter(before: Complaint | null, message: string | null, now: number): Complaint | null {
+  if (message === null) return null;
+  return before?.message === message ? before : { message, since: now };
+}
+
+function refOf(object: KubernetesObject): ObjectRef {
+  const { name, namespace } = object.metadata;
+  return { name, namespace };
+}
+
+function uidOf(object: KubernetesObject): { readonly uid?: string } {
+  return object.metadata.uid === undefined ? {} : { uid: object.metadata.uid };
+}
+
+/** Of each claim. */
+const mostOfClaim = 5;
+
+/**
+ * What a cluster knows of its snapshots: each content with its VolumeSnapshot, and the VolumeSnapshots that never got a content. What a recovery
+ * imported is left out, because it stands for a snapshot that is known already. Pure.
+ */
+function heldSnapshots(
+  contents: readonly VolumeSnapshotContent[],
+  snapshots: readonly VolumeSnapshot[],
+): HeldSnapshots {
+  const read = readSnapshots(contents, snapshots);
+  const own = read.contents.filter(({ madeByRecovery }) => madeByRecovery === null);
+  const behind = new Map(own.map((content) => [content.name, content]));
+  const bound = new Set<SnapshotContent>();
+  const held = read.objects
+    .filter(({ madeByRecovery }) => madeByRecovery === null)
+    .map((object) => {
+      const content = behind.get(object.contentName ?? '');
+      if (content === undefined || !boundTogether(content, object)) return heldSnapshot(null, object);
+      bound.add(content);
+      return heldSnapshot(content, object);
+    });
+  const alone = own.filter((content) => !bound.has(content)).map((content) => heldSnapshot(content, null));
+  const { kept, omitted } = newestOfEach([...held, ...alone], {
+    groupOf: ({ claim, volumeHandle, name }) =>
+      claim === null ? (volumeHandle ?? name) : `${claim.namespace}/${claim.name}`,
+    takenAt: ({ createdAt }) => createdAt,
+    isGood: ({ readyToUse }) => readyToUse,
+    most: mostOfClaim,
+  });
+  return { snapshots: kept, omitted, skipped: read.skipped };
+}
+
+function heldSnapshot(content: SnapshotContent | null, object: SnapshotObject | null): HeldSnapshot {
+  const claim = object?.claim ?? null;
+  return {
+    name: object === null ? (content?.name ?? '') : `${object.namespace}/${object.name}`,
+    claim: object === null || claim === null ? null : { namespace: object.namespace, name: claim },
+    driver: content?.driver ?? null,
+    handle: content?.snapshotHandle ?? null,
+    volumeHandle: content?.volumeHandle ?? null,
+    readyToUse: content?.readyToUse ?? false,
+    createdAt: content?.createdAt ?? object?.createdAt ?? null,
+    restoreSizeBytes: content?.restoreSizeBytes ?? object?.restoreSizeBytes ?? null,
+    error: content?.error ?? object?.error ?? null,
+  };
+}

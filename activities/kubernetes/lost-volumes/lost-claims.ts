@@ -1,0 +1,162 @@
+import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { marks } from '../../../contracts/marks.ts';
+import { grouped } from '../../../lib/objects.ts';
+import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
+import { chunks } from '../../aws/ec2/snapshot-search.ts';
+import { claimTags } from '../../aws/ec2/tags.ts';
+import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
+import { listPvcNames } from '../api/objects.ts';
+import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
+import { ebsVolumeOf } from '../volumes/volume-state.ts';
+import type { LostClaim } from './contract.ts';
+
+/** EBS volumes by the name of the PersistentVolume that stands for each. Pure. */
+export function ebsVolumes({ volumes }: Pick<ClaimsAndVolumes, 'volumes'>): ReadonlyMap<string, string> {
+  return new Map(
+    volumes.flatMap((volume) => {
+      const id = ebsVolumeOf(volume);
+      return id === null ? [] : [[volume.metadata.name, id] as const];
+    }),
+  );
+}
+
+/** The EBS volumes of the PVs by id, without those that EC2 reports as not found. The region batches the calls. */
+export async function readEbsVolumes(
+  objects: Pick<ClaimsAndVolumes, 'volumes'>,
+  region: Ec2Region,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Ec2Volume>> {
+  const found = await Promise.all([...new Set(ebsVolumes(objects).values())].map((id) => region.volume(id, signal)));
+  return new Map(found.flatMap((one) => ('notFound' in one ? [] : [[one.volumeId, one] as const])));
+}
+
+/** PVCs whose EBS volume fails its status check. */
+export async function findImpairedClaims(
+  objects: ClaimsAndVolumes,
+  region: Ec2Region,
+  signal: AbortSignal,
+): Promise<readonly LostClaim[]> {
+  const volumeIds = ebsVolumes(objects);
+  if (volumeIds.size === 0) return [];
+  const impaired = await region.impairedVolumes(signal);
+  return objects.claims.flatMap(({ metadata: { namespace = '', name }, spec }) => {
+    const volumeId = volumeIds.get(spec.volumeName ?? '') ?? '';
+    const health = impaired.get(volumeId);
+    return health === undefined ? [] : { namespace, name, because: `${volumeId} is impaired (${health.detail})` };
+  });
+}
+
+export function getStates(volumes: ReadonlyMap<string, Ec2Volume>): ReadonlyMap<string, string> {
+  return new Map([...volumes].map(([id, { state }]) => [id, state]));
+}
+
+/** PVCs that a pod needs and that do not exist. Pure. */
+export function findDeletedClaims(pods: readonly Pod[], { claims }: ClaimsAndVolumes): readonly LostClaim[] {
+  const known = new Set(claims.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
+  const deleted: LostClaim[] = [];
+  for (const { metadata, spec } of pods.filter((pod) => pod.metadata.deletionTimestamp === undefined)) {
+    const { namespace = '' } = metadata;
+    for (const name of listPvcNames({ spec })) {
+      if (known.has(`${namespace}/${name}`)) continue;
+      known.add(`${namespace}/${name}`);
+      deleted.push({ namespace, name, because: `pod ${metadata.name} needs the PVC, which does not exist` });
+    }
+  }
+  return deleted;
+}
+
+/**
+ * Claims whose volume is gone by the word of Kubernetes (phase `Lost`, or no PersistentVolume of the name that the claim is bound to) or
+ * of EC2. `states`: the EBS volumes that EC2 knows. A claim that is still waiting for its first volume has lost nothing. Pure.
+ */
+export function lostClaims(
+  { claims, volumes }: ClaimsAndVolumes,
+  states: ReadonlyMap<string, string>,
+): readonly LostClaim[] {
+  const there = new Set(volumes.map(({ metadata }) => metadata.name));
+  const behind = ebsVolumes({ volumes });
+  return claims.flatMap((claim) => {
+    const because = lossOf(claim, there, behind, states);
+    const { namespace = '', name } = claim.metadata;
+    return because === null ? [] : [{ namespace, name, because }];
+  });
+}
+
+function lossOf(
+  { spec, status }: PersistentVolumeClaim,
+  there: ReadonlySet<string>,
+  behind: ReadonlyMap<string, string>,
+  states: ReadonlyMap<string, string>,
+): string | null {
+  const { volumeName } = spec;
+  if (status?.phase === 'Lost') return `the claim is Lost${volumeName ? `: ${volumeName} is gone` : ''}`;
+  if (!volumeName || status?.phase !== 'Bound') return null;
+  if (!there.has(volumeName)) return `PersistentVolume ${volumeName} is gone`;
+  const volumeId = behind.get(volumeName);
+  if (volumeId === undefined) return null;
+  const state = states.get(volumeId);
+  if (state === undefined) return `EC2 does not know ${volumeId}`;
+  return ['deleting', 'deleted', 'error'].includes(state) ? `EC2 says that ${volumeId} is ${state}` : null;
+}
+
+/** A PVC that has been in use for longer is taken to be the intended one. */
+const maxAgeMs = 7 * 86_400_000;
+
+export interface Ec2Search {
+  readonly ec2: Ec2Region;
+  readonly signal: AbortSignal;
+  readonly now: number;
+}
+
+/**
+ * PVCs that look healthy but may have been deleted and recreated empty, by a StatefulSet or by GitOps: the volume is new and blank, and an older
+ * snapshot or volume is tagged with the PVC's name. volume-rebind makes the final assessment.
+ */
+export async function findRecreatedClaims(
+  objects: ClaimsAndVolumes,
+  volumes: ReadonlyMap<string, Ec2Volume>,
+  { ec2, signal, now }: Ec2Search,
+): Promise<readonly LostClaim[]> {
+  const volumeIds = ebsVolumes(objects);
+  const recent = objects.claims.flatMap(
+    ({ metadata: { namespace = '', name, creationTimestamp, annotations }, spec }) => {
+      const volume = volumes.get(volumeIds.get(spec.volumeName ?? '') ?? '');
+      const createdAt = Date.parse(creationTimestamp ?? '');
+      const isBlank = volume?.sourceSnapshotId === null && ['available', 'in-use'].includes(volume.state);
+      const isCandidate = isBlank && now - createdAt < maxAgeMs && annotations?.[marks.outcomeCheck] !== 'ignore';
+      return isCandidate ? [{ namespace, name, createdAt, volume }] : [];
+    },
+  );
+  const pages = await Promise.all(
+    chunks([...new Set(recent.map(({ name }) => name))]).map(async (names) => {
+      const filters = { [`tag:${claimTags.name}`]: names };
+      const [snapshots, others] = await Promise.all([
+        ec2.snapshots({ owner: 'self', filters }, signal),
+        ec2.volumesLike(filters, signal),
+      ]);
+      return [
+        ...snapshots.map(({ snapshotId: id, volumeId, startedAt: at, tags }) => ({ id, volumeId, at, tags })),
+        ...others.map(({ volumeId, createdAt: at, tags }) => ({ id: volumeId, volumeId, at, tags })),
+      ];
+    }),
+  );
+  const byClaim = grouped(pages.flat(), ({ tags }) => `${tags[claimTags.namespace]}/${tags[claimTags.name]}`);
+  return recent.flatMap(({ namespace, name, createdAt, volume }) => {
+    const ownClusters = clustersOf(volume.tags);
+    const older = byClaim.get(`${namespace}/${name}`)?.find(({ volumeId, at, tags }) => {
+      const clusters = clustersOf(tags);
+      const isForeign =
+        ownClusters.length > 0 && clusters.length > 0 && !clusters.some((one) => ownClusters.includes(one));
+      return volumeId !== volume.volumeId && Date.parse(at ?? '') < createdAt && !isForeign;
+    });
+    return older === undefined
+      ? []
+      : [
+          {
+            namespace,
+            name,
+            because: `the PVC may have been recreated empty, because ${older.id} is older and has its name`,
+          },
+        ];
+  });
+}

@@ -1,0 +1,117 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import {
+  type AutoScalingRegion,
+  type AutoScalingRegions,
+  isCounted,
+  isEnding,
+  isLeftAlone,
+  isWell,
+} from '../../aws/autoscaling/port.ts';
+import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
+import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import type { KubernetesClusters } from '../api/port.ts';
+import type { AutoscalingActivities, GroupFacts } from './contract.ts';
+import { heldBy } from './group-hold.ts';
+import { findBusyNodeGroup, holdGroups, raiseCapacity, requireNoNodeGroupUpdate } from './hold-groups.ts';
+import { releaseGroups } from './release-groups.ts';
+import { retireMachines } from './retire.ts';
+import { waitReplacements } from './surge.ts';
+
+export type { AutoscalingActivities } from './contract.ts';
+
+export interface AutoscalingDependencies {
+  readonly regions: AutoScalingRegions;
+  readonly clusters: KubernetesClusters;
+  /** Auto Scaling groups that the inventory names for a cluster. */
+  groupsOf(cluster: string): readonly string[];
+  /** The cluster's EKS managed node groups; none unless the inventory has `eks.name`. */
+  listNodeGroups?(cluster: string): Promise<readonly ManagedNodeGroup[]>;
+  readonly pace?: ActivityRuntime;
+}
+
+/** A launch that failed longer ago says nothing of today, milliseconds. */
+const freshMs = 3_600_000;
+
+export function createAutoscalingActivities(dependencies: AutoscalingDependencies): AutoscalingActivities {
+  const { regions, clusters, groupsOf, listNodeGroups = async () => [], pace = activityRuntime } = dependencies;
+  const freshFailure = async (region: AutoScalingRegion, group: string): Promise<string | null> => {
+    const [latest] = await region.failures(group, pace.signal());
+    return latest !== undefined && latest.at > pace.now() - freshMs ? latest.message : null;
+  };
+  return {
+    /** Safe to retry: reads only. Groups, their hooks, refreshes and activities; the instances of members and of nodes, by pages. */
+    async readGroups(input) {
+      const region = regions.region(input.region);
+      const nodeGroups = await listNodeGroups(input.cluster);
+      const named = input.groups ?? groupsOf(input.cluster);
+      const discovered = input.groups === null ? nodeGroups.flatMap(({ autoScalingGroups }) => autoScalingGroups) : [];
+      const names = [...new Set([...named, ...discovered])];
+      if (names.length === 0 && input.allowNoGroups !== true) {
+        throw new RekindleError('group-unknown', `no Auto Scaling group is named for cluster ${input.cluster}`);
+      }
+      // Without names, DescribeAutoScalingGroups would return every group of the account.
+      const groups = names.length === 0 ? [] : await region.groups(names, pace.signal());
+      const facts = groups.map(async (group): Promise<GroupFacts> => {
+        const { members, tags: _tags, ...rest } = group;
+        const busyNodeGroup = findBusyNodeGroup(nodeGroups, group.name);
+        return {
+          ...rest,
+          memberIds: members.filter(isCounted).map(({ instanceId }) => instanceId),
+          endingIds: members.filter(isEnding).map(({ instanceId }) => instanceId),
+          leftAlone: members.filter(isLeftAlone).map(({ instanceId, lifecycle }) => ({ instanceId, lifecycle })),
+          launchHooks: await region.launchHooks(group.name, pace.signal()),
+          refresh: await region.refresh(group.name, pace.signal()),
+          lastFailure: await freshFailure(region, group.name),
+          heldBy: heldBy(group)?.recoveryId ?? null,
+          ...(busyNodeGroup !== undefined && { busyNodeGroup }),
+        };
+      });
+      const ids = new Set([
+        ...input.instanceIds,
+        ...groups.flatMap(({ members }) => members.map(({ instanceId }) => instanceId)),
+      ]);
+      const [all, machines] = await Promise.all([Promise.all(facts), region.machines([...ids], pace.signal())]);
+      const known = new Set(groups.map(({ name }) => name));
+      const memberIds = new Set(all.flatMap((group) => group.memberIds));
+      const told = machines.filter(
+        (machine) => !(isWell(machine) && (machine.group === null || memberIds.has(machine.instanceId))),
+      );
+      return {
+        groups: all,
+        unknown: named.filter((name) => !known.has(name)),
+        machines: told,
+        well: machines.length - told.length,
+      };
+    },
+
+    /** Safe to retry: a group that carries this recovery's note is taken as it is. @throws RekindleError `group-held`, `drifted`, `node-group-updating` */
+    async holdGroups(input) {
+      requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
+      return holdGroups(regions.region(input.region), input, pace.signal());
+    },
+
+    /** Safe to retry: the hold's tag records what was already added. @throws RekindleError `node-group-updating` */
+    async raiseCapacity(input) {
+      requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
+      return raiseCapacity(regions.region(input.region), input, pace.signal());
+    },
+
+    /**
+     * Safe to retry: reads only.
+     * @throws RekindleError `capacity-missing`, `quota-exceeded`, `launch-failed`, `lifecycle-hook-waiting`, `nodes-do-not-join`
+     */
+    waitReplacements: async (input) =>
+      waitReplacements(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
+
+    /**
+     * Safe to retry: ends only members that are still there; those that are ending or gone are counted as done.
+     * @throws RekindleError `machine-alive` or `node-not-empty` before anything is ended; `not-terminated-yet` at its limit
+     */
+    retireMachines: async (input) =>
+      retireMachines(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
+
+    /** Safe to retry: a group without this recovery's note is left alone; the note goes last. */
+    releaseGroups: async (input) =>
+      releaseGroups(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
+  };
+}

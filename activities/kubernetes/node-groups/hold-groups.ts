@@ -1,0 +1,132 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { AutoScalingRegion, Group } from '../../aws/autoscaling/port.ts';
+import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
+import type { GroupFacts, HoldGroupsInput, RaiseCapacityInput } from './contract.ts';
+import { type FormerGroup, holdTags, ownHold, ownSuspensions, writeFormer } from './group-hold.ts';
+import { HeldGroup } from './surge.ts';
+
+/**
+ * Notes on each group how it is, then suspends what would fight. The note comes first: whatever happens after it can be put back
+ * exactly. A group whose size is not the plan's is not taken.
+ */
+export async function holdGroups(
+  region: AutoScalingRegion,
+  input: HoldGroupsInput,
+  signal: AbortSignal,
+): Promise<string> {
+  const { recoveryId, workflowId } = input;
+  const groups = await namedGroups(region, input.groups, signal);
+  const fresh: Group[] = [];
+  for (const [index, group] of groups.entries()) {
+    if (ownHold(group, recoveryId) !== null) continue;
+    const planned = input.groups[index];
+    if (planned?.min !== group.min || planned.max !== group.max || planned.desired !== group.desired) {
+      throw new RekindleError(
+        'drifted',
+        `group ${group.name} is now ${sizeOf(group)}, the plan saw ${planned && sizeOf(planned)}`,
+      );
+    }
+    fresh.push(group);
+  }
+  if (fresh.length > 0) {
+    await region.tag(
+      fresh.map((group) => ({
+        name: group.name,
+        tags: {
+          [holdTags.former]: writeFormer(toFormer(group)),
+          [holdTags.recovery]: recoveryId,
+          [holdTags.workflow]: workflowId,
+        },
+      })),
+    );
+  }
+  for (const group of groups) {
+    const missing = ownSuspensions(ownHold(group, recoveryId) ?? toFormer(group)).filter(
+      (name) => !group.suspended.includes(name),
+    );
+    if (missing.length > 0) await region.suspend(group.name, missing);
+  }
+  return groups.map(({ name, min, max, desired }) => `${name} (${sizeOf({ min, max, desired })})`).join(', ');
+}
+
+function toFormer(group: Group): FormerGroup {
+  return { ...group, suspended: listUntouchedProcesses(group) };
+}
+
+/** Raises the desired capacity, and the maximum size if necessary. A retry finds the raise in the hold's tag. */
+export async function raiseCapacity(
+  region: AutoScalingRegion,
+  input: RaiseCapacityInput,
+  signal: AbortSignal,
+): Promise<string> {
+  const raised: string[] = [];
+  for (const { name, desired } of input.groups) {
+    for (const group of await namedGroups(region, [{ name }], signal)) {
+      const surge = desired - (ownHold(group, input.recoveryId)?.desired ?? desired);
+      const held = new HeldGroup(region, group, input.recoveryId, surge);
+      const count = input.absolute === true ? desired - held.desired : surge - held.added;
+      if (count > 0) await held.resize(count);
+      raised.push(`${name} to ${held.desired}`);
+    }
+  }
+  return raised.join(', ') || 'no group needs more';
+}
+
+/** In the order of the input. */
+export async function namedGroups(
+  region: AutoScalingRegion,
+  named: readonly { readonly name: string }[],
+  signal: AbortSignal,
+): Promise<readonly Group[]> {
+  if (named.length === 0) return [];
+  const found = await region.groups(
+    named.map(({ name }) => name),
+    signal,
+  );
+  return named.map(({ name }) => {
+    const group = found.find((one) => one.name === name);
+    if (group === undefined)
+      throw new RekindleError('group-unknown', `Auto Scaling knows no group ${name} in ${region.region}`);
+    return group;
+  });
+}
+
+function sizeOf({
+  min,
+  max,
+  desired,
+}: {
+  readonly min: number;
+  readonly max: number;
+  readonly desired: number;
+}): string {
+  return `min ${min}, max ${max}, desired ${desired}`;
+}
+
+// What differs for the Auto Scaling group of an EKS managed node group. Pure.
+
+/** In these states EKS changes the group's sizes itself. */
+const busyStatuses: readonly string[] = ['CREATING', 'UPDATING', 'DELETING'];
+
+export function findBusyNodeGroup(nodeGroups: readonly ManagedNodeGroup[], group: string): GroupFacts['busyNodeGroup'] {
+  const owner = nodeGroups.find(({ autoScalingGroups }) => autoScalingGroups.includes(group));
+  return owner && busyStatuses.includes(owner.status) ? { name: owner.name, status: owner.status } : undefined;
+}
+
+export function requireNoNodeGroupUpdate(
+  nodeGroups: readonly ManagedNodeGroup[],
+  groups: readonly { readonly name: string }[],
+): void {
+  const busy = groups.flatMap(({ name }) => findBusyNodeGroup(nodeGroups, name) ?? []);
+  if (busy.length === 0) return;
+  const message = busy.map(({ name, status }) => `EKS managed node group ${name} is ${status}`).join('; ');
+  throw new RekindleError('node-group-updating', message);
+}
+
+/**
+ * Processes that a hold must neither suspend nor resume. EKS needs AZRebalance during an update, and suspends it during a zonal shift; either
+ * can begin while the group is held.
+ */
+function listUntouchedProcesses({ tags, suspended }: Group): readonly string[] {
+  return 'eks:nodegroup-name' in tags ? [...new Set(['AZRebalance', ...suspended])] : suspended;
+}

@@ -1,0 +1,141 @@
+import { memberState } from '../../../contracts/aws-states.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { grouped } from '../../../lib/objects.ts';
+import type { Machine } from '../../aws/autoscaling/contract.ts';
+import {
+  type AutoScalingRegion,
+  type Group,
+  type GroupMember,
+  isEnding,
+  isLeftAlone,
+  isProvedDead,
+} from '../../aws/autoscaling/port.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import { undrained } from '../nodes/drain.ts';
+import type { PlannedNode, RetireInput } from './contract.ts';
+import { namedGroups } from './hold-groups.ts';
+import { HeldGroup, readyInstances } from './surge.ts';
+
+/**
+ * Ends dead or drained instances through their groups, a batch at a time, and takes as many off the desired capacity. Each is looked at again
+ * right before: as dead, an instance that runs with passing checks, or whose node is Ready, is never ended; as drained, none on which
+ * pods are left. Only capacity that this recovery added is removed, and no instance is terminated that an operator has taken out of
+ * service since the plan was made: such an instance does not count, so a living one would fall for it.
+ */
+export async function retireMachines(
+  port: KubernetesPort,
+  region: AutoScalingRegion,
+  input: RetireInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const byGroup = grouped(input.nodes, ({ group }) => group);
+  const ids = input.nodes.map(({ instanceId }) => instanceId);
+  const groups = await namedGroups(
+    region,
+    [...byGroup.keys()].map((name) => ({ name })),
+    pace.signal(),
+  );
+  const taken = groups.flatMap(({ members }) =>
+    members.filter((one) => ids.includes(one.instanceId) && isSetAside(one)),
+  );
+  if (taken.length > 0) throw new RekindleError('drifted', `nothing was ended: ${toldOf(taken)}`);
+  if (input.as === 'dead') await requireDead(port, region, input.nodes, pace);
+  else await requireDrained(port, input.nodes, pace);
+  let ended = 0;
+  for (const named of groups) {
+    // Read again: the checks above take time, and other controllers may have resized the group.
+    const [group = named] = await namedGroups(region, [named], pace.signal());
+    const planned = new Set((byGroup.get(group.name) ?? []).map(({ instanceId }) => instanceId));
+    const held = new HeldGroup(region, group, input.recoveryId, planned.size);
+    const due = group.members
+      .filter((member) => planned.has(member.instanceId) && !isEnding(member) && !isLeftAlone(member))
+      .map(({ instanceId }) => instanceId);
+    await held.terminate(due);
+    ended += due.length;
+    // The cluster autoscaler removes NotReady nodes and decrements the capacity. That is this step's own work, not a scale-down.
+    const removedByOthers = Math.min(planned.size - due.length, held.added, -held.changedByOthers);
+    if (removedByOthers > 0) await held.setAdded(held.added - removedByOthers);
+  }
+  const kept = await poll(pace, input.limitSeconds, 'not-terminated-yet', async () => {
+    const left = (await region.machines(ids, pace.signal())).filter(
+      ({ state }) => state !== 'terminated' && state !== 'missing',
+    );
+    // An instance that left its group by other hands stays as EC2 has it; one that its group retains is never ended by it.
+    const members = membersOf(await namedGroups(region, groups, pace.signal()));
+    const open = left.filter(({ instanceId, state }) => {
+      const member = members.get(instanceId);
+      return member === undefined ? state === 'shutting-down' : !isLeftAlone(member);
+    });
+    if (open.length > 0) {
+      const isHooked = open.some(({ instanceId }) => members.get(instanceId)?.lifecycle === 'Terminating:Wait');
+      const hook = isHooked ? '; waiting for a lifecycle hook (EKS drains a managed node for up to 15 minutes)' : '';
+      return { missing: `not terminated yet: ${open.map(stateTold).join(', ')}${hook}` };
+    }
+    return { done: left.flatMap(({ instanceId }) => members.get(instanceId) ?? []) };
+  });
+  const rest = kept.length === 0 ? '' : `; still there: ${toldOf(kept)}`;
+  return `${ended} instances ended, ${ids.length - ended} had been before${rest}`;
+}
+
+function membersOf(groups: readonly Group[]): ReadonlyMap<string, GroupMember> {
+  return new Map(groups.flatMap(({ members }) => members.map((member) => [member.instanceId, member] as const)));
+}
+
+/** Retained instances are on their way out; the others that are left alone were taken out of the plan's hands. */
+function isSetAside(member: GroupMember): boolean {
+  return isLeftAlone(member) && !member.lifecycle.startsWith('Terminating');
+}
+
+function toldOf(members: readonly GroupMember[]): string {
+  return members
+    .map(({ instanceId, lifecycle }) => `${instanceId} is ${lifecycle} (${memberState(lifecycle).next})`)
+    .join('; ');
+}
+
+function stateTold({ instanceId, state }: Machine): string {
+  return `${instanceId} (${state})`;
+}
+
+/** Returns the instances as EC2 reports them now. @throws RekindleError `machine-alive`, `instance-state-unknown` */
+export async function requireDead(
+  port: KubernetesPort,
+  region: AutoScalingRegion,
+  dead: readonly Pick<PlannedNode, 'instanceId'>[],
+  pace: ActivityRuntime,
+): Promise<readonly Machine[]> {
+  const [machines, ready] = await Promise.all([
+    region.machines(
+      dead.map(({ instanceId }) => instanceId),
+      pace.signal(),
+    ),
+    readyInstances(port, pace.signal()),
+  ]);
+  const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayLive(machine));
+  if (alive.length === 0) return machines;
+  const told = alive
+    .map(
+      ({ instanceId, state, checks }) =>
+        `${instanceId} (${state}, checks ${checks}${ready.has(instanceId) ? ', its node is Ready' : ''})`,
+    )
+    .join(', ');
+  const isUnknown = alive.every(({ state, instanceId }) => state === 'unknown' && !ready.has(instanceId));
+  throw new RekindleError(isUnknown ? 'instance-state-unknown' : 'machine-alive', `nothing was ended: ${told}`);
+}
+
+async function requireDrained(
+  port: KubernetesPort,
+  nodes: readonly PlannedNode[],
+  pace: ActivityRuntime,
+): Promise<void> {
+  const open = await undrained(port, nodes, pace.signal());
+  if (open !== null) throw new RekindleError('node-not-empty', `nothing was ended: ${open}`);
+}
+
+function mayLive(machine: Machine): boolean {
+  if (isProvedDead(machine)) return false;
+  return machine.state === 'running'
+    ? machine.checks !== 'impaired'
+    : machine.state === 'pending' || machine.state === 'unknown';
+}

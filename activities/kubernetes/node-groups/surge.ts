@@ -1,0 +1,232 @@
+/**
+ * Changes the size of a held group while other controllers, such as the cluster autoscaler, change it too. Every change is relative to the
+ * current size and is recorded in the hold's tag, so a retry does not repeat it and a rollback reverts only this recovery's share.
+ */
+
+import type { Code } from '../../../errors/codes.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import {
+  type AutoScalingRegion,
+  type Group,
+  type GroupMember,
+  isCounted,
+  terminationBatch,
+} from '../../aws/autoscaling/port.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { kinds } from '../api/kinds.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import { instanceIdOf, isReady, type Node } from '../nodes/node-objects.ts';
+import type { WaitReplacementsInput } from './contract.ts';
+import {
+  type FormerGroup,
+  type GroupHold,
+  heldBy,
+  holdTags,
+  ownHold,
+  type PendingChange,
+  type Surge,
+  writeFormer,
+} from './group-hold.ts';
+
+export class HeldGroup {
+  readonly #region: AutoScalingRegion;
+  readonly #group: Group;
+  /** `max` follows changes by other controllers. */
+  readonly former: FormerGroup;
+  #surge: Surge;
+  #desired: number;
+  #max: number;
+
+  /**
+   * @param expected the most that this recovery can have added; used only for a hold in format version 1, which does not record it
+   * @throws RekindleError `drifted` if the hold was removed, `group-held` if it is another recovery's
+   */
+  constructor(region: AutoScalingRegion, group: Group, recoveryId: string, expected: number) {
+    const hold = ownHold(group, recoveryId) === null ? null : heldBy(group);
+    if (hold === null) throw new RekindleError('drifted', `group ${group.name} is no longer held by this recovery`);
+    const { added, max } = resolveSurge(group, hold, expected);
+    const isOwnMax = max === group.max;
+    this.#region = region;
+    this.#group = group;
+    this.former = isOwnMax ? hold.former : { ...hold.former, max: group.max };
+    this.#surge = { added, max: isOwnMax ? max : 0 };
+    this.#desired = group.desired;
+    this.#max = group.max;
+  }
+
+  get added(): number {
+    return this.#surge.added;
+  }
+
+  get desired(): number {
+    return this.#desired;
+  }
+
+  /** By how much other controllers have changed the desired capacity since the hold began. */
+  get changedByOthers(): number {
+    return this.#desired - this.added - this.former.desired;
+  }
+
+  /** Changes the desired capacity by `count`, and raises the maximum size if necessary. `added` is this recovery's share afterwards. */
+  async resize(count: number, added: number = this.added + count): Promise<void> {
+    const desired = this.#desired + count;
+    const raisesMax = desired > this.#max;
+    await this.#change(desired, { added, max: raisesMax ? desired : this.#surge.max }, () =>
+      this.#region.resize(this.#group.name, { desired, ...(raisesMax && { max: desired }) }),
+    );
+    if (raisesMax) this.#max = desired;
+  }
+
+  /** Terminates members and lowers the desired capacity by as many, never below the minimum size or other controllers' share. */
+  async terminate(instanceIds: readonly string[]): Promise<void> {
+    const count = instanceIds.length;
+    const shortfall = Math.max(count - this.added, this.#group.min + count - this.#desired);
+    if (count > 0 && shortfall > 0) await this.resize(shortfall, Math.max(count, this.added));
+    for (let from = 0; from < count; from += terminationBatch) {
+      const batch = instanceIds.slice(from, from + terminationBatch);
+      await this.#change(this.#desired - batch.length, { ...this.#surge, added: this.added - batch.length }, () =>
+        this.#region.terminateAndShrink(this.#group.name, batch),
+      );
+    }
+  }
+
+  /** Records this recovery's share without changing the group. */
+  async setAdded(added: number): Promise<void> {
+    this.#surge = { ...this.#surge, added };
+    await this.#save();
+  }
+
+  /** Reverts this recovery's raise of the maximum size as far as the desired capacity allows. Returns the maximum size. */
+  async restoreMax(): Promise<number> {
+    const max = Math.max(this.former.max, this.#desired);
+    if (max < this.#max) await this.#region.resize(this.#group.name, { max });
+    return Math.min(max, this.#max);
+  }
+
+  async #change(to: number, next: Surge, call: () => Promise<void>): Promise<void> {
+    await this.#save({ ...next, from: this.#desired, to });
+    await call();
+    this.#desired = to;
+    this.#surge = next;
+    await this.#save();
+  }
+
+  #save(pending?: PendingChange): Promise<void> {
+    const tags = { [holdTags.former]: writeFormer(this.former, this.#surge, pending) };
+    return this.#region.tag([{ name: this.#group.name, tags }]);
+  }
+}
+
+/** If an interrupted change cannot be told from another controller's, the smaller share counts: spare capacity is the safe error. Pure. */
+function resolveSurge({ desired, max }: Group, { former, surge, pending }: GroupHold, expected: number): Surge {
+  if (surge === undefined) {
+    return { added: Math.min(expected, Math.max(0, desired - former.desired)), max: max > former.max ? max : 0 };
+  }
+  if (pending === undefined || desired === pending.from) return surge;
+  return {
+    added: desired === pending.to ? pending.added : Math.min(surge.added, pending.added),
+    max: max === pending.max ? max : surge.max,
+  };
+}
+
+/** Instances whose node reports Ready, by one list call. */
+export async function readyInstances(port: KubernetesPort, signal: AbortSignal): Promise<ReadonlySet<string>> {
+  const nodes = await port.list<Node>(kinds.node, {}, signal);
+  return new Set(nodes.filter(isReady).flatMap((node) => instanceIdOf(node) ?? []));
+}
+
+interface Lack {
+  readonly code: Code;
+  readonly message: string;
+}
+
+/**
+ * Waits until each group has as many Ready nodes as are wanted, dead ones not counted. Says precisely what is missing: at once
+ * when launches keep failing for longer than the patience, else at the limit.
+ */
+export async function waitReplacements(
+  port: KubernetesPort,
+  region: AutoScalingRegion,
+  input: WaitReplacementsInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const began = pace.began();
+  const dead = new Set(input.deadIds);
+  let lacks: readonly Lack[] = [];
+  try {
+    const look = async () => {
+      const [groups, ready] = await Promise.all([
+        region.groups(
+          input.groups.map(({ name }) => name),
+          pace.signal(),
+        ),
+        readyInstances(port, pace.signal()),
+      ]);
+      lacks = [];
+      const counts: string[] = [];
+      for (const { name, ready: planned } of input.groups) {
+        const group = groups.find((one) => one.name === name);
+        if (group === undefined) throw new RekindleError('group-unknown', `group ${name} is gone`);
+        const living = group.members.filter((member) => !dead.has(member.instanceId) && isCounted(member));
+        const joined = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && ready.has(instanceId));
+        // After a scale-down by another controller, the group never reaches the planned number.
+        const ignored = living.filter(
+          ({ instanceId }) => input.notReadyIds?.includes(instanceId) && !ready.has(instanceId),
+        );
+        const wanted = Math.min(planned, group.desired - deadMembers(group, dead) - ignored.length);
+        counts.push(`${name} ${joined.length}`);
+        if (joined.length >= wanted) continue;
+        const lack = lackOf(group, living, ready, wanted - joined.length);
+        if (living.length >= group.desired - deadMembers(group, dead)) {
+          lacks = [...lacks, lack];
+          continue;
+        }
+        const failure = (await region.failures(name, pace.signal())).find(({ at }) => at >= began);
+        if (failure === undefined) {
+          lacks = [...lacks, lack];
+          continue;
+        }
+        const code = failureCode(failure.message);
+        const failed = { code, message: `${lack.message}; Auto Scaling says: ${failure.message}` };
+        if (pace.now() - began > input.patienceSeconds * 1000) throw new RekindleError(code, failed.message);
+        lacks = [...lacks, failed];
+      }
+      if (lacks.length === 0) return { done: `Ready: ${counts.join(', ')}` };
+      return { missing: lacks.map(({ message }) => message).join('; ') };
+    };
+    return await poll(pace, input.limitSeconds, 'nodes-do-not-join', look, began);
+  } catch (error) {
+    const [worst] = lacks;
+    if (!(error instanceof RekindleError) || error.code !== 'nodes-do-not-join' || worst === undefined) throw error;
+    throw new RekindleError(worst.code, error.message);
+  }
+}
+
+/** By AWS's words: a group with a plain launch template shows no code. */
+export function failureCode(message: string): Code {
+  if (/limit of \d+ allows|VcpuLimitExceeded|InstanceLimitExceeded|MaxSpotInstanceCountExceeded/i.test(message)) {
+    return 'quota-exceeded';
+  }
+  return /capacity/i.test(message) ? 'capacity-missing' : 'launch-failed';
+}
+
+function deadMembers(group: Group, dead: ReadonlySet<string>): number {
+  return group.members.filter((member) => dead.has(member.instanceId) && isCounted(member)).length;
+}
+
+function lackOf({ name }: Group, living: readonly GroupMember[], ready: ReadonlySet<string>, count: number): Lack {
+  const waiting = living.filter(({ lifecycle }) => lifecycle === 'Pending:Wait' || lifecycle === 'Pending:Proceed');
+  const idle = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && !ready.has(instanceId));
+  const message = `group ${name} lacks ${count} Ready nodes`;
+  if (waiting.length > 0) {
+    return { code: 'lifecycle-hook-waiting', message: `${message}: ${idsOf(waiting)} wait for a lifecycle hook` };
+  }
+  if (idle.length > 0) return { code: 'nodes-do-not-join', message: `${message}: no Ready node of ${idsOf(idle)}` };
+  return { code: 'launch-failed', message: `${message}: not launched yet` };
+}
+
+function idsOf(members: readonly GroupMember[]): string {
+  const ids = members.map(({ instanceId }) => instanceId);
+  return ids.length > 5 ? `${ids.slice(0, 5).join(', ')} and ${ids.length - 5} more` : ids.join(', ');
+}

@@ -1,0 +1,153 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { type Kind, kind, kinds } from '../api/kinds.ts';
+import type { Condition, Taint } from '../api/objects.ts';
+import type { KubernetesObject, KubernetesPort, MergePatch } from '../api/port.ts';
+
+// The `karpenter.sh/v1` objects. EKS Auto Mode serves the same kinds.
+
+export const karpenterKinds = {
+  nodePool: kind('karpenter.sh/v1', 'NodePool', 'nodepools', 'cluster'),
+  nodeClaim: kind('karpenter.sh/v1', 'NodeClaim', 'nodeclaims', 'cluster'),
+} as const;
+
+export const nodePoolLabel = 'karpenter.sh/nodepool';
+
+export interface DisruptionBudget {
+  readonly nodes: string;
+  readonly reasons?: readonly string[];
+  readonly schedule?: string;
+  readonly duration?: string;
+}
+
+export interface NodePool extends KubernetesObject {
+  readonly spec?: {
+    readonly disruption?: { readonly budgets?: readonly DisruptionBudget[] };
+    readonly template?: { readonly spec?: { readonly nodeClassRef?: { readonly group?: string } } };
+  };
+}
+
+export interface NodeClaim extends KubernetesObject {
+  readonly status?: { readonly providerID?: string; readonly conditions?: readonly Condition[] };
+}
+
+export function getConditionStatus({ status }: NodeClaim, type: string): string | undefined {
+  return status?.conditions?.find((condition) => condition.type === type)?.status;
+}
+
+export interface Node extends KubernetesObject {
+  readonly spec: {
+    readonly providerID?: string;
+    readonly unschedulable?: boolean;
+    readonly taints?: readonly Taint[];
+  };
+  readonly status?: {
+    readonly conditions?: readonly (Condition & { readonly lastTransitionTime?: string })[];
+    readonly addresses?: readonly { readonly type: string; readonly address: string }[];
+  };
+}
+
+export interface Lease extends KubernetesObject {
+  readonly spec?: { readonly renewTime?: string };
+}
+
+const clusterKind = (apiVersion: string, kind: string, plural: string): Kind => ({
+  apiVersion,
+  kind,
+  plural,
+  namespaced: false,
+});
+
+export const nodeKinds = {
+  node: kinds.node,
+  lease: { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases', namespaced: true },
+  karpenterPool: karpenterKinds.nodePool,
+  machineHealthCheck: {
+    ...clusterKind('cluster.x-k8s.io/v1beta1', 'MachineHealthCheck', 'machinehealthchecks'),
+    namespaced: true,
+  },
+} as const satisfies Record<string, Kind>;
+
+export const leaseNamespace = 'kube-node-lease';
+
+/** `aws:///us-east-1a/i-0123456789abcdef0`; null for a node of another cloud, or of none. */
+export function instanceIdOf({ spec }: Node): string | null {
+  return /^aws:\/\/\/[^/]*\/(i-[0-9a-f]+)$/.exec(spec.providerID ?? '')?.[1] ?? null;
+}
+
+export function zoneOf({ metadata }: Node): string {
+  return metadata.labels?.['topology.kubernetes.io/zone'] ?? '';
+}
+
+/** EKS cordons and taints the nodes of a zone for the duration of a zonal shift. */
+export function isInShiftedZone({ spec }: Node): boolean {
+  return spec.taints?.some(({ key }) => key === 'eks-arc-zonal-shift/impaired-zone') ?? false;
+}
+
+export function listShiftedZones(nodes: readonly Node[]): readonly string[] {
+  return [...new Set(nodes.filter(isInShiftedZone).map(zoneOf))].sort();
+}
+
+export function readyCondition({ status }: Node) {
+  return status?.conditions?.find(({ type }) => type === 'Ready');
+}
+
+/** Bad when `True`: those of the kubelet and of the node problem detector. */
+const problems = new Set([
+  'NetworkUnavailable',
+  'MemoryPressure',
+  'DiskPressure',
+  'PIDPressure',
+  'KernelDeadlock',
+  'ReadonlyFilesystem',
+]);
+/** Bad when `False`: those of the EKS node monitoring agent. */
+const abilities = new Set([
+  'NetworkingReady',
+  'StorageReady',
+  'KernelReady',
+  'ContainerRuntimeReady',
+  'AcceleratedHardwareReady',
+]);
+
+/** Conditions that speak against the node, Ready first. A Ready node may have some too: its network may be down. */
+export function troublesOf(node: Node): readonly Condition[] {
+  const { conditions = [] } = node.status ?? {};
+  const ready = readyCondition(node);
+  return [
+    ...(ready === undefined || ready.status === 'True' ? [] : [ready]),
+    ...conditions.filter(
+      ({ type, status }) => (status === 'True' && problems.has(type)) || (status === 'False' && abilities.has(type)),
+    ),
+  ];
+}
+
+export function isReady(node: Node): boolean {
+  return readyCondition(node)?.status === 'True';
+}
+
+/** Says that the instance is shut down for good: its pods are deleted by force and its volumes detached without waiting. */
+export const outOfService: Taint = {
+  key: 'node.kubernetes.io/out-of-service',
+  value: 'nodeshutdown',
+  effect: 'NoExecute',
+};
+
+/** On a node that carries the taint: the recovery that put it there. */
+export const fencedByAnnotation = 'rekindle.io/fenced-by';
+
+/** On a node that a recovery cordoned to drain it: the recovery's id. */
+export const cordonedByAnnotation = 'rekindle.io/cordoned-by';
+
+/**
+ * Patches exactly the node that was looked at. A node that went meanwhile, as the cloud controller removes that of a terminated instance,
+ * took its taints and cordons with it: there is nothing left to patch.
+ */
+export async function patchNode(port: KubernetesPort, { metadata }: Node, body: MergePatch): Promise<void> {
+  const { name, uid = '', resourceVersion = '' } = metadata;
+  try {
+    await port.patch(kinds.node, { name }, body, { uid, resourceVersion });
+  } catch (error) {
+    if (error instanceof RekindleError && error.code === 'not-found') return;
+    throw error;
+  }
+}

@@ -1,0 +1,182 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { grouped } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { kinds } from '../api/kinds.ts';
+import type { Pod, VolumeAttachment, Workload } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
+import {
+  getConditionStatus,
+  instanceIdOf,
+  isReady,
+  karpenterKinds,
+  type Lease,
+  leaseNamespace,
+  listShiftedZones,
+  type Node,
+  type NodeClaim,
+  nodeKinds,
+  nodePoolLabel,
+  readyCondition,
+  troublesOf,
+  zoneOf,
+} from './node-objects.ts';
+import { controllerOf } from './pods-of-nodes.ts';
+import { sortPending } from './scheduling.ts';
+
+/** Most characters of a condition that are kept: whoever may write a node's status writes it. */
+const longest = { reason: 60, message: 200 };
+
+const controlPlaneLabels = [
+  'node-role.kubernetes.io/control-plane',
+  'node-role.kubernetes.io/master',
+  'node-role.kubernetes.io/etcd',
+];
+
+/** Everything about the nodes by list calls alone: their number grows with pages, not with nodes. */
+export async function readNodes(
+  port: KubernetesPort,
+  named: readonly string[],
+  now: number,
+  signal: AbortSignal,
+): Promise<NodesView> {
+  const [nodes, leases, pods, attachments, others] = await Promise.all([
+    port.list<Node>(nodeKinds.node, {}, signal),
+    port.list<Lease>(nodeKinds.lease, { namespace: leaseNamespace }, signal),
+    port.list<Pod>(kinds.pod, {}, signal),
+    port.list<VolumeAttachment>(kinds.attachment, {}, signal),
+    findRepairers(port, signal),
+  ]);
+  const repairers = [...others.names, ...managedGroups(nodes)];
+  const witness = nodes.find((node) => isReady(node) && ['fargate', 'hybrid'].includes(getComputeType(node) ?? ''));
+  const [told, plain] = partition(
+    nodes,
+    (node) => !isReady(node) || named.includes(node.metadata.name) || troublesOf(node).length > 0 || node === witness,
+  );
+  const nodeClaims = await readNodeClaims(port, told, signal);
+  const shiftedZones = listShiftedZones(nodes);
+  const renewed = new Map(leases.map(({ metadata, spec }) => [metadata.name, Date.parse(spec?.renewTime ?? '')]));
+  const podsOf = grouped(pods, ({ spec }) => spec.nodeName ?? '');
+  const attached = grouped(attachments, ({ spec }) => spec.nodeName);
+  const view = (node: Node): NodeView => {
+    const { name, uid = '' } = node.metadata;
+    const condition = readyCondition(node);
+    const bound = podsOf.get(name) ?? [];
+    const lease = renewed.get(name);
+    const since = Date.parse(condition?.lastTransitionTime ?? node.metadata.creationTimestamp ?? '');
+    const troubles = troublesOf(node);
+    const computeType = getComputeType(node);
+    const nodeClaim = nodeClaims.get(node.spec.providerID ?? '');
+    return {
+      name,
+      uid,
+      instanceId: instanceIdOf(node),
+      zone: zoneOf(node),
+      ready: condition?.status === 'True' || condition?.status === 'False' ? condition.status : 'Unknown',
+      since: Number.isNaN(since) ? null : new Date(since).toISOString(),
+      sinceSeconds: Number.isNaN(since) ? 0 : Math.round((now - since) / 1000),
+      troubles: troubles.map(({ type, reason = 'NotReady' }) =>
+        type === 'Ready' ? vendorMessage(reason, longest.reason) : type,
+      ),
+      message: vendorMessage(troubles[0]?.message ?? '', longest.message) || null,
+      leaseAgeSeconds: lease === undefined || Number.isNaN(lease) ? null : Math.round((now - lease) / 1000),
+      controlPlane: isControlPlane(node),
+      pods: bound.length,
+      statefulPods: bound.filter((pod) => controllerOf(pod)?.kind === 'StatefulSet').length,
+      attachments: attached.get(name)?.length ?? 0,
+      ...(computeType !== undefined && { computeType }),
+      ...(nodeClaim !== undefined && { nodeClaim }),
+    };
+  };
+  const names = new Set(nodes.map(({ metadata }) => metadata.name));
+  return {
+    nodes: told.map(view),
+    ready: plain.map((node) => [instanceIdOf(node), zoneOf(node)]),
+    unknown: named.filter((name) => !names.has(name)),
+    repairers,
+    controlPlane: quorumOf(nodes),
+    pending: sortPending(pods),
+    ...(others.nodePools.length > 0 && { nodePools: others.nodePools }),
+    ...(shiftedZones.length > 0 && { shiftedZones }),
+  };
+}
+
+function getComputeType({ metadata: { labels = {} }, spec }: Node): NodeView['computeType'] {
+  const type = labels['eks.amazonaws.com/compute-type'];
+  if (type === 'fargate') return type;
+  if (type === 'hybrid' || spec.providerID?.startsWith('eks-hybrid:')) return 'hybrid';
+  return type === 'auto' || nodePoolLabel in labels ? 'karpenter' : undefined;
+}
+
+/** By provider ID. Empty without the permission to list NodeClaims, so that the other nodes can still be recovered. */
+async function readNodeClaims(
+  port: KubernetesPort,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, NodeClaimView>> {
+  const views = new Map<string, NodeClaimView>();
+  if (!nodes.some((node) => getComputeType(node) === 'karpenter')) return views;
+  const claims = await port.list<NodeClaim>(karpenterKinds.nodeClaim, {}, signal).catch((error: unknown) => {
+    if (error instanceof RekindleError && error.code === 'forbidden') return [];
+    throw error;
+  });
+  for (const claim of claims) {
+    const { name, uid = '', deletionTimestamp } = claim.metadata;
+    const phase = getConditionStatus(claim, 'Initialized') === 'True' ? 'initialized' : 'launching';
+    const providerId = claim.status?.providerID;
+    if (providerId) views.set(providerId, { name, uid, phase: deletionTimestamp === undefined ? phase : 'deleting' });
+  }
+  return views;
+}
+
+function isControlPlane({ metadata }: Node): boolean {
+  return controlPlaneLabels.some((label) => label in (metadata.labels ?? {}));
+}
+
+/** Members of the control plane that are nodes: how many there are, and how many of them are Ready. */
+function quorumOf(nodes: readonly Node[]): NodesView['controlPlane'] {
+  const members = nodes.filter(isControlPlane);
+  return { members: members.length, ready: members.filter(isReady).length };
+}
+
+function partition<T>(items: readonly T[], fits: (item: T) => boolean): readonly [readonly T[], readonly T[]] {
+  return [items.filter(fits), items.filter((item) => !fits(item))];
+}
+
+/** Programs that replace, drain or end nodes, by a part of the name that their workload usually has. */
+const programs: readonly (readonly [mark: string, what: string])[] = [
+  ['cluster-autoscaler', 'cluster-autoscaler'],
+  ['node-termination-handler', 'AWS node termination handler'],
+  ['eks-node-monitoring-agent', 'EKS node monitoring agent (automatic repair, where that is on)'],
+  ['draino', 'Draino'],
+  ['node-healthcheck', 'Node Health Check operator'],
+];
+
+/** What else repairs nodes in the cluster, by kind and name. A program that is scaled to 0 does nothing, and is not named. */
+async function findRepairers(
+  port: KubernetesPort,
+  signal: AbortSignal,
+): Promise<{ readonly names: readonly string[]; readonly nodePools: readonly string[] }> {
+  const [pools, checks, deployments, daemons] = await Promise.all([
+    port.list(nodeKinds.karpenterPool, {}, signal),
+    port.list(nodeKinds.machineHealthCheck, {}, signal),
+    port.list<Workload>(kinds.deployment, {}, signal),
+    port.list<Workload>(kinds.daemonSet, {}, signal),
+  ]);
+  const running = [...deployments.filter(({ spec }) => spec.replicas !== 0), ...daemons];
+  const names = [
+    ...pools.map(({ metadata }) => `Karpenter NodePool ${metadata.name}`),
+    ...checks.map(({ metadata }) => `MachineHealthCheck ${metadata.namespace}/${metadata.name}`),
+    ...running.flatMap(({ metadata }) => {
+      const found = programs.find(([mark]) => metadata.name.includes(mark));
+      return found === undefined ? [] : [`${found[1]} ${metadata.namespace}/${metadata.name}`];
+    }),
+  ];
+  return { names, nodePools: pools.map(({ metadata }) => metadata.name).sort() };
+}
+
+/** Whether node repair is switched on is not visible in the cluster: the group is named, and a person looks. */
+function managedGroups(nodes: readonly Node[]): string[] {
+  const names = new Set(nodes.flatMap(({ metadata }) => metadata.labels?.['eks.amazonaws.com/nodegroup'] ?? []));
+  return [...names].sort().map((name) => `EKS managed node group ${name} (its node repair, where that is on)`);
+}

@@ -1,0 +1,120 @@
+import { zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { grouped } from '../../../lib/objects.ts';
+import type { Node, NodeSelectorTerm, Pod, PodSpec, SelectorRequirement, Taint, Toleration } from '../api/objects.ts';
+import type { PendingCause, PendingPods } from './contract.ts';
+
+export function zoneOf({ metadata }: Node): string | null {
+  for (const label of zoneLabels) {
+    const zone = metadata.labels?.[label];
+    if (zone !== undefined) return zone;
+  }
+  return null;
+}
+
+/**
+ * Why a pod cannot be placed on a node, or null when it can. Pure. Looks at what binds for long: readiness, cordon, taints, node
+ * selector, required node affinity, and the places of its volumes; not at free CPU and memory, which change by the minute.
+ */
+export function refusalOf(
+  node: Node,
+  pod: PodSpec,
+  volumePlaces: readonly (readonly NodeSelectorTerm[])[],
+): string | null {
+  const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
+  if (ready !== 'True') return 'not ready';
+  if (node.spec.unschedulable === true) return 'cordoned';
+  const taint = node.spec.taints?.find(
+    (one) => repels(one) && !pod.tolerations?.some((other) => tolerates(other, one)),
+  );
+  if (taint !== undefined) return `taint ${taint.key}`;
+  for (const [label, value] of Object.entries(pod.nodeSelector ?? {})) {
+    if (node.metadata.labels?.[label] !== value) return `node selector ${label}=${value}`;
+  }
+  const terms = pod.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  if (terms !== undefined && !terms.some((term) => matches(node, term))) return 'required node affinity';
+  for (const place of volumePlaces) {
+    if (!place.some((term) => matches(node, term))) return 'another volume of the pod lies elsewhere';
+  }
+  return null;
+}
+
+function repels({ effect }: Taint): boolean {
+  return effect === 'NoSchedule' || effect === 'NoExecute';
+}
+
+function tolerates({ key, operator = 'Equal', value, effect }: Toleration, taint: Taint): boolean {
+  if (effect !== undefined && effect !== '' && effect !== taint.effect) return false;
+  if (key === undefined || key === '') return operator === 'Exists';
+  if (key !== taint.key) return false;
+  return operator === 'Exists' || (value ?? '') === (taint.value ?? '');
+}
+
+/** An empty term matches nothing, as the scheduler has it. */
+function matches(node: Node, { matchExpressions = [], matchFields = [] }: NodeSelectorTerm): boolean {
+  if (matchExpressions.length + matchFields.length === 0) return false;
+  return (
+    matchExpressions.every((requirement) => meets(node.metadata.labels?.[requirement.key], requirement)) &&
+    matchFields.every((requirement) => requirement.key === 'metadata.name' && meets(node.metadata.name, requirement))
+  );
+}
+
+/** An operator that is not known fails, so that a place is never promised wrongly. */
+function meets(actual: string | undefined, { operator, values = [] }: SelectorRequirement): boolean {
+  switch (operator) {
+    case 'In':
+      return actual !== undefined && values.includes(actual);
+    case 'NotIn':
+      return actual === undefined || !values.includes(actual);
+    case 'Exists':
+      return actual !== undefined;
+    case 'DoesNotExist':
+      return actual === undefined;
+    case 'Gt':
+      return actual !== undefined && Number(actual) > Number(values[0]);
+    case 'Lt':
+      return actual !== undefined && Number(actual) < Number(values[0]);
+    default:
+      return false;
+  }
+}
+
+/** The scheduler's wording differs between Kubernetes releases. */
+export const volumeZoneConflict = /volume node affinity conflict|PersistentVolume's node affinity/;
+
+/** Phrases of the scheduler, most specific first: a message names a reason for every node. */
+const phrases: readonly (readonly [RegExp, PendingCause])[] = [
+  [volumeZoneConflict, 'volume-zone'],
+  [/exceed max volume count/, 'attach-limit'],
+  [/Insufficient |Too many pods/, 'resources'],
+  [/didn't match Pod's node affinity|pod (anti-)?affinity|topology spread/, 'affinity'],
+  [/untolerated taint/, 'taints'],
+];
+
+export const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName']);
+
+/** Pods that wait, by cause; the most frequent cause first. Pure. */
+export function sortPending(pods: readonly Pod[]): readonly PendingPods[] {
+  const pending = pods.filter(
+    ({ status, metadata }) => status?.phase === 'Pending' && metadata.deletionTimestamp === undefined,
+  );
+  const byCause = grouped(pending, causeOf);
+  return [...byCause]
+    .flatMap(([cause, all]) => (cause === null ? [] : [{ cause, all }]))
+    .map(({ cause, all }) => ({
+      cause,
+      count: all.length,
+      examples: all.slice(0, 5).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
+    }))
+    .sort((left, right) => right.count - left.count);
+}
+
+/** Null for a pod that is merely starting. */
+function causeOf({ status }: Pod): PendingCause | null {
+  const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
+  if (scheduled?.status === 'False') {
+    const message = scheduled.message ?? '';
+    return phrases.find(([phrase]) => phrase.test(message))?.[1] ?? 'other';
+  }
+  const waiting = status?.containerStatuses?.map(({ state }) => state?.waiting?.reason ?? '') ?? [];
+  return waiting.some((reason) => imageReasons.has(reason)) ? 'image' : null;
+}

@@ -1,0 +1,99 @@
+import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
+import type { Ec2Regions } from '../../aws/ec2/port.ts';
+import { type ActivityRuntime, activityRuntime, endOfWait } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { kinds } from '../api/kinds.ts';
+import type { KubernetesClusters } from '../api/port.ts';
+import type { LostClaim } from '../lost-volumes/contract.ts';
+import {
+  type Ec2Search,
+  findImpairedClaims,
+  findRecreatedClaims,
+  getStates,
+  lostClaims,
+  readEbsVolumes,
+} from '../lost-volumes/lost-claims.ts';
+import {
+  type Outcome,
+  type OutcomeActivities,
+  type OutcomeCheckInput,
+  type OutcomeScope,
+  outcomeTimeouts,
+} from './contract.ts';
+import type { Symptom } from './diagnose-pod.ts';
+import { inspectState, type StateInspection, selectInScope } from './inspect-state.ts';
+import { type LiveState, listScalableKinds, readLiveState } from './live-state.ts';
+import { groupWorkloads } from './workloads.ts';
+
+export type { OutcomeActivities } from './contract.ts';
+
+export interface OutcomeDependencies {
+  readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+  readonly regions: Ec2Regions;
+  readonly machines: AutoScalingRegions;
+  readonly pace?: ActivityRuntime;
+}
+
+const maxListed = 20;
+/** The check lists many kinds, so it polls less often than a wait for one object. */
+const pauses = { firstMs: 300, longestMs: 3_000, perLook: 4 };
+
+export function createOutcomeActivities({
+  clusters,
+  regions,
+  machines,
+  pace = activityRuntime,
+}: OutcomeDependencies): OutcomeActivities {
+  return {
+    async checkOutcome(input) {
+      const { cluster, region, scope, wait } = input;
+      const [port, signal, began] = [clusters.cluster(cluster), pace.signal(), pace.began()];
+      const scalableKinds = await listScalableKinds(port, scope, signal);
+      const deadline = endOfWait(pace, began, outcomeTimeouts.starting);
+      let firstTargets: ReadonlySet<string> | undefined;
+      const check = async () => {
+        const state = await readLiveState(port, scope, scalableKinds, signal);
+        const losses = await findLostPvcs(state, scope, { ec2: regions.region(region), signal, now: pace.now() });
+        const names = scope.autoScalingGroups;
+        const groups = names === undefined ? [] : await machines.region(region).groups(names, signal);
+        const inspection = inspectState(state, { losses, groups }, input, pace.now());
+        firstTargets ??= new Set(inspection.symptoms.map(({ target }) => target));
+        // A busy cluster always has a pod that is starting. An object that was healthy at the first check counts only if it fails.
+        const symptoms = inspection.symptoms.filter(
+          ({ target, progress }) => progress !== 'starting' || firstTargets?.has(target),
+        );
+        const awaited = symptoms.filter((symptom) => pace.now() < Math.min(deadline, expiresAt(symptom, wait, began)));
+        const [first] = awaited;
+        if (first === undefined) return { done: summarize({ ...inspection, symptoms }) };
+        const others = awaited.length > 1 ? ` (and ${awaited.length - 1} more)` : '';
+        return { missing: `Waiting for ${first.target}${others}: ${first.cause}` };
+      };
+      return poll(pace, outcomeTimeouts.starting, 'unavailable', check, began, pauses);
+    },
+  };
+}
+
+/** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 can tell. */
+async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Search): Promise<readonly LostClaim[]> {
+  if (state.forbidden.includes(kinds.volume)) return [];
+  const { pvcs } = selectInScope(state, groupWorkloads(state), scope);
+  const names = new Set(pvcs.map(({ spec }) => spec.volumeName));
+  const objects = { claims: pvcs, volumes: state.pvs.filter(({ metadata }) => names.has(metadata.name)) };
+  const ebsVolumes = await readEbsVolumes(objects, search.ec2, search.signal);
+  // A scenario assesses the data of its own PVCs. Nothing else assesses the other PVCs of the workload that volume-rebind restarts.
+  const others = scope.pvc === undefined ? [] : pvcs.filter(({ metadata }) => metadata.name !== scope.pvc);
+  const recreated = await findRecreatedClaims({ ...objects, claims: others }, ebsVolumes, search);
+  const impaired = await findImpairedClaims(objects, search.ec2, search.signal);
+  return [...recreated, ...impaired, ...lostClaims(objects, getStates(ebsVolumes))];
+}
+
+function expiresAt({ progress, since, type }: Symptom, wait: OutcomeCheckInput['wait'], began: number): number {
+  if (wait === 'none' || type === 'not-checked') return 0;
+  const start = wait === 'unchanged' ? Math.min(since ?? began, began) : began;
+  return start + outcomeTimeouts[progress] * 1000;
+}
+
+function summarize({ symptoms, ignored, checked }: StateInspection): Outcome {
+  const problems = symptoms.slice(0, maxListed).map(({ target, type, cause, next }) => ({ target, type, cause, next }));
+  return { problems, problemCount: symptoms.length, ignored: ignored.slice(0, maxListed), checked };
+}

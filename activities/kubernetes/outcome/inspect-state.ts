@@ -1,0 +1,242 @@
+import { marks } from '../../../contracts/marks.ts';
+import { formatStartCommand } from '../../../contracts/runbook.ts';
+import { grouped } from '../../../lib/objects.ts';
+import type { Group } from '../../aws/autoscaling/port.ts';
+import { groupOf } from '../api/discovery.ts';
+import { describeRef, type Kind, kinds } from '../api/kinds.ts';
+import { parseSelector, selects } from '../api/label-selector.ts';
+import type { KubernetesObject, PersistentVolumeClaim, Service } from '../api/objects.ts';
+import { listPvcNames } from '../api/objects.ts';
+import type { LostClaim } from '../lost-volumes/contract.ts';
+import { isReady } from '../workloads/members.ts';
+import type { Outcome, OutcomeCheckInput, OutcomeScope } from './contract.ts';
+import { type Diagnosis, describeCommand, diagnoseDeletion, parseTime, type Symptom } from './diagnose-pod.ts';
+import type { LiveState } from './live-state.ts';
+import {
+  diagnoseWorkload,
+  findUnrelatedFailures,
+  groupWorkloads,
+  type LiveWorkload,
+  type WorkloadDiagnosis,
+} from './workloads.ts';
+
+export interface StateInspection extends Pick<Outcome, 'ignored' | 'checked'> {
+  readonly symptoms: readonly Symptom[];
+}
+
+export interface AwsState {
+  readonly losses: readonly LostClaim[];
+  readonly groups: readonly Group[];
+}
+
+interface Diagnosed {
+  readonly kind: Kind;
+  readonly object: KubernetesObject;
+  readonly diagnosis: WorkloadDiagnosis | null;
+}
+
+/** Without one of these, other objects would look broken. */
+const essentialKinds: readonly Kind[] = [kinds.namespace, kinds.node, kinds.pod, kinds.claim];
+
+/** Finds every object in scope whose live state differs from its spec. Pure. */
+export function inspectState(
+  state: LiveState,
+  { losses, groups }: AwsState,
+  input: OutcomeCheckInput,
+  now: number,
+): StateInspection {
+  const { cluster, scope } = input;
+  const unchecked = state.forbidden.map(describeForbidden);
+  if (state.forbidden.some((kind) => essentialKinds.includes(kind))) {
+    return { symptoms: unchecked, ignored: [], checked: { workloads: 0, pods: 0, pvcs: 0, services: 0 } };
+  }
+  const all = groupWorkloads(state);
+  const { workloads, pvcs, services } = selectInScope(state, all, scope);
+  const context = {
+    ...{ cluster, now },
+    nodes: new Map(state.nodes.map((node) => [node.metadata.name, node])),
+    pvcs: new Map(state.pvcs.map((pvc) => [keyOf(pvc), pvc])),
+  };
+  const [diagnosePvc, diagnoseService] = [
+    createPvcCheck(state, losses, cluster),
+    createServiceCheck(state, all, input),
+  ];
+  const unrelated = findUnrelatedFailures(input, state.nodes, groups);
+  const diagnosed: readonly Diagnosed[] = [
+    ...listNamespaces(state, input),
+    ...pvcs.map((object) => ({ kind: kinds.claim, object, diagnosis: diagnosePvc(object) })),
+    ...workloads.map((workload) => ({ ...workload, diagnosis: diagnoseWorkload(workload, context, unrelated) })),
+    ...services.map((object) => ({ kind: kinds.service, object, diagnosis: diagnoseService(object) })),
+  ];
+  const optedOut = new Set(state.namespaces?.filter(isOptedOut).map(({ metadata }) => metadata.name));
+  const [symptoms, ignored]: [Symptom[], string[]] = [unchecked, []];
+  for (const { kind, object, diagnosis } of diagnosed) {
+    if (diagnosis === null) continue;
+    const target = describeRef(kind, object.metadata);
+    if (isOptedOut(object) || optedOut.has(object.metadata.namespace ?? '')) {
+      ignored.push(`${target} (annotated ${marks.outcomeCheck}=ignore): ${diagnosis.cause}`);
+    } else if (diagnosis.unrelated) {
+      ignored.push(`${target} (${diagnosis.unrelated}): ${diagnosis.cause}`);
+    } else {
+      symptoms.push({ ...diagnosis, target, type: kind === kinds.claim ? 'not-bound' : 'not-ready' });
+    }
+  }
+  const pods = new Set(workloads.flatMap((workload) => workload.pods)).size;
+  const controllers = workloads.filter(({ kind }) => kind !== kinds.pod).length;
+  return { symptoms, ignored, checked: { workloads: controllers, pods, pvcs: pvcs.length, services: services.length } };
+}
+
+function keyOf({ metadata }: KubernetesObject): string {
+  return `${metadata.namespace}/${metadata.name}`;
+}
+
+function isOptedOut({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[marks.outcomeCheck] === 'ignore';
+}
+
+function describeForbidden({ plural, apiVersion }: Kind): Symptom {
+  const resource = [plural, groupOf(apiVersion)].filter(Boolean).join('.');
+  return {
+    ...{ target: resource, type: 'not-checked', progress: 'blocked', since: null },
+    cause: `the worker is not permitted to list ${resource}`,
+    next: `Apply the manifests in deploy/rbac of this release, or grant the worker \`list\` on ${resource}. Then start the recovery again to repeat the check.`,
+  };
+}
+
+function listNamespaces(state: LiveState, { cluster, scope }: OutcomeCheckInput): readonly Diagnosed[] {
+  const { namespaces, controllers, pods, cronJobs } = state;
+  if (namespaces === null) return [];
+  const existing = new Map(namespaces.map((object) => [object.metadata.name, object]));
+  const workloads = [...controllers.map(({ object }) => object), ...pods, ...cronJobs];
+  const inUse = new Set(workloads.map(({ metadata }) => metadata.namespace));
+  const diagnose = (name: string, object: KubernetesObject | undefined): Diagnosis | null => {
+    const restore = formatStartCommand('namespace-restore', cluster, { backup: 'latest', namespaces: [name] });
+    const lost = {
+      next: `If it was deleted by mistake, restore it with \`${restore}\`.`,
+      progress: 'blocked',
+      since: 0,
+    } as const;
+    if (object === undefined) return { ...lost, cause: 'it does not exist' };
+    // The namespaces of Kubernetes itself need no workloads.
+    const isEmptied = scope.criticalNamespaces?.includes(name) && !inUse.has(name) && !name.startsWith('kube-');
+    return (
+      diagnoseDeletion('Namespace', object) ??
+      (isEmptied ? { ...lost, cause: 'it is critical and has no workload' } : null)
+    );
+  };
+  return [...new Set([...(scope.namespaces ?? existing.keys()), ...(scope.criticalNamespaces ?? [])])].map((name) => {
+    const object = existing.get(name);
+    return { kind: kinds.namespace, object: object ?? { metadata: { name } }, diagnosis: diagnose(name, object) };
+  });
+}
+
+function createPvcCheck(
+  state: LiveState,
+  losses: readonly LostClaim[],
+  cluster: string,
+): (pvc: PersistentVolumeClaim) => Diagnosis | null {
+  const lost = new Map(losses.map(({ namespace, name, because }) => [`${namespace}/${name}`, because]));
+  const pvs = new Map(state.pvs.map((pv) => [pv.metadata.name, pv]));
+  return (pvc) => {
+    const { namespace, name, annotations = {}, creationTimestamp } = pvc.metadata;
+    const loss = lost.get(keyOf(pvc));
+    if (loss !== undefined) {
+      const next = `Recover the volume with \`${formatStartCommand('volume-rebind', cluster, { namespace, pvc: name })}\`.`;
+      return { cause: loss, next, progress: 'blocked', since: 0 };
+    }
+    const pv = pvs.get(pvc.spec.volumeName ?? '');
+    const deletion = diagnoseDeletion('PVC', pvc) ?? (pv === undefined ? null : diagnoseDeletion('PV', pv));
+    if (deletion !== null || pvc.status?.phase === 'Bound') return deletion;
+    // With WaitForFirstConsumer, the provisioner is named only after a pod has been given a node.
+    const { volumeName, storageClassName } = pvc.spec;
+    if (!volumeName && storageClassName && !('volume.kubernetes.io/storage-provisioner' in annotations)) return null;
+    const next = `Run \`${describeCommand('pvc', pvc)}\`.`;
+    return { cause: 'it is Pending', next, progress: 'retrying', since: parseTime(creationTimestamp) };
+  };
+}
+
+function createServiceCheck(
+  state: LiveState,
+  workloads: readonly LiveWorkload[],
+  { cluster, scope }: OutcomeCheckInput,
+): (service: Service) => Diagnosis | null {
+  const served = new Set(
+    state.endpointSlices
+      .filter(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false))
+      .map(({ metadata }) => `${metadata.namespace}/${metadata.labels?.['kubernetes.io/service-name']}`),
+  );
+  const byNamespace = grouped(workloads, ({ object }) => object.metadata.namespace);
+  return (service) => {
+    const { metadata, spec } = service;
+    const { namespace = '', ownerReferences = [] } = metadata;
+    const deletion = diagnoseDeletion('Service', service);
+    const hasSelector = spec.type !== 'ExternalName' && Object.keys(spec.selector ?? {}).length > 0;
+    if (deletion !== null || !hasSelector || served.has(keyOf(service)) || state.forbidden.length > 0) return deletion;
+    const backends = (byNamespace.get(namespace) ?? []).filter((workload) => isBackend(workload, service));
+    const hasReadyPod = backends
+      .flatMap(({ pods }) => pods)
+      .some((pod) => isReady(pod) && selects({ matchLabels: spec.selector ?? {} }, pod.metadata.labels));
+    if (hasReadyPod) {
+      const next = `Check kube-controller-manager, and run \`${describeCommand('service', service)}\`.`;
+      return { cause: 'it has Ready pods but no endpoints', next, progress: 'blocked', since: null };
+    }
+    // A backend is reported as a workload, or is scaled to zero. An operator's Service may be empty by design, such as one for read replicas.
+    if (backends.length > 0 || ownerReferences.length > 0 || !scope.criticalNamespaces?.includes(namespace))
+      return null;
+    const restore = formatStartCommand('namespace-restore', cluster, { backup: 'latest', namespaces: [namespace] });
+    const next = `If its workload was deleted, restore it with \`${restore}\`. If the Service is unused, delete it or annotate it with ${marks.outcomeCheck}=ignore.`;
+    return { cause: 'it has no endpoints, and no workload matches its selector', next, progress: 'blocked', since: 0 };
+  };
+}
+
+export interface ObjectsInScope {
+  readonly workloads: readonly LiveWorkload[];
+  readonly pvcs: readonly PersistentVolumeClaim[];
+  readonly services: readonly Service[];
+}
+
+/** Narrows the objects of the listed namespaces to those in scope. Pure. */
+export function selectInScope(state: LiveState, all: readonly LiveWorkload[], scope: OutcomeScope): ObjectsInScope {
+  const { pvc, resources, selector } = scope;
+  if (scope.infrastructureOnly) return { workloads: all, pvcs: [], services: [] };
+  if (pvc !== undefined) {
+    const users = all.filter((workload) => usesPvc(workload, pvc));
+    // The pods of an operator such as CloudNativePG have no listed controller, and are replicas of one another all the same.
+    const owners = new Set(users.flatMap((one) => (one.kind === kinds.pod ? listOwnerUids(one.object) : [])));
+    const workloads = all.filter(
+      (one) =>
+        users.includes(one) || (one.kind === kinds.pod && listOwnerUids(one.object).some((id) => owners.has(id))),
+    );
+    const names = new Set([pvc, ...workloads.flatMap(({ pods }) => pods.flatMap(listPvcNames))]);
+    return {
+      workloads,
+      pvcs: state.pvcs.filter(({ metadata }) => names.has(metadata.name)),
+      services: state.services.filter((service) => workloads.some((workload) => isBackend(workload, service))),
+    };
+  }
+  const labels = (selector === undefined ? null : parseSelector(selector)) ?? {};
+  const isSelected = ({ plural, kind }: Kind, { metadata }: KubernetesObject) =>
+    selects(labels, metadata.labels) &&
+    (resources?.some((name) => ['*', plural, kind.toLowerCase()].includes(name.split('.')[0] ?? '')) ?? true);
+  return {
+    workloads: all.filter(({ kind, object }) => isSelected(kind, object)),
+    pvcs: state.pvcs.filter((object) => isSelected(kinds.claim, object)),
+    services: state.services.filter((object) => isSelected(kinds.service, object)),
+  };
+}
+
+function listOwnerUids({ metadata }: KubernetesObject): readonly string[] {
+  return (metadata.ownerReferences ?? []).map(({ uid }) => uid);
+}
+
+function usesPvc({ object: { metadata, spec }, pods }: LiveWorkload, pvc: string): boolean {
+  const ofMember = (spec.volumeClaimTemplates ?? []).some(
+    (template) => pvc.replace(/-\d+$/, '') === `${template.metadata.name}-${metadata.name}`,
+  );
+  return ofMember || [...pods, ...(spec.template ? [spec.template] : [])].flatMap(listPvcNames).includes(pvc);
+}
+
+function isBackend({ object, pods }: LiveWorkload, { spec: { selector = {} } }: Service): boolean {
+  const labelSets = [object.spec?.template?.metadata?.labels, ...pods.map(({ metadata }) => metadata.labels)];
+  return Object.keys(selector).length > 0 && labelSets.some((labels) => selects({ matchLabels: selector }, labels));
+}

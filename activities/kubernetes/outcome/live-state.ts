@@ -1,0 +1,115 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { groupOf } from '../api/discovery.ts';
+import { type Kind, kind, kinds } from '../api/kinds.ts';
+import type {
+  KubernetesObject,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  Service,
+  Workload,
+} from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import type { OutcomeScope } from './contract.ts';
+
+export interface EndpointSlice extends KubernetesObject {
+  readonly endpoints?: readonly { readonly conditions?: { readonly ready?: boolean } }[] | null;
+}
+
+/** An object that asks for a number of pods. */
+export interface Controller {
+  readonly kind: Kind;
+  readonly object: Workload;
+}
+
+export interface LiveState {
+  /** Null where the scope does not include namespaces. */
+  readonly namespaces: readonly KubernetesObject[] | null;
+  readonly nodes: readonly Node[];
+  readonly controllers: readonly Controller[];
+  readonly pods: readonly Pod[];
+  /** Listed only if the scope has critical namespaces. */
+  readonly cronJobs: readonly KubernetesObject[];
+  readonly pvcs: readonly PersistentVolumeClaim[];
+  readonly pvs: readonly PersistentVolume[];
+  readonly services: readonly Service[];
+  readonly endpointSlices: readonly EndpointSlice[];
+  /** Kinds that the worker may not list. */
+  readonly forbidden: readonly Kind[];
+}
+
+const endpointSliceKind = kind('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices');
+const builtInKinds = [
+  kinds.deployment,
+  kinds.statefulSet,
+  kinds.daemonSet,
+  kinds.replicaSet,
+  kinds.replicationController,
+];
+/** Above this number, one list of the whole cluster is cheaper than one list per namespace. */
+const maxNamespaceLists = 10;
+
+/** Custom kinds with a scale subresource, such as Argo Rollouts and CloudNativePG Clusters. Narrow scopes find their pods without them. */
+export async function listScalableKinds(
+  port: KubernetesPort,
+  { pvc, infrastructureOnly }: OutcomeScope,
+  signal: AbortSignal,
+): Promise<readonly Kind[]> {
+  if (pvc !== undefined || infrastructureOnly) return [];
+  const { scalable = [] } = await port.discover(signal);
+  return scalable.filter(({ apiVersion, namespaced }) => namespaced && !['', 'apps'].includes(groupOf(apiVersion)));
+}
+
+/** Reads each object before the objects that it refers to, so that a reference to a missing object is not a race with its creation. */
+export async function readLiveState(
+  port: KubernetesPort,
+  scope: OutcomeScope,
+  scalableKinds: readonly Kind[],
+  signal: AbortSignal,
+): Promise<LiveState> {
+  const forbidden: Kind[] = [];
+  const names = scope.namespaces === null ? null : new Set(scope.namespaces);
+  async function list<T extends KubernetesObject>(listed: Kind, wanted = true): Promise<readonly T[]> {
+    if (!wanted) return [];
+    const perNamespace = listed.namespaced && names !== null && names.size <= maxNamespaceLists;
+    const selections = perNamespace ? [...names].map((namespace) => ({ namespace })) : [{}];
+    try {
+      const lists = await Promise.all(selections.map((selection) => port.list<T>(listed, selection, signal)));
+      return lists.flat().filter(({ metadata: { namespace } }) => !namespace || (names?.has(namespace) ?? true));
+    } catch (error) {
+      if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
+      forbidden.push(listed);
+      return [];
+    }
+  }
+  const full = scope.infrastructureOnly !== true;
+  // volume-rebind may get its namespace, but not list namespaces.
+  const readNamespaces = async (): Promise<readonly KubernetesObject[]> => {
+    if (scope.pvc === undefined) return list(kinds.namespace, full);
+    const found = await Promise.all(
+      (scope.namespaces ?? []).map((name) => port.read(kinds.namespace, { name }, signal)),
+    );
+    return found.flatMap((one) => one ?? []);
+  };
+  const listControllers = async (listed: Kind): Promise<readonly Controller[]> =>
+    (await list<Workload>(listed)).map((object) => ({ kind: listed, object }));
+  const [namespaces, cronJobs, services, pods, controllers] = await Promise.all([
+    readNamespaces(),
+    list(kinds.cronJob, (scope.criticalNamespaces ?? []).length > 0),
+    list<Service>(kinds.service, full),
+    list<Pod>(kinds.pod),
+    Promise.all([...builtInKinds, ...scalableKinds].map(listControllers)),
+  ]);
+  const [nodes, pvcs, endpointSlices] = await Promise.all([
+    list<Node>(kinds.node),
+    list<PersistentVolumeClaim>(kinds.claim),
+    list<EndpointSlice>(endpointSliceKind, services.length > 0),
+  ]);
+  const pvs = await list<PersistentVolume>(kinds.volume, full && pvcs.length > 0);
+  return {
+    namespaces: full ? namespaces : null,
+    controllers: controllers.flat(),
+    ...{ nodes, pods, cronJobs, pvcs, pvs, services, endpointSlices, forbidden },
+  };
+}

@@ -1,0 +1,172 @@
+import { quantityBytes } from '../../../contracts/quantity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { describeRef, kinds } from '../api/kinds.ts';
+import type { PersistentVolumeClaim } from '../api/objects.ts';
+import type { Change, KubernetesPort } from '../api/port.ts';
+import { isLoginFailure } from '../client/credentials.ts';
+import { importedPair } from '../csi-snapshots/objects.ts';
+import { holdMethodOf } from '../workloads/hold-methods.ts';
+import { type HeldObjectRef, holdPatch } from '../workloads/hold-object.ts';
+import type { DryRunInput, DryRunOutcome } from './contract.ts';
+import { retainPatch } from './reclaim-policy.ts';
+import { claimOf } from './recreate-claim.ts';
+import { markPatch, originalOf, volumeObjectOf } from './swap-volume.ts';
+
+/** A refusal may quote the object. */
+const longestMessage = 400;
+
+/**
+ * Asks the API server about every change that the steps and their undos will make, with the bodies that they will send. So a policy or a
+ * quota shows before anything is deleted or stopped.
+ */
+export async function dryRunChanges(
+  port: KubernetesPort,
+  input: DryRunInput,
+  signal: AbortSignal,
+): Promise<DryRunOutcome> {
+  const changes = [...clusterChanges(input), ...(await holdChanges(port, input, signal))];
+  const refused: DryRunOutcome['refused'][number][] = [];
+  const unanswered: string[] = [];
+  for (const { change, undo } of changes) {
+    const said = `${change.verb} ${targetOf(change)}${undo ? ', to undo it' : ''}`;
+    const problem = await askAbout(port, change, signal);
+    if (problem === null) continue;
+    // Without the call, which the change says already.
+    const message = problem.message.slice(problem.message.indexOf(': ') + 1, longestMessage).trim();
+    if (/does not support dry run/.test(message)) unanswered.push(`${said}: ${message}`);
+    else refused.push({ change: said, code: problem.code, message });
+  }
+  return { asked: changes.length, refused, unanswered };
+}
+
+interface PlannedChange {
+  readonly change: Change;
+  readonly undo?: boolean;
+}
+
+function clusterChanges(input: DryRunInput): readonly PlannedChange[] {
+  const { retain, importSnapshot, recreateClaim, restoreClaim, swap, restoreVolume } = input;
+  const planned: PlannedChange[] = [];
+  if (retain !== null) {
+    const body = retainPatch(retain, 'Retain');
+    planned.push({ change: { verb: 'patch', kind: kinds.volume, ref: { name: retain.name }, body } });
+  }
+  if (importSnapshot !== null) {
+    const { content, snapshot } = importedPair(importSnapshot, importSnapshot.snapshotClass ?? null);
+    planned.push({ change: { verb: 'create', kind: kinds.volumeSnapshotContent, object: content } });
+    planned.push({ change: { verb: 'create', kind: kinds.volumeSnapshot, object: snapshot } });
+  }
+  if (recreateClaim !== null) {
+    const { name, namespace } = recreateClaim.desired.metadata;
+    if (recreateClaim.replaceUid !== null) {
+      planned.push({ change: { verb: 'delete', kind: kinds.claim, ref: { name, namespace } } });
+    }
+    planned.push({ change: { verb: 'create', kind: kinds.claim, object: claimOf(recreateClaim) } });
+  }
+  if (restoreClaim !== null && restoreClaim.original !== null) {
+    planned.push({ change: { verb: 'create', kind: kinds.claim, object: restoreClaim.original }, undo: true });
+  }
+  if (swap !== null) {
+    const { name } = swap.desired.metadata;
+    if (swap.oldUid !== null) planned.push({ change: { verb: 'delete', kind: kinds.volume, ref: { name } } });
+    planned.push({ change: { verb: 'create', kind: kinds.volume, object: volumeObjectOf(swap) } });
+    // A claim that is created first does not exist yet.
+    if (swap.claim !== null && recreateClaim === null) {
+      const body = markPatch(input.recoveryId);
+      planned.push({ change: { verb: 'patch', kind: kinds.claim, ref: swap.claim, body } });
+    }
+  }
+  if (restoreVolume !== null && restoreVolume.original !== null) {
+    const object = originalOf(input, restoreVolume.original);
+    planned.push({ change: { verb: 'create', kind: kinds.volume, object }, undo: true });
+  }
+  return planned;
+}
+
+async function holdChanges(
+  port: KubernetesPort,
+  { holds, recoveryId, workflowId }: DryRunInput,
+  signal: AbortSignal,
+): Promise<readonly PlannedChange[]> {
+  const refs: HeldObjectRef[] = holds.flatMap(({ workload, reconcilers, pod }) =>
+    pod ? [] : [...reconcilers, workload],
+  );
+  const planned: PlannedChange[] = [];
+  for (const { workload, pod } of holds) {
+    if (pod === undefined) continue;
+    const ref = { kind: 'Pod', namespace: workload.namespace, name: pod.name };
+    const object = await port.read(kinds.pod, ref, signal);
+    // An empty patch still tests the permission for the pod that replaces a missing or terminating one.
+    const isLive = object !== null && object.metadata.deletionTimestamp === undefined;
+    const body = isLive ? holdPatch(ref, object, { recoveryId, workflowId }) : {};
+    planned.push({ change: { verb: 'patch', kind: kinds.pod, ref, body } });
+    planned.push({ change: { verb: 'delete', kind: kinds.pod, ref } });
+  }
+  for (const ref of refs) {
+    const { kind } = holdMethodOf(ref.kind);
+    const object = await port.read(kind, ref, signal);
+    if (object === null) continue;
+    planned.push({ change: { verb: 'patch', kind, ref, body: holdPatch(ref, object, { recoveryId, workflowId }) } });
+  }
+  return planned;
+}
+
+/** Null when the API server agrees. What passes by itself is thrown, and asked again. */
+async function askAbout(port: KubernetesPort, change: Change, signal: AbortSignal): Promise<RekindleError | null> {
+  try {
+    await port.dryRun(change);
+    return null;
+  } catch (error) {
+    if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
+    // The name is taken by the object that the plan replaces: everything else was judged before.
+    if (error.code === 'already-exists') return null;
+    if (error.code === 'not-found' && change.verb !== 'create') return null;
+    if (error.code === 'quota-exceeded' && (await freesEnough(port, change, error.message, signal))) return null;
+    if (error.retryable && !/failed calling webhook/.test(error.message)) throw error;
+    return error;
+  }
+}
+
+/** The old claim counts against the quota until it is deleted. */
+async function freesEnough(
+  port: KubernetesPort,
+  change: Change,
+  refusal: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (change.verb !== 'create' || change.kind !== kinds.claim) return false;
+  const there = await port.read<PersistentVolumeClaim>(kinds.claim, change.object.metadata, signal);
+  return there !== null && staysWithinQuota(refusal, there.spec.resources?.requests?.storage);
+}
+
+function targetOf(change: Change): string {
+  return describeRef(change.kind, change.verb === 'create' ? change.object.metadata : change.ref);
+}
+
+const refusal = /requested: (\S{1,2000}), used: (\S{1,2000}), limited: (\S{1,2000})$/;
+
+/**
+ * Whether a claim that a quota refuses fits once the claim in its place is gone: what that one asked for is free then. `refusal` is the
+ * API server's text: `exceeded quota: storage, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: ...`.
+ * False when the text cannot be read. Pure.
+ */
+function staysWithinQuota(text: string, replacedStorage: string | undefined): boolean {
+  const [, requested, used, limited] = refusal.exec(text) ?? [];
+  if (requested === undefined || used === undefined || limited === undefined) return false;
+  const [usedOf, limitOf] = [amounts(used), amounts(limited)];
+  return [...amounts(requested)].every(([resource, amount]) => {
+    const freed = resource.endsWith('requests.storage') ? quantityBytes(replacedStorage) : 1;
+    const [before, most] = [usedOf.get(resource), limitOf.get(resource)];
+    if (freed === null || amount === null || before == null || most == null) return false;
+    return before - freed + amount <= most;
+  });
+}
+
+function amounts(list: string): Map<string, number | null> {
+  return new Map(
+    list.split(',').map((entry) => {
+      const [resource = '', amount] = entry.split('=');
+      return [resource, quantityBytes(amount)] as const;
+    }),
+  );
+}

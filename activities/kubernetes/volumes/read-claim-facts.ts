@@ -1,0 +1,273 @@
+import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import type { Kind } from '../api/kinds.ts';
+import { kinds } from '../api/kinds.ts';
+import type {
+  Event,
+  Node,
+  NodeSelectorTerm,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  PodSpec,
+  PodTemplate,
+  StorageClass,
+  VolumeAttachment,
+  Workload,
+} from '../api/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
+import { refusalOf, zoneOf } from '../nodes/scheduling.ts';
+import type { NamespaceContents } from '../workloads/consumers.ts';
+import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
+import type { Consumer } from '../workloads/contract.ts';
+import { detectDatabase } from '../workloads/database-detection.ts';
+import { claimsOf, listReadOnlyClaims, otherClaimsOf, templateOf } from '../workloads/workload-reference.ts';
+import type { AttachmentState, ClaimFacts, ReadClaimFactsInput, ZoneFit } from './contract.ts';
+import {
+  claimState,
+  listAttributesClasses,
+  listClaimsAndVolumes,
+  storageClassState,
+  volumeState,
+} from './volume-state.ts';
+
+const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
+
+/**
+ * One look at everything around a claim. Changes nothing. The parts are not of one instant: what names another is read before it, so
+ * that what is being made meanwhile is never taken for lost.
+ */
+export async function readClaimFacts(
+  port: KubernetesPort,
+  { namespace, claim: name }: ReadClaimFactsInput,
+  signal: AbortSignal,
+): Promise<ClaimFacts> {
+  const [found, { claims, volumes }, classes, nodes, attachments, drivers, events, contents] = await Promise.all([
+    port.read(kinds.namespace, { name: namespace }, signal),
+    listClaimsAndVolumes(port, { namespace }, signal),
+    port.list<StorageClass>(kinds.storageClass, {}, signal),
+    port.list<Node>(kinds.node, {}, signal),
+    port.list<VolumeAttachment>(kinds.attachment, {}, signal),
+    port.list(kinds.csiDriver, {}, signal),
+    port.list<Event>(kinds.event, { namespace, fieldSelector: 'type=Warning' }, signal),
+    readNamespaceContents(port, namespace, signal),
+  ]);
+  const claim = claims.find(({ metadata }) => metadata.name === name) ?? null;
+  const volume = volumeOf(claim, namespace, name, volumes);
+  const consumers = consumersOf(name, { ...contents, claim });
+  const className = claim?.spec.storageClassName ?? volume?.spec.storageClassName ?? templateClass(consumers);
+  const storageClass =
+    classes.find(({ metadata }) => metadata.name === className) ??
+    (className === undefined ? classes.find(isDefaultClass) : undefined);
+  // A saved definition may name a class as well.
+  const mayHaveClass = claim === null || volume === null || [claim, volume].some(getAttributesClassName);
+  return {
+    ...(mayHaveClass && { attributesClasses: await listAttributesClasses(port, signal) }),
+    namespaceFound: found !== null,
+    claim: claim === null ? null : claimState(claim),
+    volume: volume === null ? null : volumeState(volume),
+    storageClass: storageClass === undefined ? null : storageClassState(storageClass),
+    csiDrivers: drivers.map(({ metadata }) => metadata.name).sort(),
+    consumers: consumers.map(withDatabase),
+    siblings: listSiblings(name, consumers, contents.pods),
+    attachments: attachments
+      .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)
+      .map(attachmentState),
+    zones: zoneFits(nodes, placedPods(name, consumers, claims, volumes)),
+    warnings: warningsOf(events, name, consumers),
+  };
+}
+
+/** The one that the claim names; without a claim, the newest that names it. */
+function volumeOf(
+  claim: PersistentVolumeClaim | null,
+  namespace: string,
+  name: string,
+  volumes: readonly PersistentVolume[],
+): PersistentVolume | null {
+  const named = claim?.spec.volumeName;
+  if (claim !== null) return volumes.find(({ metadata }) => metadata.name === named) ?? null;
+  const naming = volumes.filter(({ spec }) => spec.claimRef?.namespace === namespace && spec.claimRef.name === name);
+  return naming.toSorted((left, right) => createdAt(right).localeCompare(createdAt(left)))[0] ?? null;
+}
+
+function createdAt({ metadata }: KubernetesObject): string {
+  return metadata.creationTimestamp ?? '';
+}
+
+function isDefaultClass({ metadata }: StorageClass): boolean {
+  return metadata.annotations?.[defaultClassAnnotation] === 'true';
+}
+
+function templateClass(consumers: readonly PlainConsumer[]): string | undefined {
+  for (const { claimTemplate } of consumers) {
+    const { storageClassName } = (claimTemplate as PersistentVolumeClaim | null)?.spec ?? {};
+    if (storageClassName !== undefined) return storageClassName;
+  }
+  return undefined;
+}
+
+function withDatabase({ object, ...consumer }: PlainConsumer): Consumer {
+  const template = podTemplateOf(object);
+  const pod = {
+    name: consumer.name,
+    ...(template.metadata?.labels && { labels: template.metadata.labels }),
+    ...(template.metadata?.annotations && { annotations: template.metadata.annotations }),
+    containers: template.spec.containers ?? [],
+  };
+  const containers = pod.containers.map(({ name, image }) => ({ name, image }));
+  return { ...consumer, database: detectDatabase({ pod: { ...pod, containers } }) };
+}
+
+function podTemplateOf(object: Workload | Pod): PodTemplate {
+  if (object.kind === 'Pod') {
+    const { metadata, spec } = object as Pod;
+    return { metadata, spec };
+  }
+  return templateOf(object as Workload) ?? { spec: {} };
+}
+
+/** A PVC that is only read cannot be ahead of the restored one. A CronJob, such as a backup job, does not tie PVCs together. */
+function listSiblings(claim: string, consumers: readonly PlainConsumer[], pods: readonly Pod[]): string[] {
+  const names = consumers
+    .filter(({ means }) => means.kind === 'scale')
+    .flatMap(({ object, pods: uses }) => {
+      const running = pods.filter(({ metadata }) => uses.some(({ name }) => name === metadata.name));
+      const readOnly = [podTemplateOf(object), ...running].flatMap(({ spec }) => listReadOnlyClaims(spec));
+      const all = [...otherClaimsOf(object as Workload, claim), ...running.flatMap(({ spec }) => claimsOf(spec))];
+      return readOnly.includes(claim) ? [] : all.filter((name) => name !== claim && !readOnly.includes(name));
+    });
+  return [...new Set(names)].sort();
+}
+
+/** Completed pods and finished Jobs bind the volume to no place. */
+function placedPods(
+  claim: string,
+  consumers: readonly PlainConsumer[],
+  claims: readonly PersistentVolumeClaim[],
+  volumes: readonly PersistentVolume[],
+): PlacedPod[] {
+  const places = (names: readonly string[]): (readonly NodeSelectorTerm[])[] =>
+    names.flatMap((name) => {
+      const bound = claims.find(({ metadata }) => metadata.name === name)?.spec.volumeName;
+      const volume = volumes.find(({ metadata }) => metadata.name === bound);
+      const terms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms;
+      return terms === undefined ? [] : [terms];
+    });
+  return consumers
+    .filter(({ means }) => means.kind !== 'none')
+    .map(({ kind, name, object }) => {
+      const others =
+        object.kind === 'Pod'
+          ? claimsOf((object as Pod).spec).filter((other) => other !== claim)
+          : otherClaimsOf(object as Workload, claim);
+      return { consumer: `${kind} ${name}`, pod: podTemplateOf(object).spec, otherVolumePlaces: places(others) };
+    });
+}
+
+function attachmentState({ metadata, spec, status }: VolumeAttachment): AttachmentState {
+  const said = status?.attachError?.message ?? status?.detachError?.message;
+  return {
+    name: metadata.name,
+    node: spec.nodeName,
+    attached: status?.attached ?? false,
+    error: said === undefined ? null : vendorMessage(said),
+  };
+}
+
+function warningsOf(events: readonly Event[], claim: string, consumers: readonly PlainConsumer[]): string[] {
+  const names = new Set([claim, ...consumers.flatMap(({ name, pods }) => [name, ...pods.map((pod) => pod.name)])]);
+  return events
+    .filter(({ involvedObject }) => names.has(involvedObject?.name ?? ''))
+    .toSorted((left, right) => (left.lastTimestamp ?? '').localeCompare(right.lastTimestamp ?? ''))
+    .slice(-5)
+    .map(
+      ({ reason, involvedObject, message }) => `${reason} ${involvedObject?.name}: ${(message ?? '').slice(0, 200)}`,
+    );
+}
+
+/** Controllers of pods: a pod's controller is always older than the pod. */
+const podControllers = [
+  kinds.replicaSet,
+  kinds.job,
+  kinds.replicationController,
+  kinds.statefulSet,
+  kinds.daemonSet,
+] as const;
+/** Controllers of these. */
+const topControllers = [kinds.deployment, kinds.cronJob] as const;
+
+/**
+ * What a namespace holds that may use a claim. Lists are not of one instant, so each is asked for only when the one below it has
+ * answered: an owner exists before what it owns, so the owner of each listed object is listed too unless it was deleted. Asked side
+ * by side, the pod of a rollout may be seen without its new ReplicaSet, and would be taken for one that nobody can stop.
+ */
+async function readNamespaceContents(
+  port: KubernetesPort,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<NamespaceContents> {
+  const inNamespace = <T extends KubernetesObject>(kind: Kind) => port.list<T>(kind, { namespace }, signal);
+  const each = async (of: readonly Kind[]) => (await Promise.all(of.map((kind) => inNamespace<Workload>(kind)))).flat();
+  const bottomUp = async () => {
+    const pods = await inNamespace<Pod>(kinds.pod);
+    const controllers = await each(podControllers);
+    return { pods, workloads: [...controllers, ...(await each(topControllers))] };
+  };
+  const [workloads, autoscalers, scaledObjects, applications, applicationSets, kustomizations, helmReleases, budgets] =
+    await Promise.all([
+      bottomUp(),
+      inNamespace(kinds.autoscaler),
+      inNamespace(kinds.scaledObject),
+      port.list(kinds.argoApplication, {}, signal),
+      // The plan names an ApplicationSet that it cannot pause.
+      port.list(kinds.argoApplicationSet, {}, signal).catch(ignoreForbidden),
+      port.list(kinds.fluxKustomization, {}, signal),
+      port.list(kinds.fluxHelmRelease, {}, signal),
+      // The API server still enforces them on eviction.
+      inNamespace(kinds.disruptionBudget).catch(ignoreForbidden),
+    ]);
+  const gitOps = { applications, applicationSets, kustomizations, helmReleases };
+  return { ...workloads, ...gitOps, autoscalers, scaledObjects, budgets };
+}
+
+/** For kinds that the role of release 0.1.0 may not list. */
+function ignoreForbidden(error: unknown): never[] {
+  if (error instanceof RekindleError && error.code === 'forbidden') return [];
+  throw error;
+}
+
+/** A consumer's pod, and where its other volumes bind it to. */
+export interface PlacedPod {
+  readonly consumer: string;
+  readonly pod: PodSpec;
+  readonly otherVolumePlaces: readonly (readonly NodeSelectorTerm[])[];
+}
+
+/** For each zone with nodes: how many of them take every consumer. Sorted by name. Pure. */
+export function zoneFits(nodes: readonly Node[], pods: readonly PlacedPod[]): ZoneFit[] {
+  const zones = new Map<string, Node[]>();
+  for (const node of nodes) {
+    const zone = zoneOf(node);
+    if (zone !== null) zones.set(zone, [...(zones.get(zone) ?? []), node]);
+  }
+  return [...zones]
+    .sort(([left], [right]) => left.localeCompare(right))
+    .map(([zone, members]) => zoneFit(zone, members, pods));
+}
+
+function zoneFit(zone: string, nodes: readonly Node[], pods: readonly PlacedPod[]): ZoneFit {
+  const asked = pods.length > 0 ? pods : [{ consumer: 'any pod', pod: {}, otherVolumePlaces: [] }];
+  const reasons = new Set<string>();
+  let fittingNodes = nodes.length;
+  let fittingAlone = nodes.length;
+  for (const { pod, otherVolumePlaces } of asked) {
+    const refusals = nodes.map((node) => refusalOf(node, pod, otherVolumePlaces));
+    for (const refusal of refusals) if (refusal !== null) reasons.add(refusal);
+    // Consumers may run on different nodes of a zone, so each counts for itself and the scarcest one decides.
+    fittingNodes = Math.min(fittingNodes, refusals.filter((refusal) => refusal === null).length);
+    fittingAlone = Math.min(fittingAlone, nodes.filter((node) => refusalOf(node, pod, []) === null).length);
+  }
+  return { zone, nodes: nodes.length, fittingNodes, fittingAlone, reasons: [...reasons].sort() };
+}

@@ -1,0 +1,59 @@
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { kinds } from '../api/kinds.ts';
+import {
+  formerPolicyAnnotation,
+  madeBy,
+  recoveryAnnotation,
+  recoveryMarks,
+  swappedAnnotation,
+  workflowAnnotation,
+} from '../api/marks.ts';
+import type { PersistentVolume } from '../api/objects.ts';
+import type { KubernetesPort, MergePatch } from '../api/port.ts';
+import type { RestoreReclaimPolicyInput, RetainVolumeInput } from './contract.ts';
+
+/** Returns the policy that was there before this recovery. */
+export async function retainVolume(port: KubernetesPort, input: RetainVolumeInput): Promise<{ former: string }> {
+  const volume = await port.read<PersistentVolume>(kinds.volume, input);
+  const ours = volume !== null && madeBy(volume) === input.recoveryId;
+  if (volume === null || (volume.metadata.uid !== input.uid && !ours)) {
+    throw new RekindleError('drifted', `PersistentVolume ${input.name} is not the one that the plan was made for`);
+  }
+  const policy = volume.spec.persistentVolumeReclaimPolicy ?? 'Retain';
+  const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
+  if (policy === 'Retain') return { former };
+  await port.patch(kinds.volume, input, retainPatch(input, former), {
+    uid: volume.metadata.uid ?? '',
+    resourceVersion: volume.metadata.resourceVersion ?? '',
+  });
+  return { former };
+}
+
+export function retainPatch(holder: RecoveryIdentity, former: string): MergePatch {
+  return {
+    metadata: { annotations: { ...recoveryMarks(holder), [formerPolicyAnnotation]: former } },
+    spec: { persistentVolumeReclaimPolicy: 'Retain' },
+  };
+}
+
+/** Puts back what `retainVolume` changed, on the object that carries its marks and no other. Returns what it left. */
+export async function restoreReclaimPolicy(port: KubernetesPort, input: RestoreReclaimPolicyInput): Promise<string> {
+  const volume = await port.read<PersistentVolume>(kinds.volume, input);
+  if (volume === null) return `PersistentVolume ${input.name} is gone`;
+  const former = volume.metadata.annotations?.[formerPolicyAnnotation];
+  if (volume.metadata.annotations?.[swappedAnnotation] === input.recoveryId) return 'the new object stays Retain';
+  if (madeBy(volume) !== input.recoveryId || former === undefined) return 'the policy was never changed';
+  await port.patch(
+    kinds.volume,
+    input,
+    {
+      metadata: {
+        annotations: { [recoveryAnnotation]: null, [workflowAnnotation]: null, [formerPolicyAnnotation]: null },
+      },
+      spec: { persistentVolumeReclaimPolicy: former },
+    },
+    { uid: volume.metadata.uid ?? '', resourceVersion: volume.metadata.resourceVersion ?? '' },
+  );
+  return `reclaim policy ${former} again`;
+}

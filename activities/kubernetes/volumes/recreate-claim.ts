@@ -1,0 +1,140 @@
+import { claimGuards, claimProtection } from '../../../contracts/finalizers.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { withAnnotations } from '../api/definitions.ts';
+import { kinds } from '../api/kinds.ts';
+import { madeBy, recoveryMarks } from '../api/marks.ts';
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import { isOver } from '../nodes/pods-of-nodes.ts';
+import { isPodHeld } from '../workloads/hold-pod.ts';
+import { podUsesClaim } from '../workloads/workload-reference.ts';
+import type { RecreateClaimInput, RecreatedClaim, RestoreClaimInput } from './contract.ts';
+
+const limitSeconds = 60;
+
+export async function recreateClaim(
+  port: KubernetesPort,
+  input: RecreateClaimInput,
+  pace: ActivityRuntime,
+): Promise<RecreatedClaim> {
+  const { desired, replaceUid, recoveryId } = input;
+  const marked = claimOf(input);
+  const ref = { namespace: desired.metadata.namespace ?? '', name: desired.metadata.name };
+  return poll<RecreatedClaim>(pace, limitSeconds, 'not-yet', async () => {
+    const there = await port.read<PersistentVolumeClaim>(kinds.claim, ref, pace.signal());
+    if (there === null) {
+      const created = await createOnce(port, marked);
+      return created === null
+        ? { missing: 'the claim appeared meanwhile' }
+        : { done: { uid: created, alreadyThere: false } };
+    }
+    const { uid = '', deletionTimestamp, finalizers = [] } = there.metadata;
+    const target = `claim ${ref.namespace}/${ref.name}`;
+    const guards = claimGuards(finalizers);
+    const guarded = guards.length === 0 ? '' : `, guarded by finalizer ${guards.join(', ')}`;
+    if (deletionTimestamp !== undefined) {
+      await liftProtection(port, there, input, pace);
+      return { missing: `${target} is being deleted${guarded}` };
+    }
+    if (madeBy(there) === recoveryId) return { done: { uid, alreadyThere: true } };
+    if (uid !== replaceUid) {
+      throw new RekindleError('drifted', `${target} was created by somebody else meanwhile`);
+    }
+    // Deleted now it could neither go nor come back.
+    if (guards.length > 0) return { missing: `${target} is still there${guarded}` };
+    await requireRetained(port, there);
+    await port.remove(kinds.claim, ref, { uid });
+    return { missing: `${target} is being deleted` };
+  });
+}
+
+/** The claim as it is created. */
+export function claimOf(input: RecreateClaimInput): PersistentVolumeClaim {
+  return withAnnotations(input.desired, recoveryMarks(input)) as PersistentVolumeClaim;
+}
+
+/** Undo: takes away the claim that this recovery made, and creates the original where there was one. Returns what it left. */
+export async function restoreClaim(
+  port: KubernetesPort,
+  input: RestoreClaimInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const { namespace, name, original, recoveryId } = input;
+  const ref = { namespace, name };
+  const target = `claim ${namespace}/${name}`;
+  return poll<string>(pace, limitSeconds, 'not-yet', async () => {
+    const there = await port.read<PersistentVolumeClaim>(kinds.claim, ref, pace.signal());
+    if (there === null) {
+      if (original === null) return { done: `${target} is gone again` };
+      await freeVolume(port, original, pace);
+      return (await createOnce(port, original)) === null
+        ? { missing: 'the claim appeared meanwhile' }
+        : { done: `${target} is back, with a new uid` };
+    }
+    const { uid = '', deletionTimestamp } = there.metadata;
+    if (deletionTimestamp !== undefined) {
+      await liftProtection(port, there, input, pace);
+      return { missing: `${target} is being deleted` };
+    }
+    if (madeBy(there) !== recoveryId) return { done: `${target} was left as it is` };
+    await port.remove(kinds.claim, ref, { uid });
+    return { missing: `${target} is being deleted` };
+  });
+}
+
+/** Kubernetes protects a PVC for as long as a pod object references it. Lifts that if the only such pod is the one that this recovery stopped. */
+async function liftProtection(
+  port: KubernetesPort,
+  { metadata }: PersistentVolumeClaim,
+  { heldPod, recoveryId }: Pick<RecreateClaimInput, 'heldPod' | 'recoveryId'>,
+  pace: ActivityRuntime,
+): Promise<void> {
+  const { name, namespace = '', uid = '', resourceVersion = '', finalizers = [] } = metadata;
+  if (heldPod === undefined || !finalizers.includes(claimProtection)) return;
+  const pods = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());
+  const isStopped = (pod: Pod) => pod.metadata.name === heldPod && isPodHeld(pod, recoveryId) && isOver(pod);
+  if (!pods.filter((pod) => podUsesClaim(pod.spec, name)).every(isStopped)) return;
+  const patch = { metadata: { finalizers: claimGuards(finalizers) } };
+  await port.patch(kinds.claim, metadata, patch, { uid, resourceVersion }).catch((error: unknown) => {
+    if (!(error instanceof RekindleError) || (error.code !== 'conflict' && error.code !== 'not-found')) throw error;
+  });
+}
+
+/** Uid of the created claim; null when one of the name is there. */
+async function createOnce(port: KubernetesPort, claim: PersistentVolumeClaim): Promise<string | null> {
+  try {
+    return (await port.create(kinds.claim, claim)).metadata.uid ?? '';
+  } catch (error) {
+    if (error instanceof RekindleError && error.code === 'already-exists') return null;
+    throw error;
+  }
+}
+
+/** A claim is deleted only when its PersistentVolume keeps the volume. */
+async function requireRetained(port: KubernetesPort, { metadata, spec }: PersistentVolumeClaim): Promise<void> {
+  if (!spec.volumeName) return;
+  const volume = await port.read<PersistentVolume>(kinds.volume, { name: spec.volumeName });
+  if (volume === null || volume.spec.persistentVolumeReclaimPolicy === 'Retain') return;
+  throw new RekindleError(
+    'drifted',
+    `the volume of claim ${metadata.name} is not Retain: deleting the claim deletes it`,
+  );
+}
+
+/** A PersistentVolume that still names the uid of a claim that is gone stays Released; without the uid it binds (facts section 3). */
+async function freeVolume(
+  port: KubernetesPort,
+  { metadata, spec }: PersistentVolumeClaim,
+  pace: ActivityRuntime,
+): Promise<void> {
+  if (!spec.volumeName) return;
+  const volume = await port.read<PersistentVolume>(kinds.volume, { name: spec.volumeName }, pace.signal());
+  const { claimRef } = volume?.spec ?? {};
+  if (volume === null || claimRef?.name !== metadata.name || claimRef.namespace !== metadata.namespace) return;
+  if (claimRef.uid === undefined) return;
+  const { uid = '', resourceVersion = '' } = volume.metadata;
+  const patch = { spec: { claimRef: { uid: null, resourceVersion: null } } };
+  await port.patch(kinds.volume, volume.metadata, patch, { uid, resourceVersion });
+}

@@ -1,0 +1,177 @@
+import { volumeGuards } from '../../../contracts/finalizers.ts';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { withAnnotations } from '../api/definitions.ts';
+import { kinds } from '../api/kinds.ts';
+import { formerPolicyAnnotation, reboundAnnotation, recoveryMarks, swappedAnnotation } from '../api/marks.ts';
+import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../api/objects.ts';
+import type { KubernetesPort, MergePatch } from '../api/port.ts';
+import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
+
+/** Replaces the PersistentVolume of a name by the desired one, or creates it. Observes first: finds its own work after a crash. */
+export async function swapPersistentVolume(
+  port: KubernetesPort,
+  input: SwapVolumeInput,
+  pace: ActivityRuntime,
+): Promise<SwappedVolume> {
+  const { name } = input.desired.metadata;
+  const there = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+  if (there !== null && isOurs(there, input)) {
+    await markClaim(port, input.claim, input.recoveryId);
+    return { name, uid: there.metadata.uid ?? '', alreadyThere: true };
+  }
+  await requireClaim(port, input, pace);
+  if (there !== null) {
+    if (input.oldUid === null || there.metadata.uid !== input.oldUid) {
+      throw new RekindleError('drifted', `PersistentVolume ${name} is not the one that the plan was made for`);
+    }
+    await requireUnattached(port, name, pace);
+    await removeVolumeObject(port, there, pace);
+  }
+  const created = await createVolumeObject(port, input);
+  await markClaim(port, input.claim, input.recoveryId);
+  return { name, uid: created.metadata.uid ?? '', alreadyThere: false };
+}
+
+/**
+ * Undo of the swap: takes our object away and creates the original again, still `Retain` with its former policy noted, so that
+ * `restoreReclaimPolicy` finishes the undo. Leaves an object alone that the swap never replaced. Returns what it left.
+ */
+export async function restorePersistentVolume(
+  port: KubernetesPort,
+  input: RestoreVolumeInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const { name, original, recoveryId } = input;
+  const there = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+  if (there !== null) {
+    if (!isSwapped(there, recoveryId)) {
+      await markClaim(port, input.claim, null);
+      return `PersistentVolume ${name} is the original`;
+    }
+    await requireUnattached(port, name, pace);
+    await removeVolumeObject(port, there, pace);
+  }
+  if (original === null) return `PersistentVolume ${name} is gone again`;
+  await port.create(kinds.volume, originalOf(input, original));
+  await markClaim(port, input.claim, null);
+  return `PersistentVolume ${name} is back as it was`;
+}
+
+/** The old object as the undo creates it. */
+export function originalOf(holder: RecoveryIdentity, original: PersistentVolume): PersistentVolume {
+  const former = original.spec.persistentVolumeReclaimPolicy ?? 'Retain';
+  const retained = { ...original, spec: { ...original.spec, persistentVolumeReclaimPolicy: 'Retain' } };
+  const marks = { ...recoveryMarks(holder), [formerPolicyAnnotation]: former };
+  return withAnnotations(retained, marks) as PersistentVolume;
+}
+
+/** Null takes the mark off. A claim that is gone, or was recreated, is left alone. */
+async function markClaim(
+  port: KubernetesPort,
+  claim: { readonly namespace: string; readonly name: string; readonly uid?: string } | null,
+  recoveryId: string | null,
+): Promise<void> {
+  if (claim === null) return;
+  try {
+    await port.patch(kinds.claim, claim, markPatch(recoveryId), claim.uid === undefined ? {} : { uid: claim.uid });
+  } catch (error) {
+    const gone = error instanceof RekindleError && (error.code === 'not-found' || error.code === 'conflict');
+    if (!gone) throw error;
+  }
+}
+
+export function markPatch(recoveryId: string | null): MergePatch {
+  return { metadata: { annotations: { [reboundAnnotation]: recoveryId } } };
+}
+
+function isSwapped(volume: PersistentVolume, recoveryId: string): boolean {
+  return volume.metadata.annotations?.[swappedAnnotation] === recoveryId;
+}
+
+function isOurs(volume: PersistentVolume, { recoveryId }: SwapVolumeInput): boolean {
+  return isSwapped(volume, recoveryId) && volume.metadata.deletionTimestamp === undefined;
+}
+
+/** The new object as it is created. */
+export function volumeObjectOf(input: SwapVolumeInput): PersistentVolume {
+  const { desired, formerPolicy, recoveryId } = input;
+  return withAnnotations(desired, {
+    ...recoveryMarks(input),
+    [swappedAnnotation]: recoveryId,
+    ...(formerPolicy !== null && { [formerPolicyAnnotation]: formerPolicy }),
+  }) as PersistentVolume;
+}
+
+async function createVolumeObject(port: KubernetesPort, input: SwapVolumeInput): Promise<PersistentVolume> {
+  const { desired, recoveryId } = input;
+  try {
+    return await port.create(kinds.volume, volumeObjectOf(input));
+  } catch (error) {
+    if (!(error instanceof RekindleError) || error.code !== 'already-exists') throw error;
+    // Ours from a try whose reply was lost, or somebody was quicker.
+    const there = await port.read<PersistentVolume>(kinds.volume, desired.metadata);
+    if (there !== null && isSwapped(there, recoveryId)) return there;
+    throw new RekindleError('drifted', `PersistentVolume ${desired.metadata.name} was created by somebody else`);
+  }
+}
+
+async function requireClaim(port: KubernetesPort, { claim }: SwapVolumeInput, pace: ActivityRuntime): Promise<void> {
+  if (claim === null) return;
+  const there = await port.read<PersistentVolumeClaim>(kinds.claim, claim, pace.signal());
+  if (there?.metadata.uid === claim.uid && there.metadata.deletionTimestamp === undefined) return;
+  throw new RekindleError(
+    'drifted',
+    `claim ${claim.namespace}/${claim.name} is not the one that the plan was made for`,
+  );
+}
+
+async function requireUnattached(port: KubernetesPort, name: string, pace: ActivityRuntime): Promise<void> {
+  const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
+  const attached = attachments.find(({ spec }) => spec.source.persistentVolumeName === name);
+  if (attached === undefined) return;
+  throw new RekindleError('workload-not-quiet', `volume ${name} is attached to ${attached.spec.nodeName}`);
+}
+
+const limitSeconds = 30;
+
+/**
+ * Deletes the PersistentVolume, never the volume: it must be `Retain` and unattached, else nothing is touched. A bound object does
+ * not go by itself, so its known finalizers are taken off once it is marked as deleted (facts section 3).
+ */
+async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, pace: ActivityRuntime): Promise<void> {
+  const { name, uid = '' } = seen.metadata;
+  if (seen.spec.persistentVolumeReclaimPolicy !== 'Retain') {
+    throw new RekindleError(
+      'drifted',
+      `PersistentVolume ${name} is not Retain any more: deleting it could delete data`,
+    );
+  }
+  const foreign = volumeGuards(seen.metadata.finalizers ?? [])[0];
+  if (foreign !== undefined) {
+    throw new RekindleError('volume-object-guarded', `PersistentVolume ${name} carries the finalizer ${foreign}`);
+  }
+  await poll(pace, limitSeconds, 'not-yet', async () => {
+    const volume = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+    if (volume === null || volume.metadata.uid !== uid) return { done: true };
+    if (volume.metadata.deletionTimestamp === undefined) {
+      await port.remove(kinds.volume, { name }, { uid });
+    } else if ((volume.metadata.finalizers ?? []).length > 0) {
+      await takeOffFinalizers(port, volume);
+    }
+    return { missing: `PersistentVolume ${name} is being deleted` };
+  });
+}
+
+async function takeOffFinalizers(port: KubernetesPort, { metadata }: PersistentVolume): Promise<void> {
+  const { name, uid = '', resourceVersion = '' } = metadata;
+  try {
+    await port.patch(kinds.volume, { name }, { metadata: { finalizers: null } }, { uid, resourceVersion });
+  } catch (error) {
+    // Another look decides: it is gone already, or a controller wrote in between.
+    const harmless = error instanceof RekindleError && (error.code === 'not-found' || error.code === 'conflict');
+    if (!harmless) throw error;
+  }
+}

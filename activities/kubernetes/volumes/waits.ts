@@ -1,0 +1,238 @@
+import { isStillLost } from '../../../contracts/ebs-driver.ts';
+import { marks } from '../../../contracts/marks.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { kinds } from '../api/kinds.ts';
+import { holdAnnotation } from '../api/marks.ts';
+import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment, Workload } from '../api/objects.ts';
+import { describePodState } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
+import { isPodHeld } from '../workloads/hold-pod.ts';
+import { findMember, isReady, listMemberNames } from '../workloads/members.ts';
+import { podUsesClaim, templateUseOf } from '../workloads/workload-reference.ts';
+import { missingStop } from '../workloads/workload-status.ts';
+import type {
+  ClaimBinding,
+  ClaimName,
+  ReadinessInput,
+  WaitBoundInput,
+  WaitQuietInput,
+  WaitReadyInput,
+  WorkloadReadiness,
+} from './contract.ts';
+import { sourceOf } from './volume-state.ts';
+
+/**
+ * Waits until the controllers of the stopped workloads know of it, no pod uses the claim and nothing attaches its volume. Returns one
+ * line on what was seen.
+ */
+export async function waitWorkloadQuiet(
+  port: KubernetesPort,
+  input: WaitQuietInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
+  return poll(pace, limitSeconds, 'workload-not-quiet', async () => {
+    // Before the pods: once a controller has seen it, no pod comes that this look could miss.
+    for (const workload of workloads) {
+      const missing = await missingStop(port, workload, pace.signal());
+      if (missing !== null) return { missing };
+    }
+    const all = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());
+    const member = all.find(({ metadata }) => metadata.name === heldPod?.name);
+    if (member !== undefined && heldPod !== undefined) {
+      const target = `pod ${namespace}/${heldPod.name}`;
+      if (!isPodHeld(member, heldPod.recoveryId))
+        throw new RekindleError('hold-reverted', `${target} was recreated by its StatefulSet`);
+      // An unscheduled pod uses nothing, but the controller recreates the deleted PVCs of a pod that is still Pending.
+      const { nodeName } = member.spec;
+      if (!isCompleted(member) && (nodeName !== undefined || completedPodsCount))
+        return { missing: `${target} has not terminated yet (node: ${nodeName ?? 'none'})` };
+    }
+    const pods = all.filter(
+      (pod) => pod !== member && podUsesClaim(pod.spec, claim) && (completedPodsCount || !isCompleted(pod)),
+    );
+    if (pods.length > 0) {
+      return { missing: `${pods.length} pods still use the claim: ${names(pods)}` };
+    }
+    const attachments = (await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal())).filter(
+      ({ spec }) => volumeName !== null && spec.source.persistentVolumeName === volumeName,
+    );
+    if (attachments.length > 0) {
+      const nodes = attachments.map(({ spec }) => spec.nodeName).join(', ');
+      return { missing: `the volume is still attached to ${nodes}` };
+    }
+    return { done: 'no pod uses the claim, no attachment of its volume' };
+  });
+}
+
+export async function waitClaimBound(
+  port: KubernetesPort,
+  input: WaitBoundInput,
+  pace: ActivityRuntime,
+): Promise<ClaimBinding> {
+  const { namespace, claim, volumeName, limitSeconds } = input;
+  return poll<ClaimBinding>(pace, limitSeconds, 'not-yet', async () => {
+    const binding = await readBinding(port, input, pace.signal());
+    if (binding === null) return { missing: `claim ${namespace}/${claim} is not there` };
+    const { phase, volumePhase } = binding;
+    if (volumeName !== null && binding.volumeName !== '' && binding.volumeName !== volumeName) {
+      throw new RekindleError(
+        'drifted',
+        `claim ${namespace}/${claim} is bound to ${binding.volumeName}, not ${volumeName}`,
+      );
+    }
+    if (phase === 'Bound' && volumePhase === 'Bound') return { done: binding };
+    return { missing: `claim is ${phase}, its PersistentVolume ${volumePhase}` };
+  });
+}
+
+export async function readBinding(
+  port: KubernetesPort,
+  { namespace, claim }: ClaimName,
+  signal: AbortSignal,
+): Promise<ClaimBinding | null> {
+  const there = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name: claim }, signal);
+  if (there === null) return null;
+  const volumeName = there.spec.volumeName ?? '';
+  const volume =
+    volumeName === '' ? null : await port.read<PersistentVolume>(kinds.volume, { name: volumeName }, signal);
+  const source = volume === null ? null : sourceOf(volume);
+  const lineage = volume?.metadata.annotations?.[marks.lineage] ?? there.metadata.annotations?.[marks.lineage];
+  return {
+    ...(lineage !== undefined && { lineage }),
+    claimUid: there.metadata.uid ?? '',
+    phase: there.status?.phase ?? 'Pending',
+    volumeName,
+    volumePhase: volume?.status?.phase ?? 'missing',
+    handle: source === null || source.kind === 'other' ? null : source.handle,
+    snapshotName: there.spec.dataSource?.kind === 'VolumeSnapshot' ? there.spec.dataSource.name : null,
+  };
+}
+
+/** How long to wait for other replicas without any change in their state. They may be down for a reason that this recovery does not fix. */
+const replicaPatienceMs = 60_000;
+/** The same while another recovery restores one of them. */
+const heldReplicaPatienceMs = 480_000;
+/** How long to wait for the recovery of another lost PVC of the pod to stop the workload. That recovery creates its volume first. */
+const siblingPatienceMs = 120_000;
+
+/** Waits until the pods that use the claim are ready, and then for the other replicas for as long as they make progress. */
+export async function waitWorkloadReady(
+  port: KubernetesPort,
+  input: WaitReadyInput,
+  pace: ActivityRuntime,
+): Promise<WorkloadReadiness> {
+  const { limitSeconds, heldLimitSeconds, lostSiblings = [] } = input;
+  const began = pace.now();
+  const heldUntil = heldLimitSeconds === null ? Number.POSITIVE_INFINITY : pace.now() + heldLimitSeconds * 1000;
+  const states = new Set<string>();
+  let lastProgress = pace.now();
+  return poll(pace, limitSeconds, 'workload-not-ready', async () => {
+    const { missing, ...readiness } = await readReadiness(port, input, pace.signal());
+    const { unreadyReplicas, isReplicaHeld } = readiness;
+    if (unreadyReplicas !== undefined) {
+      // A state that was seen before, as in a crash loop, is no progress.
+      if (!states.has(unreadyReplicas)) lastProgress = pace.now();
+      states.add(unreadyReplicas);
+      const patience = isReplicaHeld ? heldReplicaPatienceMs : replicaPatienceMs;
+      if (pace.now() - lastProgress < patience) return { missing: missing ?? unreadyReplicas };
+      return { done: { ...readiness, detail: missing ?? readiness.detail } };
+    }
+    for (const { claim, volume } of missing !== null && readiness.heldBy.length === 0 ? lostSiblings : []) {
+      if (!isStillLost(await readBinding(port, { ...input, claim }, pace.signal()), volume)) continue;
+      const detail = `${missing}; PVC ${claim} of the pod is still lost`;
+      return pace.now() - began < siblingPatienceMs ? { missing: detail } : { done: { ...readiness, detail } };
+    }
+    const heldForLong = readiness.heldBy.length > 0 && pace.now() >= heldUntil;
+    return missing === null || heldForLong ? { done: readiness } : { missing };
+  });
+}
+
+/** `missing` is null when all is ready. */
+export async function readReadiness(
+  port: KubernetesPort,
+  { namespace, claim, workloads }: ReadinessInput,
+  signal: AbortSignal,
+): Promise<WorkloadReadiness & { readonly missing: string | null }> {
+  const all = await port.list<Pod>(kinds.pod, { namespace }, signal);
+  const users = all.filter((pod) => podUsesClaim(pod.spec, claim) && !isCompleted(pod));
+  const ready = users.filter(isReady);
+  const pods = ready.map(({ metadata }) => metadata.name);
+  let wanted = 0;
+  let replicas = 0;
+  const unready: string[] = [];
+  const complete: string[] = [];
+  let isQueued = false;
+  for (const awaited of workloads) {
+    const workload = await port.read<Workload>(holdMethodOf(awaited.kind).kind, awaited, signal);
+    const target = `${awaited.kind} ${awaited.namespace}/${awaited.name}`;
+    if (workload === null) return { missing: `${target} is gone`, pods, detail: '', heldBy: [] };
+    const held = [workload, ...all.filter((pod) => podUsesClaim(pod.spec, claim))];
+    const heldBy = held.flatMap((object) => holdRecordOf(object)?.holders ?? []);
+    if (heldBy.length > 0) {
+      const by = heldBy.map(({ workflowId }) => workflowId).join(', ');
+      const missing = `${target} waits for ${by}, which still holds it (annotation ${holdAnnotation})`;
+      return { missing, pods, detail: '', heldBy };
+    }
+    wanted += Math.min(awaited.minimumReady, podsWanted(workload, claim));
+    replicas += podsWanted(workload, claim);
+    if (workload.kind !== 'StatefulSet') continue;
+    unready.push(...describeUnreadyMembers(workload, all));
+    isQueued ||= users.length === 0 && !!findMember(workload, claim, all)?.unreadyPredecessor;
+    if ((workload.spec.replicas ?? 1) > 1)
+      complete.push(`all ${workload.spec.replicas} replicas of ${target} are ready`);
+  }
+  if (unready.length === 0 && ready.length < replicas)
+    unready.push(`${ready.length} of ${replicas} replicas are ready`);
+  const isMember = ({ metadata }: Pod) =>
+    metadata.ownerReferences?.some((owner) => workloads.some(({ uid }) => uid === owner.uid));
+  const isReplicaHeld = all.some((pod) => isMember(pod) && holdRecordOf(pod) !== null);
+  const others = { unreadyReplicas: unready.join('; '), ...(isReplicaHeld && { isReplicaHeld }) };
+  if (ready.length >= wanted) {
+    const detail =
+      wanted === 0 ? 'no pod is wanted now' : `${ready.length} of ${users.length} pods ready: ${names(ready)}`;
+    const readiness = { missing: null, pods, detail, heldBy: [] };
+    if (unready.length === 0) return { ...readiness, detail: [detail, ...complete].join('; ') };
+    return { ...readiness, ...others };
+  }
+  const open = users.filter((pod) => !pods.includes(pod.metadata.name));
+  const states = open.map((pod) => `${pod.metadata.name} ${describePodState(pod)}`).join(', ');
+  const missing = `${ready.length} of ${wanted} pods ready; ${states || ['no pod yet', ...unready].join('; ')}`;
+  // With OrderedReady the pod is not created until the lower ordinals are ready, so this is a wait for other replicas too.
+  return { missing, pods, detail: '', heldBy: [], ...(isQueued && others) };
+}
+
+/** One sentence, or none if every replica is ready. */
+function describeUnreadyMembers(set: Workload, pods: readonly Pod[]): string[] {
+  const byName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
+  const members = listMemberNames(set);
+  const states = members.flatMap((name) => {
+    const pod = byName.get(name);
+    if (pod === undefined) return `${name} does not exist`;
+    return isReady(pod) ? [] : `${name} ${describePodState(pod)}`;
+  });
+  if (states.length === 0) return [];
+  const count = `${members.length - states.length} of ${members.length} replicas ready`;
+  return [`StatefulSet ${set.metadata.name} has ${count}: ${states.slice(0, 5).join(', ')}`];
+}
+
+/** Of a StatefulSet one pod uses a templated claim, and only when its ordinal is within the replicas. */
+function podsWanted(workload: Workload, claim: string): number {
+  const replicas = workload.kind === 'CronJob' ? 0 : (workload.spec.replicas ?? 1);
+  const use = workload.kind === 'StatefulSet' ? templateUseOf(workload, claim) : null;
+  if (use === null) return replicas;
+  const start = workload.spec.ordinals?.start ?? 0;
+  return use.ordinal >= start && use.ordinal < start + replicas ? 1 : 0;
+}
+
+function isCompleted({ status }: Pod): boolean {
+  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+function names(pods: readonly Pod[]): string {
+  const shown = pods.slice(0, 5).map(({ metadata }) => metadata.name);
+  return pods.length > 5 ? `${shown.join(', ')}, ...` : shown.join(', ');
+}

@@ -1,0 +1,169 @@
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+
+import type { KubernetesObject } from '../api/objects.ts';
+
+export const reconcilerKinds = [
+  'HorizontalPodAutoscaler',
+  'ScaledObject',
+  'Application',
+  'ApplicationSet',
+  'Kustomization',
+  'HelmRelease',
+] as const;
+
+export type ReconcilerKind = (typeof reconcilerKinds)[number];
+
+/** Something that would bring a held workload back, and that can be paused. */
+export interface Reconciler {
+  readonly kind: ReconcilerKind;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** How a workload is made to leave the claim alone. */
+export type HoldMeans =
+  | { readonly kind: 'scale' }
+  | { readonly kind: 'suspend' }
+  /** It does not use the claim any more (a finished Job, a completed pod), or does so only while something else creates it. */
+  | { readonly kind: 'none' }
+  | { readonly kind: 'impossible'; readonly why: string };
+
+export interface WorkloadRef {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** The topmost object that brings about pods with the claim. */
+export interface Consumer extends WorkloadRef {
+  readonly means: HoldMeans;
+  /** As wanted before any hold: of a held workload the recorded number. Null where the kind has none. */
+  readonly replicas: number | null;
+  readonly reconcilers: readonly Reconciler[];
+  /** Autoscalers that step aside by themselves while replicas are 0. */
+  readonly idleAutoscalers: readonly string[];
+  readonly retentionWhenScaled: string | null;
+  /** Recoveries that hold it now. */
+  readonly heldBy: readonly string[];
+  readonly pods: readonly PodUse[];
+  readonly database: DetectedDatabase | null;
+  /** The claim as its StatefulSet's template would make it, or null. */
+  readonly claimTemplate: KubernetesObject | null;
+  /** Set if the PVC belongs to one pod of a StatefulSet that has other pods. */
+  readonly member?: Member;
+  /** PodDisruptionBudgets that do not allow stopping the pods that use the PVC. */
+  readonly blockingBudgets?: readonly string[];
+  readonly managedApplications?: readonly ManagedApplication[];
+  /** GitOps objects that its metadata names and that are not in this cluster: `Argo CD Application shop`. */
+  readonly externalManagers?: readonly string[];
+}
+
+export interface Member {
+  readonly pod: string;
+  /** The number of other pods of the StatefulSet that are Ready. */
+  readonly readyPeers: number;
+  /** With `OrderedReady`, the first pod of a lower ordinal that is not Ready. */
+  readonly unreadyPredecessor: string | null;
+  /** Workflow ids of the recoveries that keep the pod stopped. */
+  readonly heldBy: readonly string[];
+  /** Why the API server would refuse to stop the pod alone. Set by the workflow after its dry run. */
+  readonly refusal?: string;
+}
+
+/** An Argo CD Application whose owner cannot be paused, and reverts a pause of the Application. */
+export interface ManagedApplication {
+  /** `namespace/name` */
+  readonly application: string;
+  /** `ApplicationSet fleet` */
+  readonly owner: string;
+  readonly selfHeal: boolean;
+}
+
+export interface PodHold {
+  readonly name: string;
+  /** An operator approved deleting the pod although a PodDisruptionBudget forbids its eviction. */
+  readonly overridesBudget: boolean;
+}
+
+export interface PodUse {
+  readonly name: string;
+  readonly phase: string;
+  readonly node: string | null;
+  readonly ready: boolean;
+  readonly terminating: boolean;
+}
+
+export interface HoldWorkloadInput extends RecoveryIdentity {
+  readonly cluster: string;
+  readonly workload: WorkloadRef;
+  /** What would bring the workload back; paused before it and resumed after it. */
+  readonly reconcilers: readonly Reconciler[];
+  /** Stop only this pod of the StatefulSet, and leave the StatefulSet unchanged. */
+  readonly pod?: PodHold;
+}
+
+export interface ReleaseWorkloadInput extends HoldWorkloadInput {
+  /** Release nothing if the stop or a pause was reverted, and return the cause. */
+  readonly unlessReverted?: true;
+}
+
+export interface PauseInput extends RecoveryIdentity {
+  readonly cluster: string;
+  /** In the order of pausing. */
+  readonly reconcilers: readonly Reconciler[];
+}
+
+export interface ResumedReconcilers {
+  /** One line for each. */
+  readonly states: readonly string[];
+  /** Recoveries that keep one of them paused. */
+  readonly otherHolders: readonly RecoveryIdentity[];
+}
+
+export interface HeldWorkload {
+  /** The pod to stop does not exist, so nothing keeps the controller from creating it. */
+  readonly isPodAbsent?: true;
+  /** Replicas that will be put back; null where the kind has none. */
+  readonly replicas: number | null;
+  readonly paused: readonly string[];
+  /** Workflow ids of other recoveries that hold it as well. */
+  readonly alsoHeldBy: readonly string[];
+  readonly otherHolders: readonly RecoveryIdentity[];
+}
+
+export interface ReleasedWorkload {
+  /** With `unlessReverted`: what was reverted, and by which field manager. */
+  readonly reverted?: string;
+  readonly restored: boolean;
+  /** Workflow ids of recoveries that keep the workload from starting. */
+  readonly stillHeldBy: readonly string[];
+  /** Of the workload and of its reconcilers. */
+  readonly otherHolders: readonly RecoveryIdentity[];
+  readonly summary: string;
+}
+
+export const databaseKinds = ['postgresql', 'mysql', 'mariadb', 'mongodb', 'redis'] as const;
+export type DatabaseKind = (typeof databaseKinds)[number];
+
+/** What runs in a pod's container, as far as it can be recognised from outside: see `detection.ts`. */
+export interface DetectedDatabase {
+  readonly kind: DatabaseKind;
+  readonly container: string;
+  /** What gave it away: `annotation rekindle.io/database`, `label app.kubernetes.io/name`, `image postgres:16`, `inventory`. */
+  readonly basis: string;
+}
+
+/** The part of a pod that detection reads. */
+export interface PodDescription {
+  readonly name: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly containers: readonly { readonly name: string; readonly image: string }[];
+}
+
+export interface DetectDatabaseInput {
+  readonly pod: PodDescription;
+  /** Kind that the inventory's consistency checks give for this workload, if any; it wins. */
+  readonly declared?: DatabaseKind | null;
+}

@@ -1,0 +1,271 @@
+import { z } from 'zod';
+import { marks } from '../../../contracts/marks.ts';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
+import { type Kind, kinds } from '../api/kinds.ts';
+import { holdAnnotation, parseJsonAnnotation } from '../api/marks.ts';
+import type { Workload } from '../api/objects.ts';
+import type { KubernetesObject, MergePatch } from '../api/port.ts';
+import { mergePatches } from '../api/port.ts';
+import type { ReconcilerKind } from './contract.ts';
+
+/**
+ * How one kind is held and put back, as merge patches. Pure. `put back` gives the fields their earlier values exactly, an absent
+ * field included; it leaves alone what somebody else has changed since, because that is newer than what was recorded.
+ */
+export interface HoldMethod {
+  readonly kind: Kind;
+  capture(object: KubernetesObject): Before;
+  /** What must be in effect, and seen by the kind's controller, before `hold`; null when nothing must. */
+  prepare(object: KubernetesObject): MergePatch | null;
+  /** Whether `before` says that there was something to prepare: then its controller must have seen it. */
+  prepared(before: Before): boolean;
+  hold(object: KubernetesObject): MergePatch;
+  /** The field that `hold` sets, to look up its field manager. */
+  readonly field: readonly string[];
+  /** Whether the hold is in effect as far as the object's own fields show. */
+  holds(object: KubernetesObject): boolean;
+  putBack(before: Before, object: KubernetesObject): MergePatch;
+}
+
+/** Most kinds can be held at once. */
+const unprepared = { prepare: () => null, prepared: () => false } as const;
+
+const scaled = (kind: Kind): HoldMethod => ({
+  kind,
+  capture: (object) => ({ replicas: (object as Workload).spec.replicas ?? 1 }),
+  ...unprepared,
+  hold: () => ({ spec: { replicas: 0 } }),
+  field: ['spec', 'replicas'],
+  holds: (object) => (object as Workload).spec.replicas === 0,
+  putBack: ({ replicas }, object) => ((object as Workload).spec.replicas === 0 ? { spec: { replicas } } : {}),
+});
+
+const plainStatefulSet = scaled(kinds.statefulSet);
+
+/** With `whenScaled: Delete` a scale-down destroys the claims (facts section 3, order 2): Retain goes first. */
+const statefulSet: HoldMethod = {
+  ...plainStatefulSet,
+  capture: (object) => ({
+    ...plainStatefulSet.capture(object),
+    ...(whenScaledOf(object) === 'Delete' && { whenScaled: 'Delete' }),
+  }),
+  prepare: (object) =>
+    whenScaledOf(object) === 'Delete'
+      ? { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain' } } }
+      : null,
+  prepared: ({ whenScaled }) => whenScaled === 'Delete',
+  putBack: (before, object) =>
+    mergePatches(
+      plainStatefulSet.putBack(before, object),
+      before.whenScaled ? { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: before.whenScaled } } } : {},
+    ),
+};
+
+function whenScaledOf(object: KubernetesObject): string | undefined {
+  return (object as Workload).spec.persistentVolumeClaimRetentionPolicy?.whenScaled;
+}
+
+const suspended = (kind: Kind): HoldMethod => ({
+  kind,
+  capture: (object) => ({ suspend: (object as Workload).spec.suspend ?? null }),
+  ...unprepared,
+  hold: () => ({ spec: { suspend: true } }),
+  field: ['spec', 'suspend'],
+  holds: (object) => (object as Workload).spec.suspend === true,
+  putBack: ({ suspend = null }, object) => ((object as Workload).spec.suspend === true ? { spec: { suspend } } : {}),
+});
+
+const kedaPaused = 'autoscaling.keda.sh/paused';
+
+/** KEDA scales the workload to this number whenever it handles a pause. */
+const kedaReplicas = 'autoscaling.keda.sh/paused-replicas';
+
+const scaledObject: HoldMethod = {
+  kind: kinds.scaledObject,
+  capture: ({ metadata: { annotations = {} } }) => ({
+    paused: annotations[kedaPaused] ?? null,
+    ...(kedaReplicas in annotations && { pausedReplicas: annotations[kedaReplicas] ?? null }),
+  }),
+  ...unprepared,
+  hold: ({ metadata: { annotations = {} } }) => ({
+    metadata: { annotations: { [kedaPaused]: 'true', ...(kedaReplicas in annotations && { [kedaReplicas]: '0' }) } },
+  }),
+  field: ['metadata', 'annotations', kedaPaused],
+  holds: ({ metadata: { annotations = {} } }) =>
+    annotations[kedaPaused] === 'true' && (annotations[kedaReplicas] ?? '0') === '0',
+  putBack: ({ paused = null, pausedReplicas = null }, { metadata: { annotations = {} } }) => ({
+    metadata: {
+      annotations: {
+        ...(annotations[kedaPaused] === 'true' && { [kedaPaused]: paused }),
+        ...(pausedReplicas !== null && annotations[kedaReplicas] === '0' && { [kedaReplicas]: pausedReplicas }),
+      },
+    },
+  }),
+};
+
+interface Autoscaler extends KubernetesObject {
+  readonly spec: { readonly behavior?: { readonly scaleUp?: { readonly selectPolicy?: string } } };
+}
+
+/** Only for an autoscaler that may go to zero and back: every other one rests while replicas are 0. */
+const autoscaler: HoldMethod = {
+  kind: kinds.autoscaler,
+  // The whole behaviour, because the API server fills in its defaults as soon as a part of it is set.
+  capture: (object) => ({ behavior: (object as Autoscaler).spec.behavior ?? null }),
+  ...unprepared,
+  hold: () => ({ spec: { behavior: { scaleUp: { selectPolicy: 'Disabled' } } } }),
+  field: ['spec', 'behavior'],
+  holds: (object) => (object as Autoscaler).spec.behavior?.scaleUp?.selectPolicy === 'Disabled',
+  putBack: ({ behavior = null }) => ({ spec: { behavior } }),
+};
+
+function getAutomatedSync({ spec }: KubernetesObject): { readonly enabled?: boolean } | null {
+  return fieldsOf(fieldsOf(spec).syncPolicy).automated ?? null;
+}
+
+const argoApplication: HoldMethod = {
+  kind: kinds.argoApplication,
+  capture: (object) => ({ automated: getAutomatedSync(object) }),
+  ...unprepared,
+  hold: () => ({ spec: { syncPolicy: { automated: null } } }),
+  field: ['spec', 'syncPolicy', 'automated'],
+  holds: (object) => getAutomatedSync(object) === null || getAutomatedSync(object)?.enabled === false,
+  putBack: ({ automated = null }, object) =>
+    automated !== null && getAutomatedSync(object) === null ? { spec: { syncPolicy: { automated } } } : {},
+};
+
+interface ApplicationSetSpec {
+  readonly ignoreApplicationDifferences?: readonly object[];
+  readonly preservedFields?: { readonly annotations?: readonly string[]; readonly labels?: readonly string[] };
+}
+
+const ignoreAutomatedSync = { jsonPointers: ['/spec/syncPolicy/automated'] };
+const isIgnoreRule = (rule: object) => JSON.stringify(rule) === JSON.stringify(ignoreAutomatedSync);
+
+function readApplicationSet({ spec }: KubernetesObject) {
+  const { ignoreApplicationDifferences: rules = [], preservedFields = {} } = fieldsOf(spec) as ApplicationSetSpec;
+  const { annotations = [] } = preservedFields;
+  const [hasRule, preservesRecord] = [rules.some(isIgnoreRule), annotations.includes(marks.hold)];
+  return { rules, preservedFields, annotations, hasRule, preservesRecord };
+}
+
+/**
+ * An ApplicationSet cannot be suspended, and its controller overwrites the spec and the annotations of its Applications. The pause exempts their
+ * automated sync and the hold record from that. `applicationsSync: create-only` would work only if the controller allowed policy overrides.
+ */
+const argoApplicationSet: HoldMethod = {
+  kind: kinds.argoApplicationSet,
+  capture: (object) => {
+    const { hasRule, preservesRecord } = readApplicationSet(object);
+    return { hasRule, preservesRecord };
+  },
+  ...unprepared,
+  hold: (object) => {
+    const { rules, annotations, hasRule, preservesRecord } = readApplicationSet(object);
+    return {
+      spec: {
+        ...(!hasRule && { ignoreApplicationDifferences: [...rules, ignoreAutomatedSync] }),
+        ...(!preservesRecord && { preservedFields: { annotations: [...annotations, marks.hold] } }),
+      },
+    };
+  },
+  field: ['spec', 'ignoreApplicationDifferences'],
+  holds: (object) => {
+    const { hasRule, preservesRecord } = readApplicationSet(object);
+    return hasRule && preservesRecord;
+  },
+  putBack: (before, object) => {
+    const { rules, preservedFields, annotations } = readApplicationSet(object);
+    const orNull = <T>(list: readonly T[]) => (list.length === 0 ? null : list);
+    const others = orNull(annotations.filter((key) => key !== marks.hold));
+    const isEmpty = others === null && preservedFields.labels === undefined;
+    return {
+      spec: {
+        ...(!before.hasRule && { ignoreApplicationDifferences: orNull(rules.filter((rule) => !isIgnoreRule(rule))) }),
+        ...(!before.preservesRecord && { preservedFields: isEmpty ? null : { annotations: others } }),
+      },
+    };
+  },
+};
+
+const hasFinalizer = ({ metadata }: KubernetesObject) => metadata.finalizers?.includes(marks.hold) ?? false;
+
+/** Only the finalizer; `holdPod` deletes the pod. A merge patch replaces the whole list, so it is built from the object. */
+const pod: HoldMethod = {
+  kind: kinds.pod,
+  capture: () => ({}),
+  prepare: (object) =>
+    hasFinalizer(object) ? null : { metadata: { finalizers: [...(object.metadata.finalizers ?? []), marks.hold] } },
+  prepared: () => false,
+  hold: () => ({}),
+  field: ['metadata', 'finalizers'],
+  holds: hasFinalizer,
+  putBack: (_before, { metadata }) => ({
+    metadata: { finalizers: (metadata.finalizers ?? []).filter((finalizer) => finalizer !== marks.hold) },
+  }),
+};
+
+const methods: Readonly<Record<string, HoldMethod>> = {
+  Deployment: scaled(kinds.deployment),
+  StatefulSet: statefulSet,
+  ReplicaSet: scaled(kinds.replicaSet),
+  ReplicationController: scaled(kinds.replicationController),
+  CronJob: suspended(kinds.cronJob),
+  Pod: pod,
+  ...({
+    HorizontalPodAutoscaler: autoscaler,
+    ScaledObject: scaledObject,
+    Application: argoApplication,
+    ApplicationSet: argoApplicationSet,
+    Kustomization: suspended(kinds.fluxKustomization),
+    HelmRelease: suspended(kinds.fluxHelmRelease),
+  } satisfies Record<ReconcilerKind, HoldMethod>),
+};
+
+/** Throws for a kind that cannot be held: the plan never names one. */
+export function holdMethodOf(kind: string): HoldMethod {
+  const method = Object.hasOwn(methods, kind) ? methods[kind] : undefined;
+  if (method === undefined) throw new Error(`a ${kind} cannot be held`);
+  return method;
+}
+
+/** How an object was before the first recovery held it. Only what the hold changes; a field that was absent is null. */
+export type Before = Readonly<Record<string, string | number | boolean | null | object>>;
+
+/**
+ * Written on the held object itself, so that it survives everything but the object. What must hold:
+ * 1. `before` is captured by the first holder alone, in the same write that begins the hold.
+ * 2. The object comes back in the same write that takes the last holder out.
+ * 3. Every write is a compare-and-set on the resourceVersion, so of two recoveries one always sees the other.
+ */
+export interface HoldRecord {
+  readonly holders: readonly RecoveryIdentity[];
+  readonly before: Before;
+}
+
+const holdSchema = z.object({
+  holders: z.array(z.looseObject({ workflowId: z.string(), recoveryId: z.string() })),
+  before: z.record(z.string(), z.unknown()),
+});
+
+/** Null when nobody holds the object. A record that cannot be read is not ignored: it throws, because `before` would be lost. */
+export function holdRecordOf(object: KubernetesObject): HoldRecord | null {
+  return parseJsonAnnotation('workload-hold', object, holdAnnotation, holdSchema) as HoldRecord | null;
+}
+
+export function withHolder(record: HoldRecord | null, holder: RecoveryIdentity, before: Before): HoldRecord {
+  if (record === null) return { holders: [holder], before };
+  if (isHeldBy(record, holder.recoveryId)) return record;
+  return { ...record, holders: [...record.holders, holder] };
+}
+
+/** Null when the last holder left. */
+export function withoutHolder(record: HoldRecord, recoveryId: string): HoldRecord | null {
+  const holders = record.holders.filter((holder) => holder.recoveryId !== recoveryId);
+  return holders.length === 0 ? null : { ...record, holders };
+}
+
+export function isHeldBy(record: HoldRecord | null, recoveryId: string): boolean {
+  return record?.holders.some((holder) => holder.recoveryId === recoveryId) ?? false;
+}

@@ -1,0 +1,133 @@
+/**
+ * Stops one pod of a StatefulSet while the others run. The pod is deleted with a finalizer on it: the kubelet stops it and its volumes are
+ * detached, but the controller cannot create a replacement under the same name until the finalizer is removed.
+ */
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { type Look, poll } from '../../runtime/polling.ts';
+import { kinds, type ObjectRef } from '../api/kinds.ts';
+import type { Pod, Workload } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import type { HeldWorkload, HoldWorkloadInput, PodHold, ReleasedWorkload, ReleaseWorkloadInput } from './contract.ts';
+import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy } from './hold-methods.ts';
+import { holdObject, releaseObject } from './hold-object.ts';
+import { isReady } from './members.ts';
+import { describeObject, listDistinct, pauseReconcilers, resumeReconcilers } from './pause-reconcilers.ts';
+import { findReverted } from './workload-status.ts';
+
+/** Of one attempt; Temporal retries for five minutes before it asks an operator. */
+const limitSeconds = 60;
+/** The controller replaces a deleted pod at once, unless it waits for a lower ordinal or does not want the pod. */
+const replacementMs = 3_000;
+
+/** Null when the pod does not exist. */
+export async function holdPod(
+  port: KubernetesPort,
+  namespace: string,
+  { name, overridesBudget }: PodHold,
+  holder: RecoveryIdentity,
+  pace: ActivityRuntime,
+): Promise<HoldRecord | null> {
+  const ref = { kind: 'Pod', namespace, name };
+  const target = `pod ${namespace}/${name}`;
+  let lastSeen = pace.now();
+  const look = async (): Promise<Look<HoldRecord | null>> => {
+    const pod = await port.read<Pod>(kinds.pod, ref, pace.signal());
+    if (pod === null)
+      return pace.now() - lastSeen >= replacementMs ? { done: null } : { missing: `${target} does not exist` };
+    lastSeen = pace.now();
+    const isTerminating = pod.metadata.deletionTimestamp !== undefined;
+    const hasFinalizer = holdMethodOf('Pod').holds(pod);
+    // The API server accepts no new finalizer on a terminating object.
+    if (isTerminating && !hasFinalizer) return { missing: `${target} is terminating on node ${pod.spec.nodeName}` };
+    const record = holdRecordOf(pod);
+    if (!hasFinalizer || !isHeldBy(record, holder.recoveryId)) {
+      await holdObject(port, ref, holder, pace);
+      return { missing: `${target} is being stopped` };
+    }
+    if (isTerminating) return { done: record };
+    return { missing: (await stopPod(port, pod, overridesBudget)) ?? `${target} is being stopped` };
+  };
+  return poll(pace, limitSeconds, 'workload-not-quiet', look);
+}
+
+/**
+ * Returns why the pod cannot be stopped yet, or null. A pod that is not Ready is deleted: budgets do not count it as available, and its
+ * eviction would be refused for as long as other members are down too.
+ */
+async function stopPod(port: KubernetesPort, pod: Pod, overridesBudget: boolean): Promise<string | null> {
+  const { name, namespace, uid = '', resourceVersion = '' } = pod.metadata;
+  const ref: ObjectRef = { name, namespace };
+  if (overridesBudget || !isReady(pod)) {
+    await port.remove(kinds.pod, ref, { uid, resourceVersion }).catch((error: unknown) => {
+      if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
+    });
+    return null;
+  }
+  const { outcome, message } = await port.evict(ref, uid);
+  if (outcome === 'several-budgets') throw new RekindleError('several-budgets', message);
+  return outcome === 'refused'
+    ? `a PodDisruptionBudget blocks the eviction of pod ${namespace}/${name}: ${message}`
+    : null;
+}
+
+/** Whether this recovery has deleted the pod and keeps it from being replaced. */
+export function isPodHeld(pod: Pod, recoveryId: string): boolean {
+  const isDeleted = pod.metadata.deletionTimestamp !== undefined;
+  return isDeleted && holdMethodOf('Pod').holds(pod) && isHeldBy(holdRecordOf(pod), recoveryId);
+}
+
+export async function holdWorkload(
+  port: KubernetesPort,
+  input: HoldWorkloadInput,
+  pace: ActivityRuntime,
+): Promise<HeldWorkload> {
+  const { workload, pod, recoveryId, workflowId } = input;
+  const holder = { recoveryId, workflowId };
+  const paused = await pauseReconcilers(port, input, pace);
+  const record =
+    pod === undefined
+      ? await holdObject(port, workload, holder, pace)
+      : await holdPod(port, workload.namespace, pod, holder, pace);
+  if (record === null && pod !== undefined)
+    return { isPodAbsent: true, replicas: null, paused, alsoHeldBy: [], otherHolders: [] };
+  if (record === null) throw new RekindleError('drifted', `${describeObject(workload)} is gone since the plan`);
+  const { replicas } = record.before;
+  const otherHolders = record.holders.filter((other) => other.recoveryId !== recoveryId);
+  return {
+    replicas: typeof replicas === 'number' ? replicas : null,
+    paused,
+    alsoHeldBy: otherHolders.map((other) => other.workflowId),
+    otherHolders,
+  };
+}
+
+/** The workload first, then what watches over it, so that nothing acts on a half-released state. */
+export async function releaseWorkload(
+  port: KubernetesPort,
+  input: ReleaseWorkloadInput,
+  pace: ActivityRuntime,
+): Promise<ReleasedWorkload> {
+  const { workload, pod, recoveryId, unlessReverted } = input;
+  const reverted = unlessReverted && pod === undefined ? await findRevertedHold(port, input, pace.signal()) : null;
+  if (reverted !== null) return { reverted, restored: false, stillHeldBy: [], otherHolders: [], summary: reverted };
+  const held = pod === undefined ? workload : { kind: 'Pod', namespace: workload.namespace, name: pod.name };
+  const released = await releaseObject(port, held, recoveryId, pace);
+  const resumed = await resumeReconcilers(port, input, pace);
+  const parts = [`${describeObject(held)} ${released.state}`, ...resumed.states];
+  const otherHolders = listDistinct([...released.stillHeldBy, ...resumed.otherHolders]);
+  const stillHeldBy = released.stillHeldBy.map((holder) => holder.workflowId);
+  return { restored: released.restored, stillHeldBy, otherHolders, summary: parts.join('; ') };
+}
+
+/** Null also if an earlier attempt has released the workload. */
+async function findRevertedHold(
+  port: KubernetesPort,
+  { workload: ref, reconcilers, recoveryId }: HoldWorkloadInput,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const workload = await port.read<Workload>(holdMethodOf(ref.kind).kind, ref, signal);
+  if (workload === null || !isHeldBy(holdRecordOf(workload), recoveryId)) return null;
+  return findReverted(port, ref, workload, reconcilers, signal);
+}

@@ -1,0 +1,129 @@
+/** Pauses GitOps controllers and autoscalers, notices when a pause is reverted, and resumes them. */
+
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
+import type { PauseInput, Reconciler, ResumedReconcilers } from './contract.ts';
+import { holdMethodOf } from './hold-methods.ts';
+import { type HeldObjectRef, holdObject, releaseObject } from './hold-object.ts';
+import { findOwner } from './reconcilers.ts';
+
+/** Argo CD and Flux do not confirm a pause. A parent that works from a stale cache reverts that of its child within about this time. */
+const settleMs = 1_000;
+const maxRounds = 3;
+/** If KEDA has not confirmed a pause by then, it is probably not running. */
+const kedaLimitMs = 10_000;
+
+/**
+ * Returns those that exist.
+ * @throws RekindleError `hold-reverted` if a pause is reverted every time
+ */
+export async function pauseReconcilers(
+  port: KubernetesPort,
+  { reconcilers, recoveryId, workflowId }: Omit<PauseInput, 'cluster'>,
+  pace: ActivityRuntime,
+): Promise<string[]> {
+  for (let round = 1; ; round++) {
+    const paused: string[] = [];
+    for (const reconciler of reconcilers) {
+      if ((await holdObject(port, reconciler, { recoveryId, workflowId }, pace)) === null) continue;
+      paused.push(describeObject(reconciler));
+      if (reconciler.kind === 'ScaledObject') await waitForKeda(port, reconciler, pace);
+    }
+    if (paused.length > 1) await pace.sleep(settleMs);
+    const reverted = (await findResumed(port, reconcilers, pace.signal())).filter(({ isExpected }) => !isExpected);
+    if (reverted.length === 0) return paused;
+    if (round === maxRounds) throw new RekindleError('hold-reverted', describeResumed(reverted));
+  }
+}
+
+/** Until KEDA sets the condition, its scale loop and its HorizontalPodAutoscaler still run. */
+async function waitForKeda(port: KubernetesPort, reconciler: Reconciler, pace: ActivityRuntime): Promise<void> {
+  const deadline = pace.now() + kedaLimitMs;
+  while (pace.now() < deadline) {
+    const object = await port.read(holdMethodOf(reconciler.kind).kind, reconciler, pace.signal());
+    const conditions = objectsOf(fieldsOf(object?.status).conditions);
+    if (conditions.length === 0 || conditions.some(({ type, status }) => type === 'Paused' && status === 'True'))
+      return;
+    await pace.sleep(200);
+  }
+}
+
+/** Children first: a parent that runs again would overwrite their hold records. */
+export async function resumeReconcilers(
+  port: KubernetesPort,
+  { reconcilers, recoveryId }: Pick<PauseInput, 'reconcilers' | 'recoveryId'>,
+  pace: ActivityRuntime,
+): Promise<ResumedReconcilers> {
+  const states: string[] = [];
+  const holders: RecoveryIdentity[] = [];
+  for (const reconciler of reconcilers.toReversed()) {
+    const { state, stillHeldBy } = await releaseObject(port, reconciler, recoveryId, pace);
+    states.push(`${describeObject(reconciler)} ${state}`);
+    holders.push(...stillHeldBy);
+  }
+  return { states, otherHolders: listDistinct(holders) };
+}
+
+export function listDistinct(holders: readonly RecoveryIdentity[]): RecoveryIdentity[] {
+  return [...new Map(holders.map((holder) => [holder.recoveryId, holder])).values()];
+}
+
+export interface Resumed {
+  readonly message: string;
+  /** It is an Application whose owner cannot be paused, as the plan has warned. */
+  readonly isExpected: boolean;
+}
+
+/** The reconcilers that are no longer paused. */
+export async function findResumed(
+  port: KubernetesPort,
+  reconcilers: readonly Reconciler[],
+  signal: AbortSignal,
+): Promise<Resumed[]> {
+  const resumed: Resumed[] = [];
+  for (const reconciler of reconcilers) {
+    const method = holdMethodOf(reconciler.kind);
+    const object = await port.read(method.kind, reconciler, signal);
+    if (object === null || method.holds(object)) continue;
+    const owner = findOwner(object);
+    const owned = owner === undefined ? '' : ` (it is owned by ${owner.kind} ${owner.name})`;
+    const writer = describeWriter(object, method.field);
+    const isOwnerPaused = reconcilers.some(({ kind, name }) => kind === owner?.kind && name === owner.name);
+    resumed.push({
+      message: `${describeObject(reconciler)} is no longer paused${owned}${writer === null ? '' : `: it was changed by ${writer}`}`,
+      isExpected: reconciler.kind === 'Application' && owner !== undefined && !isOwnerPaused,
+    });
+  }
+  return resumed;
+}
+
+export function describeResumed(resumed: readonly Resumed[]): string {
+  const messages = resumed.slice(0, 10).map(({ message }) => message);
+  return [...messages, ...(resumed.length > messages.length ? [`${resumed.length - messages.length} more`] : [])].join(
+    '; ',
+  );
+}
+
+/** The field managers that own a field. A removed field has none, so the last other writer of the object is named. Pure. */
+export function describeWriter({ metadata }: KubernetesObject, field: readonly string[]): string | null {
+  const entries = objectsOf(metadata.managedFields).filter(({ subresource }) => subresource !== 'status');
+  const owners = entries.filter(
+    ({ fieldsV1 }) => field.reduce<unknown>((fields, name) => fieldsOf(fields)[`f:${name}`], fieldsV1) !== undefined,
+  );
+  const names = new Set(owners.map(({ manager }) => JSON.stringify(manager)));
+  if (names.size > 0) return `field manager ${[...names].join(' or ')}`;
+  const last = entries
+    .filter(({ manager }) => manager !== 'rekindle')
+    .toSorted((left, right) => String(left.time).localeCompare(String(right.time)))
+    .at(-1);
+  return last === undefined
+    ? null
+    : `a client that removed the field, perhaps field manager ${JSON.stringify(last.manager)}`;
+}
+
+export function describeObject({ kind, namespace, name }: HeldObjectRef): string {
+  return `${kind} ${namespace}/${name}`;
+}

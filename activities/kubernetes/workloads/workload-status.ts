@@ -1,0 +1,133 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { type Kind, kinds } from '../api/kinds.ts';
+import type { Pod, Workload } from '../api/objects.ts';
+import { describePodState } from '../api/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
+import { controllerOf } from '../nodes/pods-of-nodes.ts';
+import type { Reconciler, WorkloadRef } from './contract.ts';
+import { holdMethodOf } from './hold-methods.ts';
+import { describeObject, describeResumed, describeWriter, findResumed } from './pause-reconcilers.ts';
+
+/** `idle`: as it was saved it runs nothing, so nothing shows that it could. */
+export type Standing = { readonly kind: 'ready' } | { readonly kind: 'missing' | 'idle'; readonly detail: string };
+
+const ready: Standing = { kind: 'ready' };
+const missing = (detail: string): Standing => ({ kind: 'missing', detail });
+const idle = (detail: string): Standing => ({ kind: 'idle', detail });
+
+interface WorkloadKind {
+  readonly kind: (typeof kinds)[keyof typeof kinds] & Kind;
+  /** Undefined: it is not there. Pure. */
+  readonly standing: (found: KubernetesObject | undefined) => Standing;
+}
+
+/** The kinds that run something, by Velero's names, and how each says that it does. */
+export const workloadKinds: Readonly<Record<string, WorkloadKind>> = {
+  'deployments.apps': { kind: kinds.deployment, standing: replicated },
+  'statefulsets.apps': { kind: kinds.statefulSet, standing: replicated },
+  'replicasets.apps': { kind: kinds.replicaSet, standing: replicated },
+  replicationcontrollers: { kind: kinds.replicationController, standing: replicated },
+  'daemonsets.apps': { kind: kinds.daemonSet, standing: onNodes },
+  'jobs.batch': { kind: kinds.job, standing: job },
+  pods: { kind: kinds.pod, standing: pod },
+};
+
+function replicated(found: KubernetesObject | undefined): Standing {
+  if (found === undefined) return missing('absent');
+  const workload = found as Workload;
+  const wanted = workload.spec.replicas ?? 1;
+  const { readyReplicas = 0 } = workload.status ?? {};
+  if (!isObserved(workload)) return missing('its controller has not seen it yet');
+  if (wanted === 0) return idle('it has no replicas');
+  if (readyReplicas >= wanted) return ready;
+  const failure = describeReplicaFailure(found);
+  return missing(`${readyReplicas} of ${wanted} replicas are ready${failure === undefined ? '' : `; ${failure}`}`);
+}
+
+/** Why the API server rejects the pods of a Deployment or ReplicaSet, such as a quota or an admission webhook. Pure. */
+export function describeReplicaFailure({ status }: KubernetesObject): string | undefined {
+  const failure = objectsOf(fieldsOf(status).conditions).find(
+    (condition) => condition.type === 'ReplicaFailure' && condition.status === 'True',
+  );
+  return failure && `pod creation fails: ${vendorMessage(String(failure.message))}`;
+}
+
+function onNodes(found: KubernetesObject | undefined): Standing {
+  if (found === undefined) return missing('absent');
+  const { desiredNumberScheduled: wanted = 0, numberReady = 0 } = (found.status ?? {}) as {
+    desiredNumberScheduled?: number;
+    numberReady?: number;
+  };
+  if (!isObserved(found as Workload)) return missing('its controller has not seen it yet');
+  if (wanted === 0) return idle('it runs on no node');
+  return numberReady >= wanted ? ready : missing(`it is ready on ${numberReady} of ${wanted} nodes`);
+}
+
+function job(found: KubernetesObject | undefined): Standing {
+  if (found === undefined) return missing('absent');
+  const { spec, status = {} } = found as Workload & { readonly status?: { active?: number; succeeded?: number } };
+  const failed = status.conditions?.find(({ type, status: value }) => type === 'Failed' && value === 'True');
+  if (failed !== undefined) return missing(`it has failed: ${failed.reason ?? 'no reason is given'}`);
+  if ((status.succeeded ?? 0) + (status.active ?? 0) > 0) return ready;
+  return spec.suspend === true ? idle('it is suspended') : missing('it has not begun');
+}
+
+/** A pod that is not there is a lost object, and was named as one; a controller may have made another in its place. */
+function pod(found: KubernetesObject | undefined): Standing {
+  if (found === undefined) return idle('absent');
+  return isReady(found as Pod) ? ready : missing(`it is ${describePodState(found as Pod)} and not ready`);
+}
+
+export function isReady({ status }: Pod): boolean {
+  const { phase, conditions = [] } = status ?? {};
+  return phase === 'Succeeded' || conditions.some(({ type, status: value }) => type === 'Ready' && value === 'True');
+}
+
+/**
+ * What is left to wait for until no controller makes a further pod of the workload, or null. A controller that has not yet seen that
+ * its workload was stopped may still create pods from the old spec; `status.observedGeneration` shows whether it has. A CronJob's controller reports
+ * nothing of the kind: for one, the pods are all that can be looked at.
+ * @throws RekindleError `hold-reverted` if the workload was scaled up, or it or a reconciler was resumed
+ */
+export async function missingStop(
+  port: KubernetesPort,
+  { kind, namespace, name, reconcilers = [] }: WorkloadRef & { readonly reconcilers?: readonly Reconciler[] },
+  signal: AbortSignal,
+): Promise<string | null> {
+  const workload = await port.read<Workload>(holdMethodOf(kind).kind, { namespace, name }, signal);
+  if (workload === null) return null;
+  const reverted = await findReverted(port, { kind, namespace, name }, workload, reconcilers, signal);
+  if (reverted !== null) throw new RekindleError('hold-reverted', reverted);
+  if (kind === 'CronJob') return null;
+  if (!isObserved(workload))
+    return `the controller of ${kind} ${namespace}/${name} has not seen yet that it was stopped`;
+  if (kind !== 'Deployment') return null;
+  const sets = await port.list<Workload>(kinds.replicaSet, { namespace }, signal);
+  const late = sets.find(
+    (set) => controllerOf(set)?.uid === workload.metadata.uid && ((set.spec.replicas ?? 1) > 0 || !isObserved(set)),
+  );
+  return late === undefined ? null : `ReplicaSet ${namespace}/${late.metadata.name} is not stopped yet`;
+}
+
+/** Who has restarted the stopped workload or resumed one of its reconcilers; null if all are as they were left. */
+export async function findReverted(
+  port: KubernetesPort,
+  ref: Omit<WorkloadRef, 'uid'>,
+  workload: Workload,
+  reconcilers: readonly Reconciler[],
+  signal: AbortSignal,
+): Promise<string | null> {
+  const { holds, field } = holdMethodOf(ref.kind);
+  const resumed = await findResumed(port, reconcilers, signal);
+  if (holds(workload)) return describeResumed(resumed.filter(({ isExpected }) => !isExpected)) || null;
+  const change = ref.kind === 'CronJob' ? 'resumed' : `scaled back up to ${workload.spec.replicas}`;
+  const restarted = `${describeObject(ref)} was ${change} by ${describeWriter(workload, field) ?? 'an unknown client'}`;
+  return resumed.length === 0 ? restarted : `${restarted}; ${describeResumed(resumed)}`;
+}
+
+/** Whether the object's controller has seen it as it is now. Pure. */
+export function isObserved({ metadata, status }: Workload): boolean {
+  return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
+}

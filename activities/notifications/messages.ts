@@ -1,0 +1,132 @@
+import { createHmac } from 'node:crypto';
+import { isOfCluster, type Notice } from '../../contracts/notifications/contract.ts';
+import { shownLine } from '../../lib/shown-text.ts';
+import type { Letter } from './port.ts';
+
+/** A notice as it is written down: on one line each, and with the address of the page where it can be answered, if there is one. */
+export interface Written {
+  readonly title: string;
+  readonly lines: readonly string[];
+  readonly link: string | null;
+}
+
+export function written(notice: Notice, consoleUrl: string | undefined): Written {
+  const { title, lines, recovery } = notice;
+  const page = isOfCluster(notice) ? 'readiness' : `recoveries/${encodeURIComponent(recovery.workflowId)}`;
+  return {
+    title: shownLine(title),
+    lines: lines.map(shownLine),
+    link: consoleUrl === undefined ? null : `${consoleUrl.replace(/\/$/, '')}/${page}`,
+  };
+}
+
+export function cut(text: string, most: number): string {
+  return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+}
+
+/** Pure. */
+export function letterOf(from: string, to: readonly string[], notice: Notice, { title, lines, link }: Written): Letter {
+  const domain = from.slice(from.lastIndexOf('@') + 1);
+  const { id, urgent, recovery } = notice;
+  return {
+    from,
+    to: [...new Set(to)],
+    subject: cut(`${urgent ? '[act] ' : ''}${title}`, 200),
+    text: [title, '', ...lines, ...(link === null ? [] : ['', link]), '', `Recovery: ${recovery.workflowId}`].join(
+      '\n',
+    ),
+    messageId: `${id}@${domain}`,
+    thread: `${recovery.recoveryId}@${domain}`,
+  };
+}
+
+/** Longer texts are cut by some of the receivers in the middle of a line. */
+const longest = 3_500;
+
+/** Text alone: blocks are known to Slack, and to nobody who is compatible with it. Pure. */
+export function slackMessage({ urgent }: Notice, { title, lines, link }: Written): object {
+  const text = cut(
+    [`${urgent ? ':rotating_light: ' : ''}*${escaped(title)}*`, ...lines.map(escaped)].join('\n'),
+    longest,
+  );
+  return { text: link === null ? text : `${text}\n<${link}|Open the recovery>` };
+}
+
+/** Whoever writes the name of an object must neither call a whole channel nor disguise a link. */
+function escaped(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}
+
+/** Fewer characters can be guessed from a signature. */
+const shortestSecret = 20;
+
+export interface SignedBody {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/**
+ * The notice as Standard Webhooks (standardwebhooks.com) has it: receivers check `webhook-signature` with a library, refuse what is old by
+ * `webhook-timestamp`, and know a repeat by `webhook-id`. Pure.
+ *
+ * @param now - of this attempt, milliseconds since the epoch
+ */
+export function signedNotice(secret: string, notice: Notice, { link }: Written, now: number): SignedBody {
+  const { kind, at, ...data } = notice;
+  const body = JSON.stringify({
+    type: `${isOfCluster(notice) ? 'cluster' : 'recovery'}.${kind}`,
+    timestamp: at,
+    data: { ...data, link },
+  });
+  const seconds = Math.floor(now / 1000);
+  const signature = createHmac('sha256', keyOf(secret)).update(`${notice.id}.${seconds}.${body}`).digest('base64');
+  return {
+    headers: { 'webhook-id': notice.id, 'webhook-timestamp': `${seconds}`, 'webhook-signature': `v1,${signature}` },
+    body,
+  };
+}
+
+function keyOf(secret: string): Buffer {
+  if (secret.length < shortestSecret) throw new Error(`its secret is shorter than ${shortestSecret} characters`);
+  return secret.startsWith('whsec_') ? Buffer.from(secret.slice('whsec_'.length), 'base64') : Buffer.from(secret);
+}
+
+/**
+ * The Events API v2 events for a notice, in the order in which to send them. Pure.
+ *
+ * A trigger on an open or acknowledged alert pages no one, so each urgent notice has its own `dedup_key`. A retry has the same keys, and PagerDuty
+ * drops a resolve for a key without an open alert.
+ *
+ * @param supersedes - ids of earlier notices, whose alerts are resolved
+ */
+export function createPagerDutyEvents(
+  routingKey: string,
+  notice: Notice,
+  words: Written,
+  supersedes: readonly string[],
+): object[] {
+  const { id, kind, urgent, recovery } = notice;
+  const event = (key: string) => ({ routing_key: routingKey, dedup_key: `rekindle/${key}`, client: 'Rekindle' });
+  // Release 0.1.0 used the recovery id as the key of every notice, and a run may have started under it.
+  const legacy = kind === 'answered' || kind === 'ended' || kind === 'ready' ? [recovery.recoveryId] : [];
+  return [
+    ...(urgent ? [{ ...event(id), event_action: 'trigger', ...describeAlert(notice, words) }] : []),
+    ...[...supersedes, ...legacy].map((key) => ({ ...event(key), event_action: 'resolve' })),
+  ];
+}
+
+function describeAlert({ kind, at, recovery, result }: Notice, { title, lines, link }: Written): object {
+  return {
+    payload: {
+      summary: cut(title, 1_024),
+      source: cut(`${recovery.cluster}: ${recovery.target || recovery.scenario}`, 1_024),
+      severity: kind === 'escalation' ? 'critical' : kind === 'drill' ? 'warning' : 'error',
+      timestamp: at,
+      component: recovery.scenario,
+      group: recovery.cluster,
+      class: kind,
+      custom_details: { recovery: recovery.workflowId, incident: recovery.incident, result, details: lines },
+    },
+    ...(link !== null && { client_url: link, links: [{ href: link, text: 'Open the recovery' }] }),
+  };
+}

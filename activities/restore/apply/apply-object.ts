@@ -1,0 +1,226 @@
+/**
+ * One object of the plan, brought into the cluster. Invariants:
+ * 1. What this recovery has created carries its mark and has a name: after a lost reply, or in a repeat, a second creation is refused, and it is found.
+ * 2. What somebody else has created since the plan is never overwritten against the policy, and never taken for ours.
+ * 3. Each object ends with an outcome and, where it is not as planned, a code and a sentence. Only what stops all of them is thrown.
+ */
+import type { Code } from '../../../errors/codes.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
+import { comparable } from '../../kubernetes/api/compare-objects.ts';
+import { findObject } from '../../kubernetes/api/find-object.ts';
+import type { Kind } from '../../kubernetes/api/kinds.ts';
+import { madeBy } from '../../kubernetes/api/marks.ts';
+import type { KubernetesObject, MergePatch } from '../../kubernetes/api/port.ts';
+import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import type { AppliedObject, PlannedObject } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { isSharedWithOriginal, mergePatchOf } from '../plan/against-live.ts';
+import { lostFields } from '../plan/created-object.ts';
+import { noModifiers } from '../transform/modifiers.ts';
+import type { Ready } from '../transform/prepare-object.ts';
+import { completeCreated, completeFound, managerOf } from './complete-object.ts';
+import type { ApplySources, End } from './opened-plan.ts';
+import { type Answer, judgeRefusal, withoutNodePorts } from './refusals.ts';
+
+const pauseMs = 1_000;
+
+export async function applyObject(
+  planned: PlannedObject,
+  saved: SavedObject | undefined,
+  sources: ApplySources,
+): Promise<AppliedObject> {
+  const { resource, kind, namespace, name } = planned;
+  return { resource, kind, namespace, name, ...(await endOf(planned, saved, sources)) };
+}
+
+function endOf(planned: PlannedObject, saved: SavedObject | undefined, sources: ApplySources): End | Promise<End> {
+  if (saved === undefined) return failed('definitions-damaged', 'the backup does not hold it any more');
+  const prepared = sources.prepare(saved);
+  if (prepared.kind === 'skip') return { outcome: 'left', why: prepared.why };
+  if (prepared.kind === 'refuse') return failed('rejected-by-api', prepared.why);
+  const served = sources.kinds.kindOf(saved);
+  if (served === null) return failed('not-found', 'the cluster does not serve its kind');
+  return settle(planned, served, prepared, sources);
+}
+
+async function settle(planned: PlannedObject, kind: Kind, prepared: Ready, sources: ApplySources): Promise<End> {
+  const { pace } = sources;
+  const began = pace.now();
+  let ready = prepared;
+  if (planned.action === 'update') {
+    const found = await look(kind, ready, sources);
+    if (found !== null) return meet(planned, kind, ready, found, sources);
+  }
+  for (;;) {
+    let answer: Answer;
+    try {
+      return await create(planned, kind, ready, sources);
+    } catch (error) {
+      answer = judgeRefusal(error, pace.now() - began);
+    }
+    switch (answer.next) {
+      case 'look': {
+        const found = await look(kind, ready, sources);
+        if (found === null) break;
+        if (found.metadata.deletionTimestamp === undefined) return meet(planned, kind, ready, found, sources);
+        if (answer.late) return failed('already-exists', 'one of its name is being deleted, and a finalizer holds it');
+        await pace.sleep(pauseMs);
+        break;
+      }
+      case 'other-ports':
+        ready = { ...ready, object: withoutNodePorts(ready.object) };
+        break;
+      case 'repeat':
+        await pace.sleep(answer.pauseMs);
+        break;
+      case 'fail':
+        return failed(answer.code, answer.why);
+    }
+  }
+}
+
+/** The object of that name, waiting out a server that is away: what was created before it went must not be given up. */
+async function look(
+  kind: Kind,
+  { object }: Ready,
+  { port, lanes, pace }: ApplySources,
+): Promise<KubernetesObject | null> {
+  const began = pace.now();
+  for (;;) {
+    try {
+      return await lanes.call(() => findObject(port, kind, object.metadata));
+    } catch (error) {
+      const answer = judgeRefusal(error, pace.now() - began);
+      if (answer.next !== 'repeat') throw error;
+      await pace.sleep(answer.pauseMs);
+    }
+  }
+}
+
+async function create(planned: PlannedObject, kind: Kind, ready: Ready, sources: ApplySources): Promise<End> {
+  const { bulk, lanes } = sources;
+  const made = await lanes.call(() => bulk.create(kind, ready.object, managerOf(ready.managedFields)));
+  return completeCreated(planned.resource, kind, ready, made, sources);
+}
+
+/** What is done with an object that is there. */
+async function meet(
+  planned: PlannedObject,
+  kind: Kind,
+  ready: Ready,
+  found: KubernetesObject,
+  sources: ApplySources,
+): Promise<End> {
+  const { resource, namespace, name, action } = planned;
+  const { object } = ready;
+  if (madeBy(found) === sources.recoveryId) return completeFound(resource, kind, ready, found, sources);
+  if (resource === 'serviceaccounts' && action === 'create') return mergeAccount(kind, object, found, sources);
+  const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };
+  const differs = lostFields({ resource, namespace, name, object }, found, context);
+  if (differs.length === 0 && action !== 'update') return { outcome: 'there' };
+  const changes = action === 'update' || sources.existing === 'update';
+  const isProtected = neverChanged.has(resource) || isSharedWithOriginal(planned, sources.mapping ?? {});
+  if (changes && !isProtected) return changeObject(kind, resource, object, found, sources);
+  if (differs.length === 0) return { outcome: 'there' };
+  const why = `it was created meanwhile by somebody else, and differs in ${differs.slice(0, 5).join(', ')}`;
+  return { outcome: 'left', code: 'already-exists', why };
+}
+
+/** A claim could lose its volume; of a namespace the live labels count. */
+const neverChanged: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'persistentvolumes', 'namespaces']);
+
+function failed(code: Code, why: string): End {
+  return { outcome: 'failed', code, why };
+}
+
+type Changing = Pick<ApplySources, 'port' | 'bulk' | 'lanes' | 'recoveryId'>;
+
+/** On an object that was there and was changed: by which recovery. Other than the mark of what a recovery has created, and may take back. */
+const changedAnnotation = 'rekindle.io/changed-by';
+
+/** Somebody may write at the same time; a controller does so a few times, not for ever. */
+const mostConflicts = 5;
+
+/** Makes an object as it was saved, in all that people write. Under compare-and-set: a change that comes in between is looked at first. */
+async function changeObject(
+  kind: Kind,
+  resource: string,
+  wanted: KubernetesObject,
+  found: KubernetesObject,
+  { port, bulk, lanes, recoveryId }: Changing,
+): Promise<End> {
+  let live = found;
+  for (let attempt = 1; ; attempt += 1) {
+    const patch = patchFor(resource, live, wanted);
+    if (patch === null) return { outcome: 'there' };
+    const { uid = '', resourceVersion = '' } = live.metadata;
+    const marked = withAnnotation(patch, changedAnnotation, recoveryId);
+    try {
+      await lanes.call(() => bulk.patch(kind, live.metadata, marked, { uid, resourceVersion }));
+      return { outcome: 'changed', uid };
+    } catch (error) {
+      if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
+      const again = error.code === 'conflict' || error.code === 'reply-lost' || error.code === 'unavailable';
+      if (!again) return { outcome: 'failed', code: error.code, why: error.message };
+      if (attempt >= mostConflicts) throw error;
+    }
+    const now = await lanes.call(() => findObject(port, kind, live.metadata));
+    if (now === null) return { outcome: 'failed', code: 'not-found', why: 'somebody has deleted it meanwhile' };
+    live = now;
+  }
+}
+
+/** Null where nothing differs. Pure. */
+export function patchFor(resource: string, live: KubernetesObject, wanted: KubernetesObject): MergePatch | null {
+  const { labels, annotations, ...there } = comparable(resource, live);
+  const { labels: wantedLabels, annotations: wantedAnnotations, ...saved } = comparable(resource, wanted);
+  const metadata = mergePatchOf({ labels, annotations }, { labels: wantedLabels, annotations: wantedAnnotations });
+  const patch = mergePatchOf(there, saved);
+  if (Object.keys(metadata).length + Object.keys(patch).length === 0) return null;
+  return { ...patch, metadata };
+}
+
+function withAnnotation(patch: MergePatch, name: string, value: string): MergePatch {
+  const metadata = fieldsOf(patch.metadata);
+  return { ...patch, metadata: { ...metadata, annotations: { ...fieldsOf(metadata.annotations), [name]: value } } };
+}
+
+/**
+ * A new namespace has its `default` account before we come: what the saved one had beside is added, and what the cluster has written counts, as
+ * with Velero. Null where it has all of it. Pure.
+ */
+export function accountPatch(found: KubernetesObject, wanted: KubernetesObject): MergePatch | null {
+  const resource = 'serviceaccounts';
+  const [there, saved] = [fieldsOf(comparable(resource, found)), fieldsOf(comparable(resource, wanted))];
+  const missing = (field: 'labels' | 'annotations') =>
+    Object.fromEntries(
+      Object.entries(fieldsOf(saved[field])).filter(([key]) => !Object.hasOwn(fieldsOf(there[field]), key)),
+    );
+  const added = (field: 'imagePullSecrets' | 'secrets') => {
+    const known = objectsOf(found[field]);
+    const lacking = objectsOf(wanted[field]).filter((one) => !known.some((other) => other.name === one.name));
+    return lacking.length === 0 ? {} : { [field]: [...known, ...lacking] };
+  };
+  const lists = { ...added('imagePullSecrets'), ...added('secrets') };
+  const metadata = { labels: missing('labels'), annotations: missing('annotations') };
+  const fields = [lists, metadata.labels, metadata.annotations].flatMap((one) => Object.keys(one));
+  return fields.length === 0 ? null : { ...lists, metadata };
+}
+
+async function mergeAccount(
+  kind: Kind,
+  wanted: KubernetesObject,
+  found: KubernetesObject,
+  { bulk, lanes }: Changing,
+): Promise<End> {
+  const patch = accountPatch(found, wanted);
+  if (patch === null) return { outcome: 'there' };
+  try {
+    await lanes.call(() => bulk.patch(kind, found.metadata, patch));
+    return { outcome: 'changed', uid: found.metadata.uid ?? '' };
+  } catch (error) {
+    if (!(error instanceof RekindleError) || error.retryable || isLoginFailure(error)) throw error;
+    return { outcome: 'failed', code: error.code, why: error.message };
+  }
+}

@@ -1,0 +1,73 @@
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { AppliedChunk, AppliedObject, ApplyInput } from '../core/contract.ts';
+import { storeList } from '../core/stored-list.ts';
+import { definitionResource } from '../plan/definitions.ts';
+import { readModifiers } from '../transform/modifiers.ts';
+import { prepareObject } from '../transform/prepare-object.ts';
+import { applyObject } from './apply-object.ts';
+import { Lanes } from './lanes.ts';
+import type { ApplySources } from './opened-plan.ts';
+import { openedPlan } from './opened-plan.ts';
+import { cutWaves } from './order.ts';
+import { ServedKinds } from './served-kinds.ts';
+
+const reportEveryMs = 1_000;
+
+/**
+ * Brings a part of the plan into the cluster, wave by wave. A cancel ends it between two objects: what was begun settles, and the answer says what
+ * was done until then.
+ */
+export async function applyObjects(deps: RestoreDependencies, input: ApplyInput): Promise<AppliedChunk> {
+  const { clusters, pace } = deps;
+  const { waves, savedOf, volumes } = await openedPlan(deps, input);
+  const { made = {} } = input;
+  const port = clusters.cluster(input.cluster);
+  const context = {
+    ...{ recoveryId: input.recoveryId, workflowId: input.workflowId },
+    ...{ backup: input.backup, restoreName: input.restoreName, mapping: input.namespaceMapping },
+    modifiers: readModifiers(input.modifiers),
+    keepNodePorts: input.keepNodePorts,
+    restoreStatus: input.restoreStatus ?? [],
+    volumes: { ...volumes, made },
+  };
+  const lanes = new Lanes(pace);
+  const sources: ApplySources = {
+    ...{ port, lanes, pace },
+    bulk: clusters.bulk(input.cluster),
+    kinds: await ServedKinds.of(port, pace),
+    recoveryId: input.recoveryId,
+    existing: input.existing,
+    mapping: input.namespaceMapping,
+    prepare: (saved) => prepareObject(saved, context),
+  };
+  const done: AppliedObject[] = [];
+  let reportedAt = 0;
+  for (const objects of cutWaves(waves, input.from, input.count)) {
+    const whole = await lanes.each(objects, async (planned) => {
+      done.push(await applyObject(planned, savedOf(planned), sources));
+      if (pace.now() - reportedAt < reportEveryMs) return;
+      reportedAt = pace.now();
+      pace.report(`${input.from + done.length} objects done, the last one ${planned.kind} ${planned.name}`);
+    });
+    if (!whole) break;
+    if (objects.some(({ resource }) => resource === definitionResource)) await sources.kinds.established(objects);
+  }
+  return summed(deps, input, done);
+}
+
+async function summed(
+  { regions }: RestoreDependencies,
+  input: ApplyInput,
+  done: readonly AppliedObject[],
+): Promise<AppliedChunk> {
+  const countOf = (outcome: AppliedObject['outcome']) => done.filter((one) => one.outcome === outcome).length;
+  return {
+    done: done.length,
+    created: countOf('created'),
+    changed: countOf('changed'),
+    there: countOf('there'),
+    left: countOf('left'),
+    failed: countOf('failed'),
+    list: done.length === 0 ? null : await storeList(regions, input.lists, input, 'applied', done),
+  };
+}

@@ -1,0 +1,292 @@
+/**
+ * Which engine restores which kind. Ours wherever the result is the same; Velero what only Velero can bring back, or only Velero may. By kinds and
+ * not by objects, because a Velero Restore selects by kind. Pure.
+ */
+
+import type { EngineChoice } from '../../../contracts/restore-selection.ts';
+import { createYielder } from '../../../lib/concurrency.ts';
+import { objectsOf } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesObject, KubernetesPort, ObjectMeta } from '../../kubernetes/api/port.ts';
+import { missingRights, type Right } from '../../kubernetes/api/rights.ts';
+import type { VolumeData } from '../archive/volume-infos.ts';
+import type { EngineShare, ModifierRule, PlannedObject, SurveyInput } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { savedByPlan } from '../core/saved-objects.ts';
+import { definitionResource } from '../plan/definitions.ts';
+import { changingActions } from '../plan/namespaces.ts';
+import { changedTo } from '../plan/plan-objects.ts';
+import { asksForHooks, leftAlone, onlyHooks, whySkipped } from '../transform/left-alone.ts';
+import { wantsStatus } from '../transform/prepare-object.ts';
+import { restoredVolumes } from '../transform/volumes.ts';
+import { isNeededFirst } from './order.ts';
+
+export interface EngineFacts {
+  readonly engine: EngineChoice;
+  /** Why only Velero can restore anything of this cluster's backups; null for no such reason. */
+  readonly onlyVelero: string | null;
+  readonly modifiers: readonly ModifierRule[];
+  /** Kinds that the worker may not create, with what it lacks. */
+  readonly forbidden: ReadonlyMap<string, string>;
+  readonly volumes: ReadonlyMap<string, VolumeData>;
+  /** Whether volumes are made from their snapshots without Velero. */
+  readonly ownVolumes: boolean;
+  readonly savedOf: (planned: PlannedObject) => SavedObject | undefined;
+  /** Why Velero passes over an object of a kind that it restores, and so do we; null: it does not. */
+  readonly passedOver: (saved: SavedObject) => string | null;
+}
+
+/** Without the right to make them, a Restore does it on its way. */
+const namespaces = 'namespaces';
+const volumeKinds: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'persistentvolumes']);
+
+/** The same objects, each that is changed with its engine, and a summary for the plan. */
+export function chooseEngines(
+  planned: readonly PlannedObject[],
+  facts: EngineFacts,
+): { readonly objects: readonly PlannedObject[]; readonly share: EngineShare } {
+  const changed = planned.filter(({ action }) => changingActions.has(action));
+  const whole = facts.engine === 'velero' ? 'asked for' : (facts.onlyVelero ?? wholeBecause(changed, facts));
+  const kinds = whole === null ? kindsOfVelero(changed, facts) : new Map<string, string>();
+  // A Restore makes the namespaces on its way: for them alone there is no second engine.
+  if (kinds.size > 0 && changed.every(({ resource }) => resource === namespaces || kinds.has(resource)))
+    for (const { resource } of changed)
+      if (!kinds.has(resource)) kinds.set(resource, 'Velero restores what is in them');
+  const becauseOf = ({ resource }: PlannedObject) => whole ?? kinds.get(resource) ?? null;
+  const needsDirect = (one: PlannedObject) =>
+    one.apiVersion !== undefined && changingActions.has(one.action) && becauseOf(one) !== null;
+  if (planned.some(needsDirect)) {
+    const unserved = (one: PlannedObject) => {
+      const why = `the cluster does not serve the backup's preferred version, and only the direct engine can restore the saved ${one.apiVersion}, but Velero restores this kind: ${becauseOf(one)}`;
+      return changedTo(one, { action: 'unserved', why });
+    };
+    return chooseEngines(
+      planned.map((one) => (needsDirect(one) ? unserved(one) : one)),
+      facts,
+    );
+  }
+  const objects = planned.map((one) => {
+    if (!changingActions.has(one.action)) return one;
+    const because = becauseOf(one);
+    return because === null ? direct(one, facts) : changedTo(one, { engine: 'velero', engineWhy: because });
+  });
+  const ours = objects.filter(({ engine }) => engine === 'direct');
+  return {
+    objects,
+    share: {
+      direct: ours.length,
+      velero: objects.filter(({ engine }) => engine === 'velero').length,
+      whole,
+      kinds: [...kinds]
+        .map(([resource, why]) => ({ resource, why, first: isNeededFirst(resource) }))
+        .sort((one, other) => (one.resource < other.resource ? -1 : 1)),
+      owned: planned.filter((one, index) => objects[index]?.engine === 'direct' && isOwned(facts.savedOf(one))).length,
+    },
+  };
+}
+
+/** Velero restores all of a kind or nothing of it; we leave out what a controller makes again, one by one. */
+function direct(planned: PlannedObject, { savedOf, passedOver }: EngineFacts): PlannedObject {
+  const saved = savedOf(planned);
+  const why = saved === undefined ? null : (leftAlone(saved, { usesCsiSnapshots: false }) ?? passedOver(saved));
+  return changedTo(planned, why === null ? { engine: 'direct' } : { action: 'leave', why });
+}
+
+/** Why nothing of it can be restored without Velero, or null. */
+function wholeBecause(
+  changed: readonly PlannedObject[],
+  { modifiers, volumes, savedOf, forbidden }: EngineFacts,
+): string | null {
+  const home = forbidden.get(namespaces);
+  if (home !== undefined) return home;
+  if (modifiers.some(({ strategicPatches }) => objectsOf(strategicPatches).length > 0)) {
+    return 'only Velero applies strategic patches';
+  }
+  const data = new Set(
+    changed.flatMap((one) => {
+      if (one.resource !== 'persistentvolumeclaims') return [];
+      const { volumeName = '' } = (savedOf(one)?.object.spec ?? {}) as { volumeName?: string };
+      return volumes.get(volumeName) ?? [];
+    }),
+  );
+  if (data.has('file-system'))
+    return 'only Velero fills volumes from a file-system backup, through the pods that it restores';
+  return data.has('csi-snapshot') ? 'only Velero makes volumes from its CSI snapshots' : null;
+}
+
+/** Kinds with an object that ours cannot bring back as Velero does, each with the reason. */
+function kindsOfVelero(changed: readonly PlannedObject[], facts: EngineFacts): Map<string, string> {
+  const kinds = new Map<string, string>();
+  const created = new Set(changed.flatMap(({ resource, name }) => (resource === 'persistentvolumes' ? name : [])));
+  for (const one of changed) {
+    if (kinds.has(one.resource)) continue;
+    const why = facts.forbidden.get(one.resource) ?? ownReason(facts.savedOf(one), facts, created);
+    if (why !== null) kinds.set(one.resource, why);
+  }
+  // Velero looks for new kinds only where it has restored their definitions itself.
+  const defined = changed.find(({ resource, name }) => resource === definitionResource && kinds.has(name));
+  if (defined !== undefined) kinds.set(definitionResource, `Velero restores ${defined.name}`);
+  // A claim and its volume are bound by the same hand.
+  const volumes = [...volumeKinds].map((kind) => kinds.get(kind)).find((why) => why !== undefined);
+  if (volumes !== undefined) for (const kind of volumeKinds) kinds.set(kind, volumes);
+  return kinds;
+}
+
+function ownReason(
+  saved: SavedObject | undefined,
+  { volumes, ownVolumes }: EngineFacts,
+  created: ReadonlySet<string>,
+): string | null {
+  if (saved === undefined) return null;
+  const { object } = saved;
+  const volume = volumeOf(saved);
+  // Under another name its PersistentVolume is in use, and Velero makes a second one.
+  if (volume !== null && volumes.get(volume) === 'native-snapshot' && !(ownVolumes && created.has(volume))) {
+    return 'Velero makes volumes from their snapshots';
+  }
+  return asksForHooks(object) ? onlyHooks : null;
+}
+
+/** The PersistentVolume that an object is, or asks for. */
+function volumeOf({ resource, name, object }: SavedObject): string | null {
+  if (resource === 'persistentvolumes') return name;
+  const { volumeName = null } = (object.spec ?? {}) as { volumeName?: string };
+  return resource === 'persistentvolumeclaims' ? volumeName : null;
+}
+
+function isOwned(saved: SavedObject | undefined): boolean {
+  return (saved?.object.metadata.ownerReferences ?? []).length > 0;
+}
+
+/** Says of each object that is changed who restores it. Asks the cluster what the worker may do, and what Velero was told to change. */
+export async function shareOut(
+  cluster: KubernetesPort,
+  input: SurveyInput,
+  planned: readonly PlannedObject[],
+  { saved, volumes }: { readonly saved: readonly SavedObject[]; readonly volumes: ReadonlyMap<string, VolumeData> },
+  signal: AbortSignal,
+): Promise<{ readonly objects: readonly PlannedObject[]; readonly share?: EngineShare }> {
+  const { engine, modifiers, onlyVelero = null, ownVolumes = false } = input;
+  // A run of an earlier version goes on as it began.
+  if (engine === undefined) return { objects: planned };
+  const asked = engine === 'velero' || onlyVelero !== null;
+  const restored = restoredVolumes(saved, volumes);
+  const { savedOf, withStatus } = await readOnce(
+    planned,
+    savedByPlan(saved, input.namespaceMapping),
+    input.restoreStatus,
+  );
+  return chooseEngines(planned, {
+    ...{ engine, modifiers, volumes, ownVolumes },
+    onlyVelero: onlyVelero ?? (engine === 'auto' ? await pluginRules(cluster, input.veleroNamespace, signal) : null),
+    forbidden: asked ? new Map() : await forbiddenKinds(cluster, planned, withStatus),
+    savedOf,
+    passedOver: (one) => {
+      const skipped = whySkipped(one, restored);
+      return skipped?.kind === 'skip' ? skipped.why : null;
+    },
+  });
+}
+
+/** Kinds of which more is looked at than who owns an object and what its annotations ask for. */
+const lookedInto =
+  /^(persistentvolume|pods$|secrets$|jobs\.|replicasets\.|controllerrevisions\.|ipaddresses\.|apiservices\.|volumesnapshot)/;
+
+/**
+ * What the choice looks at, read from disk once and with breaks: of tens of thousands of objects it would keep the worker from everything else, its
+ * heartbeats included.
+ */
+async function readOnce(
+  planned: readonly PlannedObject[],
+  savedOf: (planned: PlannedObject) => SavedObject | undefined,
+  restoreStatus: readonly string[] = [],
+): Promise<Pick<EngineFacts, 'savedOf'> & { readonly withStatus: ReadonlySet<string> }> {
+  const marked = new Map<SavedObject, Marks>();
+  const withStatus = new Set<string>();
+  const pause = createYielder();
+  for (const one of planned) {
+    await pause();
+    const saved = changingActions.has(one.action) ? savedOf(one) : undefined;
+    if (saved === undefined) continue;
+    const { resource, object } = saved;
+    if (one.action === 'create' && object.status !== undefined && wantsStatus(resource, object, { restoreStatus }))
+      withStatus.add(resource);
+    const marks = marksOf(object);
+    if (Object.keys(marks).length > 0) marked.set(saved, marks);
+  }
+  const withMarksAlone = (one: PlannedObject) => {
+    const saved = savedOf(one);
+    if (saved === undefined || lookedInto.test(one.resource)) return saved;
+    const { resource, namespace, name } = saved;
+    return { resource, namespace, name, object: { metadata: { name, ...marked.get(saved) } } };
+  };
+  return { savedOf: withMarksAlone, withStatus };
+}
+
+type Marks = Pick<ObjectMeta, 'annotations' | 'ownerReferences'>;
+
+function marksOf(object: KubernetesObject): Marks {
+  const { annotations = {}, ownerReferences } = object.metadata;
+  const asked = Object.keys(annotations).filter((key) => key.includes('velero.io/'));
+  return {
+    ...(asked.length > 0 && { annotations: Object.fromEntries(asked.map((key) => [key, ''])) }),
+    ...(ownerReferences !== undefined && { ownerReferences }),
+  };
+}
+
+/** Velero's plugins for images and storage classes change what is restored, by ConfigMaps in its namespace. */
+async function pluginRules(cluster: KubernetesPort, namespace: string, signal: AbortSignal): Promise<string | null> {
+  const selection = { namespace, labelSelector: 'velero.io/plugin-config' };
+  const rules = (await cluster.list(kinds.configMap, selection, signal)).filter(({ metadata }) =>
+    Object.values(metadata.labels ?? {}).includes('RestoreItemAction'),
+  );
+  const names = rules.map(({ metadata }) => metadata.name).join(', ');
+  return names === '' ? null : `Velero changes what it restores by ${names}`;
+}
+
+/** Their creator must have what they grant, or these verbs: the API server lets nobody raise himself. */
+const raising: Readonly<Record<string, string>> = {
+  'roles.rbac.authorization.k8s.io': 'escalate',
+  'clusterroles.rbac.authorization.k8s.io': 'escalate',
+  'rolebindings.rbac.authorization.k8s.io': 'bind',
+  'clusterrolebindings.rbac.authorization.k8s.io': 'bind',
+};
+
+/**
+ * Kinds of the plan that the worker may not restore by itself, by the API server's own answer, each with what is missing. `withStatus`: those of which
+ * an object gets its status back.
+ */
+export async function forbiddenKinds(
+  cluster: Pick<KubernetesPort, 'create'>,
+  planned: readonly PlannedObject[],
+  withStatus: ReadonlySet<string> = new Set(),
+): Promise<ReadonlyMap<string, string>> {
+  const verbs = new Map<string, Set<string>>();
+  for (const { resource, action } of planned) {
+    if (!changingActions.has(action)) continue;
+    const wanted = verbs.get(resource) ?? new Set(['create']);
+    if (action === 'update' || resource === 'serviceaccounts') wanted.add('patch');
+    verbs.set(resource, wanted);
+  }
+  const answers = await Promise.all(
+    [...verbs].map(async ([resource, wanted]) => {
+      const missing = await missingRights(cluster, rightsFor(resource, [...wanted], withStatus.has(resource)));
+      return [resource, missing] as const;
+    }),
+  );
+  return new Map(
+    answers.flatMap(([resource, missing]) =>
+      missing.length === 0 ? [] : [[resource, `the worker may not ${missing.join(' or ')}`] as const],
+    ),
+  );
+}
+
+function rightsFor(path: string, verbs: readonly string[], withStatus: boolean): readonly Right[] {
+  const [resource = '', ...rest] = path.split('.');
+  const group = rest.join('.');
+  const raise = raising[path];
+  // What a binding binds to is a role.
+  const raised = raise === undefined ? [] : [{ verb: raise, group, resource: resource.replace('bindings', 's') }];
+  const status = withStatus ? [{ verb: 'patch', group, resource, subresource: 'status' }] : [];
+  return [...verbs.map((verb) => ({ verb, group, resource })), ...status, ...raised];
+}

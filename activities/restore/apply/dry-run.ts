@@ -1,0 +1,94 @@
+/** `validate: server`: every creation of a plan as a dry run, so that what a policy or a newer API server refuses is known before the first change. */
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import type { DryRunFindings, PlannedObject } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import { nameOf, type SavedObject, savedByPlan } from '../core/saved-objects.ts';
+import { type PrepareContext, prepareObject } from '../transform/prepare-object.ts';
+import { Lanes } from './lanes.ts';
+import { isServerAway, judgeRefusal, withoutNodePorts } from './refusals.ts';
+
+const mostNamed = 10;
+
+export interface DryRunSources {
+  readonly cluster: Pick<KubernetesPort, 'dryRun'>;
+  readonly live: LiveKinds;
+  readonly pace: ActivityRuntime;
+  readonly saved: readonly SavedObject[];
+  readonly context: PrepareContext;
+}
+
+type Trial = 'accepted' | { readonly refused: string } | { readonly untried: string };
+
+/**
+ * Changes nothing. An object counts as accepted only where the API server said so; changes of existing objects were tried when they were planned.
+ * @throws RekindleError where the API server is away
+ */
+export async function dryRunCreations(
+  planned: readonly PlannedObject[],
+  sources: DryRunSources,
+): Promise<DryRunFindings> {
+  const wanted = planned.filter(({ action }) => action === 'create' || action === 'recreate');
+  const absent = new Set(wanted.flatMap(({ resource, name }) => (resource === 'namespaces' ? name : [])));
+  const savedOf = savedByPlan(sources.saved, sources.context.mapping);
+  const lanes = new Lanes(sources.pace);
+  const refusals: string[] = [];
+  const untried = new Map<string, number>();
+  let accepted = 0;
+  await lanes.all(wanted, async (one) => {
+    const saved = savedOf(one);
+    const why = obstacle(one, absent);
+    const trial = why === null ? await tryCreation(saved, lanes, sources) : { untried: why };
+    if (trial === 'accepted') accepted += 1;
+    else if ('refused' in trial) refusals.push(`${nameOf(one)}: ${trial.refused}`);
+    else untried.set(trial.untried, (untried.get(trial.untried) ?? 0) + 1);
+  });
+  // Sorted, since the answers come in any order and the plan has a hash.
+  return {
+    accepted,
+    refused: refusals.length,
+    refusals: refusals.sort().slice(0, mostNamed),
+    untried: [...untried].map(([why, count]) => `${count} ${why}`).sort(),
+  };
+}
+
+function obstacle({ engine, namespace }: PlannedObject, absent: ReadonlySet<string>): string | null {
+  if (engine !== 'direct') return 'that Velero restores';
+  return namespace !== null && absent.has(namespace) ? 'whose namespace does not exist yet' : null;
+}
+
+async function tryCreation(
+  saved: SavedObject | undefined,
+  lanes: Lanes,
+  { cluster, live, context }: DryRunSources,
+): Promise<Trial> {
+  if (saved === undefined) return { refused: 'the backup does not hold it' };
+  const served = live.kind(saved.resource);
+  if (served === null) return { untried: 'whose kind is not defined yet' };
+  if (saved.resource === 'persistentvolumes') return { untried: 'PersistentVolumes, whose volumes may not exist yet' };
+  const prepared = prepareObject(saved, context);
+  if (prepared.kind === 'refuse') return { refused: prepared.why };
+  if (prepared.kind === 'skip') return { untried: 'that are passed over' };
+  // A Service whose node ports are taken gets others.
+  const object = saved.resource === 'services' ? withoutNodePorts(prepared.object) : prepared.object;
+  const kind = { ...served, apiVersion: object.apiVersion ?? served.apiVersion };
+  try {
+    await lanes.call(() => cluster.dryRun({ verb: 'create', kind, object }));
+    return 'accepted';
+  } catch (error) {
+    if (!(error instanceof RekindleError) || isServerAway(error) || isLoginFailure(error)) throw error;
+    return judgeAnswer(error, saved.resource);
+  }
+}
+
+function judgeAnswer(error: RekindleError, resource: string): Trial {
+  const { next } = judgeRefusal(error, 0);
+  // The name is looked at last, after admission and validation have agreed.
+  if (next === 'look') return 'accepted';
+  if (next === 'repeat' || /no PriorityClass with name|RuntimeClass \S+ not found/.test(error.message))
+    return { untried: 'that need a webhook, a ServiceAccount or a class that is missing now' };
+  // A refusal may quote the object.
+  return { refused: resource === 'secrets' ? error.code : error.message };
+}

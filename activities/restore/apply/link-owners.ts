@@ -1,0 +1,71 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { createYielder } from '../../../lib/concurrency.ts';
+import { groupOf } from '../../kubernetes/api/discovery.ts';
+import { madeBy } from '../../kubernetes/api/marks.ts';
+import type { OwnerReference } from '../../kubernetes/api/port.ts';
+import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { DirectInput, PlannedObject } from '../core/contract.ts';
+import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
+import { isAdopted } from '../plan/definitions.ts';
+import { Lanes } from './lanes.ts';
+import { openedPlan } from './opened-plan.ts';
+
+/**
+ * Gives each object that we have created back to the owners that it had in the backup, by the uids that these have now. At the end, because a Secret
+ * comes before the custom resource that owns it. An owner that is not there is left out: the garbage collector would delete the object.
+ */
+export async function linkOwners(deps: RestoreDependencies, input: DirectInput): Promise<string> {
+  const { clusters, pace } = deps;
+  const { waves, savedOf } = await openedPlan(deps, input);
+  const live = await LiveKinds.of(clusters.cluster(input.cluster), pace.signal());
+  const bulk = clusters.bulk(input.cluster);
+  const lanes = new Lanes(pace);
+  const counts = { linked: 0, without: 0 };
+  const owned: { readonly planned: PlannedObject; readonly owners: readonly OwnerReference[] }[] = [];
+  const pause = createYielder();
+  for (const planned of waves.flatMap(({ objects }) => objects)) {
+    await pause();
+    const owners = isAdopted(planned.resource) ? [] : (savedOf(planned)?.object.metadata.ownerReferences ?? []);
+    if (owners.length > 0) owned.push({ planned, owners });
+  }
+  await lanes.all(owned, async ({ planned: { resource, namespace, name }, owners }) => {
+    const kind = live.kind(resource);
+    const found = await live.find(resource, namespace, name);
+    if (kind === null || found === null || madeBy(found) !== input.recoveryId) return;
+    // Its operator has taken it back already, or a worker that died since has linked it.
+    if ((found.metadata.ownerReferences ?? []).length > 0) {
+      counts.linked += 1;
+      return;
+    }
+    const references = await Promise.all(owners.map((owner) => ownerNow(live, owner, namespace)));
+    const ownerReferences = references.filter((reference) => reference !== null);
+    if (ownerReferences.length === 0) {
+      counts.without += 1;
+      return;
+    }
+    const { uid = '' } = found.metadata;
+    try {
+      await lanes.call(() => bulk.patch(kind, found.metadata, { metadata: { ownerReferences } }, { uid }));
+      counts.linked += 1;
+    } catch (error) {
+      // The judgement names an object without its owner.
+      if (!(error instanceof RekindleError) || error.retryable || isLoginFailure(error)) throw error;
+      counts.without += 1;
+    }
+  });
+  return `${counts.linked} objects have their owners back${counts.without === 0 ? '' : `, ${counts.without} have none`}`;
+}
+
+async function ownerNow(
+  live: LiveKinds,
+  owner: OwnerReference,
+  namespace: string | null,
+): Promise<OwnerReference | null> {
+  const kind = live
+    .all()
+    .find((one) => one.kind === owner.kind && groupOf(one.apiVersion) === groupOf(owner.apiVersion));
+  if (kind === undefined) return null;
+  const found = await live.find(resourceOf(kind), kind.namespaced ? namespace : null, owner.name);
+  return found?.metadata.uid === undefined ? null : { ...owner, uid: found.metadata.uid };
+}

@@ -1,0 +1,83 @@
+import type { BulkWrites, KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import { openSaved } from '../archive/open-saved.ts';
+import { parseVolumeInfos } from '../archive/volume-infos.ts';
+import type { AppliedObject, DirectInput, PlannedObject } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { type SavedOf, savedByPlan } from '../core/saved-objects.ts';
+import { readList } from '../core/stored-list.ts';
+import type { Prepared } from '../transform/prepare-object.ts';
+import { type RestoredVolumes, restoredVolumes } from '../transform/volumes.ts';
+import type { Lanes } from './lanes.ts';
+import { type Wave, wavesOf } from './order.ts';
+import type { ServedKinds } from './served-kinds.ts';
+
+export interface OpenedPlan {
+  readonly waves: readonly Wave[];
+  readonly savedOf: SavedOf;
+  readonly volumes: RestoredVolumes;
+}
+
+/** Between two chunks of one restore pass milliseconds; after that the next one opens the backup again. */
+const keptMs = 30_000;
+
+let kept: {
+  readonly key: string;
+  readonly recoveryId: string;
+  readonly plan: Promise<OpenedPlan>;
+  readonly drop: NodeJS.Timeout;
+} | null = null;
+
+/** The plan and the backup of a restore, opened once for all of its chunks that come to this worker. */
+export function openedPlan(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
+  const key = JSON.stringify([input.cluster, input.list.sha256, input.content, input.priorities, input.recoveryId]);
+  const plan = kept?.key === key ? kept.plan : open(deps, input);
+  if (kept !== null) clearTimeout(kept.drop);
+  const drop = setTimeout(forget, keptMs, key);
+  drop.unref();
+  kept = { key, recoveryId: input.recoveryId, plan, drop };
+  plan.catch(() => forget(key));
+  return plan;
+}
+
+/** Frees the plan of a recovery that has applied it, before its judgement needs the memory. */
+export function closePlan(recoveryId: string): void {
+  if (kept?.recoveryId === recoveryId) kept = null;
+}
+
+function forget(key: string): void {
+  if (kept?.key === key) kept = null;
+}
+
+async function open(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
+  const { regions, pace } = deps;
+  const ours = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal(), isDirect);
+  const { objects: saved, infos } = await openSaved(deps, input);
+  const data = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
+  return {
+    waves: wavesOf(ours, input.priorities),
+    savedOf: savedByPlan(saved, input.namespaceMapping),
+    volumes: restoredVolumes(saved, data),
+  };
+}
+
+function isDirect({ engine }: PlannedObject): boolean {
+  return engine === 'direct';
+}
+
+/** What became of an object, beside its name. */
+export type End = Omit<AppliedObject, 'resource' | 'kind' | 'namespace' | 'name'>;
+
+export interface ApplySources {
+  readonly port: KubernetesPort;
+  readonly bulk: BulkWrites;
+  readonly kinds: ServedKinds;
+  readonly lanes: Lanes;
+  readonly pace: ActivityRuntime;
+  readonly recoveryId: string;
+  readonly existing: 'keep' | 'update' | 'recreate';
+  /** Default: no namespace is renamed. */
+  readonly mapping?: Readonly<Record<string, string>>;
+  readonly prepare: (saved: SavedObject) => Prepared;
+}

@@ -1,0 +1,153 @@
+import { gzipSync } from 'node:zlib';
+import { seal, unsealed } from '../../../config/keys/sealed-document.ts';
+import { checkFormat } from '../../../errors/formats.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { longestUnpacked, unpack } from '../../../lib/streams.ts';
+import { s3Uri } from '../../aws/s3/keys.ts';
+import { cleanDefinition } from '../../kubernetes/api/definitions.ts';
+import { findObject } from '../../kubernetes/api/find-object.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { ListedObjectsInput, PlannedObject, PutBack, StoredList } from '../core/contract.ts';
+import { LiveKinds } from '../core/live-kinds.ts';
+import { nameOf } from '../core/saved-objects.ts';
+import { readList, storeList } from '../core/stored-list.ts';
+
+/** An object that is deleted to be recreated, exactly as it was. */
+interface ReplacedObject {
+  readonly resource: string;
+  readonly uid: string;
+  readonly object: KubernetesObject;
+}
+
+/** Saves the definitions of all objects that will be recreated, sealed, because Secrets may be among them. */
+export async function saveReplaced(deps: RestoreDependencies, input: ListedObjectsInput): Promise<StoredList> {
+  const { regions, pace } = deps;
+  const sealing = deps.sealing();
+  if (sealing === null) {
+    throw new RekindleError('precondition-unmet', 'nothing is deleted without a codec key that seals what was there', {
+      advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
+    });
+  }
+  const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), pace.signal());
+  const replaced: ReplacedObject[] = [];
+  for (const { resource, namespace, name } of await toRecreate(deps, input)) {
+    const object = await live.find(resource, namespace, name);
+    if (object !== null) replaced.push({ resource, uid: object.metadata.uid ?? '', object });
+  }
+  const sealed = seal(sealing, placeOf(input), gzipSync(JSON.stringify(replaced)));
+  return { ...(await storeList(regions, input.lists, input, 'replaced', [sealed])), objects: replaced.length };
+}
+
+/** Deletes exactly the saved objects, each by its uid. Returns one line. */
+export async function removeReplaced(
+  deps: RestoreDependencies,
+  input: ListedObjectsInput & { readonly saved: StoredList },
+): Promise<string> {
+  const cluster = deps.clusters.cluster(input.cluster);
+  const live = await LiveKinds.of(cluster, deps.pace.signal());
+  const removed: string[] = [];
+  for (const { resource, uid, object } of await readReplaced(deps, input, input.saved)) {
+    const kind = live.kind(resource);
+    if (kind === null) continue;
+    const there = await findObject(cluster, kind, object.metadata, deps.pace.signal());
+    if (there === null || there.metadata.uid !== uid) continue;
+    await cluster.remove(kind, object.metadata, { uid });
+    removed.push(`${kind.kind} ${object.metadata.name}`);
+  }
+  await untilGone(deps, input, live);
+  return `${removed.length} deleted${removed.length === 0 ? '' : `: ${removed.slice(0, 10).join(', ')}`}`;
+}
+
+/** Makes the saved objects again where nothing of their name is. One that cannot be made is named, and keeps none of the others away. */
+export async function putBackReplaced(
+  deps: RestoreDependencies,
+  input: ListedObjectsInput & { readonly saved: StoredList | null },
+): Promise<PutBack> {
+  if (input.saved === null) return { detail: 'nothing was deleted', left: [] };
+  const cluster = deps.clusters.cluster(input.cluster);
+  const live = await LiveKinds.of(cluster, deps.pace.signal());
+  const back: string[] = [];
+  const left: string[] = [];
+  for (const { resource, object } of await readReplaced(deps, input, input.saved)) {
+    const kind = live.kind(resource);
+    const told = nameOf({
+      ...object.metadata,
+      kind: object.kind ?? resource,
+      namespace: object.metadata.namespace ?? null,
+    });
+    if (kind === null) {
+      left.push(`${told}: ${live.silence(resource) ?? 'its kind is not served'}`);
+      continue;
+    }
+    const there = await findObject(cluster, kind, object.metadata, deps.pace.signal());
+    if (there?.metadata.deletionTimestamp !== undefined)
+      left.push(`${told}: it is being deleted, and a finalizer holds it`);
+    if (there !== null) continue;
+    try {
+      await cluster.create(kind, cleanDefinition(object));
+      back.push(told);
+    } catch (error) {
+      // The refusal may quote values of the object.
+      if (!(error instanceof RekindleError) || error.retryable || isLoginFailure(error)) throw error;
+      left.push(`${told}: the API refuses it (${error.code})`);
+    }
+  }
+  return { detail: `${back.length} made again${back.length === 0 ? '' : `: ${back.slice(0, 10).join(', ')}`}`, left };
+}
+
+function toRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
+  return readList<PlannedObject>(regions, lists.region, list, pace.signal(), ({ action }) => action === 'recreate');
+}
+
+const goneSeconds = 60;
+
+/** A finalizer may keep an object: then it must not be taken for a recreated one. */
+async function untilGone(
+  deps: RestoreDependencies,
+  input: ListedObjectsInput & { readonly saved: StoredList },
+  live: LiveKinds,
+): Promise<void> {
+  const { pace } = deps;
+  const cluster = deps.clusters.cluster(input.cluster);
+  const began = pace.now();
+  for (const { resource, uid, object } of await readReplaced(deps, input, input.saved)) {
+    const kind = live.kind(resource);
+    if (kind === null) continue;
+    const { namespace = null, name } = object.metadata;
+    const look = async () => {
+      const there = await findObject(cluster, kind, object.metadata, pace.signal());
+      if (there?.metadata.uid !== uid) return { done: null };
+      return { missing: `${nameOf({ kind: kind.kind, namespace, name })} is still there: a finalizer holds it` };
+    };
+    await poll(pace, goneSeconds, 'not-yet', look, began);
+  }
+}
+
+export async function readReplaced(
+  { regions, sealing: keyOf, pace }: Pick<RestoreDependencies, 'regions' | 'sealing' | 'pace'>,
+  input: ListedObjectsInput,
+  saved: StoredList,
+): Promise<readonly ReplacedObject[]> {
+  const sealing = keyOf();
+  const uri = s3Uri(saved.bucket, saved.key);
+  const [document] = await readList<unknown>(regions, input.lists.region, saved, pace.signal());
+  if (sealing === null || document === undefined) {
+    throw new RekindleError('precondition-unmet', `${uri} cannot be opened without the codec key`, {
+      advice:
+        'Set REKINDLE_CODEC_KEYS on the worker to the key file that this recovery started with, then decide `retry`.',
+    });
+  }
+  const replaced: unknown = JSON.parse(
+    unpack(unsealed(sealing, placeOf(input), document, uri), longestUnpacked.saved).toString('utf8'),
+  );
+  // Version 1 is a bare array. A later version is an object with a `version` field.
+  checkFormat('replaced-objects', uri, replaced);
+  return replaced as ReplacedObject[];
+}
+
+function placeOf({ cluster, recoveryId }: ListedObjectsInput): string {
+  return `replaced/${cluster}/${recoveryId}`;
+}

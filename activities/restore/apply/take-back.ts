@@ -1,0 +1,250 @@
+/**
+ * The undo of what was created directly. Invariants:
+ * 1. Only what carries this recovery's mark is touched, each by its uid and version.
+ * 2. What somebody has changed since it was created stays, and so does what may hold data or the work of others by now.
+ * 3. What stays is listed, and so is what may have stayed: only what was looked for and is not there counts as deleted.
+ */
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { grouped } from '../../../lib/objects.ts';
+import { findObject } from '../../kubernetes/api/find-object.ts';
+import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
+import { madeBy } from '../../kubernetes/api/marks.ts';
+import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { AppliedObject, TakeBackInput, TakenBack } from '../core/contract.ts';
+import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
+import { labelValue, nameOf } from '../core/saved-objects.ts';
+import { readList, storeList } from '../core/stored-list.ts';
+import { changedSince } from './content-mark.ts';
+import { Lanes } from './lanes.ts';
+import { wavesOf } from './order.ts';
+
+interface Created {
+  readonly resource: string;
+  readonly kind: string;
+  readonly from: null;
+  readonly namespace: string | null;
+  readonly name: string;
+  readonly action: 'create';
+  readonly served: Kind;
+  readonly object: KubernetesObject;
+}
+
+interface Removing {
+  readonly port: KubernetesPort;
+  readonly live: LiveKinds;
+  readonly lanes: Lanes;
+  /** How each object was when it was created, by uid. */
+  readonly marks: ReadonlyMap<string, string>;
+}
+
+const mostSamples = 10;
+
+/** Of these a deletion may lose more than we have made. */
+const neverTakenBack: Readonly<Record<string, string>> = {
+  persistentvolumeclaims: 'it may hold data by now',
+  persistentvolumes: 'it may hold data by now',
+  'customresourcedefinitions.apiextensions.k8s.io': 'with it all objects of its kind would go',
+};
+
+export async function takeBackCreated(deps: RestoreDependencies, input: TakeBackInput): Promise<TakenBack> {
+  const { clusters, regions, pace } = deps;
+  const port = clusters.cluster(input.cluster);
+  const live = await LiveKinds.of(port, pace.signal());
+  const created = await createdBy(port, live, input);
+  const { marks, unmet } = await appliedBefore(deps, input, created);
+  const left: Left[] = [];
+  const gone: Expected[] = [...unmet];
+  if (input.way === 'leave') {
+    const there = created.filter((one) => !isLeaving(one));
+    left.push(...there.map((one) => leftOver(one, 'left as it is, as was asked for')));
+  } else {
+    const lanes = new Lanes(pace);
+    const takeBack = async (one: Created) => {
+      // Deleted already: by a worker that died since, or with what it was in.
+      const why = isLeaving(one)
+        ? null
+        : (neverTakenBack[one.resource] ?? (await remove({ port, live, lanes, marks }, one)));
+      if (why === null) gone.push({ ...one, uid: uidOf(one) });
+      else left.push(leftOver(one, why));
+    };
+    // The last first: nothing loses what it needs before it is gone itself.
+    for (const { objects } of wavesOf(created, []).toReversed())
+      await lanes.all(objects as readonly Created[], takeBack);
+  }
+  const still = await stillThere(port, live, pace, gone);
+  left.push(...still);
+  // What went before this worker took over counts as well.
+  const removed = input.way === 'leave' ? 0 : gone.length - still.length;
+  return {
+    removed,
+    left: left.length,
+    volumes: left.flatMap(({ resource, name }) => (resource === 'persistentvolumes' ? name : [])),
+    samples: left.slice(0, mostSamples).map((one) => `${nameOf(one)} (${one.why})`),
+    silences: live.silences().slice(0, mostSamples),
+    list: left.length === 0 ? null : await storeList(regions, input.lists, input, 'left', left),
+  };
+}
+
+/** By the label, which everything but a namespace has; a Restore of Velero has another name in it. */
+async function createdBy(port: KubernetesPort, live: LiveKinds, input: TakeBackInput): Promise<readonly Created[]> {
+  const labelSelector = `velero.io/restore-name=${labelValue(input.restoreName)}`;
+  const lists = await Promise.all(
+    live.all().map(async (served) => {
+      const isNamespace = served.plural === kinds.namespace.plural && served.apiVersion === 'v1';
+      const objects = isNamespace ? await port.list(served) : await live.list(served, { labelSelector });
+      return objects
+        .filter((object) => madeBy(object) === input.recoveryId)
+        .map((object): Created => {
+          const { name, namespace = null } = object.metadata;
+          const about = { resource: resourceOf(served), kind: served.kind, from: null, namespace, name };
+          return { ...about, action: 'create', served, object };
+        });
+    }),
+  );
+  return lists.flat();
+}
+
+function isLeaving({ object }: Created): boolean {
+  return object.metadata.deletionTimestamp !== undefined;
+}
+
+function uidOf({ object }: Created): string {
+  return object.metadata.uid ?? '';
+}
+
+/**
+ * How what the recovery has created was then, by uid, and what of it was not found by its marks: it is gone, somebody has written it again without
+ * them, or its kind cannot be listed.
+ */
+async function appliedBefore(
+  { regions, pace }: RestoreDependencies,
+  { lists, applied }: TakeBackInput,
+  created: readonly Created[],
+) {
+  const marks = new Map<string, string>();
+  const unmet = new Map<string, Expected>();
+  const met = new Set(created.map(uidOf));
+  for (const list of applied) {
+    for (const one of await readList<AppliedObject>(regions, lists.region, list, pace.signal())) {
+      const { outcome, uid = '', mark } = one;
+      if (outcome !== 'created' || uid === '') continue;
+      if (!met.has(uid)) unmet.set(uid, { ...one, uid });
+      if (mark !== undefined) marks.set(uid, mark);
+    }
+  }
+  return { marks, unmet: [...unmet.values()] };
+}
+
+/** Null once it is deleted, else why it stays. */
+async function remove(removing: Removing, one: Created): Promise<string | null> {
+  const { port, live, lanes, marks } = removing;
+  const { resource, served, object } = one;
+  const { uid = '', resourceVersion = '', name } = object.metadata;
+  if (changedSince(resource, object, marks.get(uid))) return 'somebody has changed it since';
+  if (resource === 'namespaces') {
+    const others = await othersIn(port, live, name);
+    if (others !== null) return others;
+  }
+  try {
+    await lanes.call(() => port.remove(served, object.metadata, { uid, resourceVersion }));
+    return null;
+  } catch (error) {
+    if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
+    if (error.code !== 'conflict') {
+      if (error.retryable) throw error;
+      return error.message;
+    }
+  }
+  // A controller has written its status in between, or a person has changed it.
+  const again = await lanes.call(() => findObject(port, served, object.metadata));
+  if (again === null || again.metadata.uid !== uid) return null;
+  if (again.metadata.resourceVersion === resourceVersion) return 'the API refuses its deletion';
+  return remove(removing, { ...one, object: again });
+}
+
+/** The cluster makes these in every namespace, or on account of what is going. */
+const ofTheCluster =
+  /^(events(\.events\.k8s\.io)?|configmaps (kube-root-ca|openshift-service-ca)\.crt|serviceaccounts default|endpoints|endpointslices\.discovery\.k8s\.io|leases\.coordination\.k8s\.io)( |$)/;
+
+/** What would be lost with a namespace beside what the cluster makes again, as a reason to leave it; null for nothing. */
+export async function othersIn(port: KubernetesPort, live: LiveKinds, namespace: string): Promise<string | null> {
+  for (const kind of live.all().filter(({ namespaced }) => namespaced)) {
+    const silence = live.silence(resourceOf(kind));
+    if (silence !== null) return `it may hold ${kind.plural}, which cannot be listed`;
+    const found = (await port.list(kind, { namespace })).find(
+      ({ metadata }) =>
+        metadata.deletionTimestamp === undefined &&
+        (metadata.ownerReferences ?? []).length === 0 &&
+        !ofTheCluster.test(`${resourceOf(kind)} ${metadata.name}`),
+    );
+    if (found !== undefined) return `it holds ${kind.kind} ${found.metadata.name}`;
+  }
+  // The kinds of a group that does not answer are not among those above.
+  const [unknown] = live.silences();
+  return unknown === undefined ? null : `it may hold more: ${unknown}`;
+}
+
+interface Named {
+  readonly resource: string;
+  readonly kind: string;
+  readonly namespace: string | null;
+  readonly name: string;
+}
+
+/** An object that should not be there any more. */
+export interface Expected extends Named {
+  readonly uid: string;
+}
+
+export interface Left extends Named {
+  readonly why: string;
+}
+
+function leftOver({ resource, kind, namespace, name }: Named, why: string): Left {
+  return { resource, kind, namespace, name, why };
+}
+
+/** A namespace ends once its pods have, which have 30 seconds by default; what takes longer is named. */
+const goneSeconds = 120;
+
+/**
+ * Those that are not gone, with the reason; what is being deleted is waited for, since it may come in the way of what is put back afterwards. An
+ * object counts as gone only by a list of its kind that does not have its uid: what cannot be asked for may be there.
+ */
+async function stillThere(
+  port: KubernetesPort,
+  live: LiveKinds,
+  pace: ActivityRuntime,
+  expected: readonly Expected[],
+): Promise<readonly Left[]> {
+  const served = (resource: string) => (live.silence(resource) === null ? live.kind(resource) : null);
+  const unknown = expected.filter(({ resource }) => served(resource) === null);
+  const asked = expected.filter(({ resource }) => served(resource) !== null);
+  const kinds = [...grouped(asked, ({ resource }) => resource).keys()].flatMap((resource) => served(resource) ?? []);
+  const uids = new Set(asked.map(({ uid }) => uid));
+  let still = asked.map((one) => leftOver(one, 'deleted, and nobody could say whether it is gone'));
+  await poll(pace, goneSeconds, 'not-yet', async () => {
+    /** Whether it is being deleted, by uid. */
+    const there = new Map<string, boolean>();
+    const take = async (page: readonly KubernetesObject[]) => {
+      for (const { metadata } of page)
+        if (metadata.uid !== undefined && uids.has(metadata.uid))
+          there.set(metadata.uid, metadata.deletionTimestamp !== undefined);
+    };
+    await Promise.all(kinds.map((kind) => port.pages(kind, {}, take, pace.signal())));
+    still = asked.flatMap((one) => {
+      const isLeaving = there.get(one.uid);
+      if (isLeaving === undefined) return [];
+      return leftOver(one, isLeaving ? 'deleted, and held by a finalizer' : 'somebody has taken our mark off it');
+    });
+    const leaving = [...there.values()].filter((isLeaving) => isLeaving).length;
+    return leaving === 0 ? { done: true } : { missing: `${leaving} deleted objects are still there` };
+  }).catch((error: unknown) => {
+    if (!(error instanceof RekindleError && error.code === 'not-yet')) throw error;
+  });
+  return [...unknown.map((one) => leftOver(one, 'it may be there: its kind cannot be listed')), ...still];
+}

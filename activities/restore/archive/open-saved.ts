@@ -1,0 +1,156 @@
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { demandContent } from '../../velero/api/approved-content.ts';
+import type { BackupStore, VeleroPlace } from '../../velero/api/contract.ts';
+import { absenceBehind, unpackedText } from '../../velero/api/download.ts';
+import type { BackupObject, StorageLocationObject } from '../../velero/api/objects.ts';
+import { veleroKinds } from '../../velero/api/objects.ts';
+import { describeStore, knownStoredBackup, storedBackup } from '../../velero/api/stored-backups.ts';
+import type { BackupFileKind, BackupFiles } from './backup-files.ts';
+import { bucketFiles, signedFiles } from './backup-files.ts';
+import type { RestoreDependencies } from './dependencies.ts';
+import type { TarballContents } from './read-tarball.ts';
+import { deriveVolumeInfos } from './volume-infos.ts';
+
+export interface OpenSavedInput extends WantedBackup {
+  /** Digest of the tarball that was approved: what was read here before is then not asked for again. Absent: whatever is stored now. */
+  readonly content?: string | undefined;
+}
+
+/** What a backup holds, wherever it is read from. */
+export interface SavedBackup extends TarballContents {
+  readonly backup: BackupObject;
+  /** Velero's files of results and of volumes, as text; null where there is none. */
+  readonly results: string;
+  readonly infos: string | null;
+}
+
+/** What was opened last of contents that are still kept. */
+const opened = new WeakMap<TarballContents, SavedBackup>();
+
+/**
+ * Opens a backup for reading; its objects stay on disk until they are asked for.
+ * @throws RekindleError `not-found`, `artefact-changed` for another content than the approved one, `backup-unreadable`, `velero-silent`,
+ * `velero-file-damaged`
+ */
+export async function openSaved(deps: RestoreDependencies, input: OpenSavedInput): Promise<SavedBackup> {
+  const { content, backup } = input;
+  const kept = content === undefined ? null : deps.contents.find(content);
+  const before = kept === null ? undefined : opened.get(kept);
+  if (before?.backup.metadata.name === backup) return before;
+  const saved = await openFound(deps, await findFiles(deps, input));
+  if (content !== undefined) demandContent(saved.content, backup, content);
+  return saved;
+}
+
+/** As `openSaved`, where it is known already which files they are. */
+export async function openFound(
+  { contents }: Pick<RestoreDependencies, 'contents'>,
+  { backup, files }: FoundFiles,
+): Promise<SavedBackup> {
+  const { name } = backup.metadata;
+  const tarball = await files.open('BackupContents');
+  if (tarball === null) throw lacking(files, name, 'BackupContents');
+  const read = await contents.read(`BackupContents of ${name}`, tarball);
+  const [results, written] = await Promise.all([
+    textOf(files, name, 'BackupResults'),
+    textOf(files, name, 'BackupVolumeInfos'),
+  ]);
+  if (results === null) throw lacking(files, name, 'BackupResults');
+  const infos = written ?? (await deriveVolumeInfos(read.objects, name, (kind) => textOf(files, name, kind)));
+  const saved = { ...read, backup, results, infos };
+  opened.set(read, saved);
+  return saved;
+}
+
+async function textOf(files: BackupFiles, name: string, kind: BackupFileKind): Promise<string | null> {
+  const file = await files.open(kind);
+  return file === null ? null : unpackedText(file.body, `${kind} of ${name}`);
+}
+
+function lacking({ place }: BackupFiles, name: string, kind: BackupFileKind): RekindleError {
+  const details = { kind, name };
+  return new RekindleError('backup-unreadable', `${place} holds no ${kind} of ${name}: it never ended`, { details });
+}
+
+export interface WantedBackup extends VeleroPlace, RecoveryIdentity {
+  readonly backup: string;
+  /** The bucket of another cluster, whose backup it is; default: the cluster's own. */
+  readonly store?: BackupStore;
+}
+
+export interface FoundFiles {
+  readonly backup: BackupObject;
+  readonly files: BackupFiles;
+}
+
+/**
+ * Where the files of a backup are read: in the bucket where the inventory names it and the worker may read it, else by Velero. Where the cluster
+ * has no such Backup, because Velero, its namespace or its definitions are gone, the inventory alone says where the bucket is.
+ * @throws RekindleError `not-found`
+ */
+async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promise<FoundFiles> {
+  const { cluster, veleroNamespace, backup: name } = input;
+  if (input.store !== undefined) {
+    const backup = await knownStoredBackup(deps.regions, input.store, name, deps.pace.signal());
+    return { backup, files: bucketFiles(deps, input.store, name) };
+  }
+  const known = await knownBackup(deps, input);
+  const store = known === null ? deps.stores(cluster) : await storeOf(deps, input, known);
+  const stored = store === null ? null : await readRecord(deps, store, name, known === null);
+  if (store !== null && stored !== null && (known === null || isSame(stored, known)))
+    return { backup: known ?? stored, files: bucketFiles(deps, store, name) };
+  if (known !== null)
+    return { backup: known, files: signedFiles(deps, { cluster, veleroNamespace, name, holder: input }) };
+  const also = store === null ? '' : `, nor in ${describeStore(store)}`;
+  throw new RekindleError('not-found', `Backup ${name} is not in cluster ${cluster}${also}`);
+}
+
+/** As the cluster has it; null where Velero is gone, too. */
+async function knownBackup(
+  { clusters, pace }: RestoreDependencies,
+  { cluster: name, veleroNamespace: namespace, backup }: WantedBackup,
+): Promise<BackupObject | null> {
+  const cluster = clusters.cluster(name);
+  try {
+    return await cluster.read<BackupObject>(veleroKinds.backup, { namespace, name: backup }, pace.signal());
+  } catch (error) {
+    if ((await absenceBehind(cluster, namespace, error, pace.signal())) !== null) return null;
+    throw error;
+  }
+}
+
+/** The bucket of a backup's location; null for one that the inventory does not name: an object of a cluster does not lead the worker anywhere. */
+async function storeOf(
+  { clusters, stores, pace }: RestoreDependencies,
+  { cluster, veleroNamespace: namespace }: WantedBackup,
+  { spec }: BackupObject,
+): Promise<BackupStore | null> {
+  const ref = { namespace, name: spec.storageLocation || 'default' };
+  const port = clusters.cluster(cluster);
+  const location = await port.read<StorageLocationObject>(veleroKinds.storageLocation, ref, pace.signal());
+  if (location === null) return stores(cluster);
+  const { bucket, prefix = '' } = location.spec.objectStorage ?? { bucket: '' };
+  const named = stores(cluster, bucket);
+  return named === null ? null : { region: named.region, bucket, prefix };
+}
+
+/** Null where the worker may not read it, and somebody else can be asked. */
+async function readRecord(
+  { regions, pace }: RestoreDependencies,
+  store: BackupStore,
+  name: string,
+  alone: boolean,
+): Promise<BackupObject | null> {
+  try {
+    return await storedBackup(regions, store, name, pace.signal());
+  } catch (error) {
+    if (!alone && error instanceof RekindleError && /^(forbidden|bucket-missing)$/.test(error.code)) return null;
+    throw error;
+  }
+}
+
+/** A bucket of that name may be another one where the location names a store of its own. */
+function isSame(stored: BackupObject, known: BackupObject): boolean {
+  return stored.status?.startTimestamp === known.status?.startTimestamp;
+}

@@ -1,0 +1,151 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, objectsOf, ownValue } from '../../../lib/objects.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+
+/** Where the data of a volume lies in a backup. `none`: nowhere; its claim comes back empty. */
+export type VolumeData = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
+
+const methods: Readonly<Record<string, VolumeData>> = {
+  NativeSnapshot: 'native-snapshot',
+  CSISnapshot: 'csi-snapshot',
+  PodVolumeBackup: 'file-system',
+};
+
+/** A snapshot of the cloud itself, as Velero's AWS plugin takes it. */
+export interface NativeSnapshot {
+  /** `snap-...` */
+  readonly snapshotId: string;
+  /** Of the volume: `gp3`. */
+  readonly type: string;
+  readonly iops: number | null;
+  /** Where Velero makes the volume; null where it found none to note. */
+  readonly zone: string | null;
+}
+
+interface VolumeInfo {
+  readonly pvName?: unknown;
+  readonly pvcNamespace?: unknown;
+  readonly pvcName?: unknown;
+  readonly pvbInfo?: unknown;
+  readonly snapshotDataMoved?: unknown;
+  readonly backupMethod?: unknown;
+  readonly result?: unknown;
+  readonly skipped?: unknown;
+  readonly csiSnapshotInfo?: { readonly snapshotHandle?: unknown };
+  readonly nativeSnapshotInfo?: {
+    readonly snapshotHandle?: string;
+    readonly volumeType?: string;
+    readonly volumeAZ?: string;
+    readonly iops?: string;
+  };
+}
+
+/**
+ * By the name of the PersistentVolume. A volume whose snapshot failed has no data. `null`: a server before 1.13 wrote no such file.
+ * @throws RekindleError `velero-file-damaged`
+ */
+export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap<string, VolumeData> {
+  const known = new Map<string, VolumeData>();
+  for (const { pvName, backupMethod, result, skipped } of volumeRecords(text, file)) {
+    if (typeof pvName !== 'string') continue;
+    const lost = skipped === true || result === 'failed';
+    known.set(pvName, lost ? 'none' : (ownValue(methods, String(backupMethod ?? '')) ?? 'none'));
+  }
+  return known;
+}
+
+/** The native snapshots by the name of the PersistentVolume. @throws RekindleError `velero-file-damaged` */
+export function parseNativeSnapshots(text: string | null, file: string): ReadonlyMap<string, NativeSnapshot> {
+  const data = parseVolumeInfos(text, file);
+  const known = new Map<string, NativeSnapshot>();
+  for (const { pvName, nativeSnapshotInfo: info } of volumeRecords(text, file)) {
+    if (
+      typeof pvName !== 'string' ||
+      data.get(pvName) !== 'native-snapshot' ||
+      typeof info?.snapshotHandle !== 'string' ||
+      info.snapshotHandle === ''
+    )
+      continue;
+    const { snapshotHandle, volumeType, volumeAZ, iops } = info;
+    known.set(pvName, {
+      snapshotId: snapshotHandle,
+      type: volumeType || 'gp3',
+      iops: Number(iops) > 0 ? Number(iops) : null,
+      zone: volumeAZ || null,
+    });
+  }
+  return known;
+}
+
+/** The EBS snapshots that hold the data of these PVs. One whose data was moved to the bucket is not needed. */
+export function parseEbsSnapshots(text: string | null, file: string, volumeNames: ReadonlySet<string>) {
+  const methods = parseVolumeInfos(text, file);
+  const list = (method: VolumeData, getHandle: (info: VolumeInfo) => unknown) =>
+    volumeRecords(text, file)
+      .filter(({ pvName }) => typeof pvName === 'string' && volumeNames.has(pvName) && methods.get(pvName) === method)
+      .map(getHandle)
+      .filter((handle): handle is string => typeof handle === 'string' && /^snap-[0-9a-f]{8,17}$/.test(handle));
+  return {
+    snapshotIds: list('native-snapshot', (info) => info.nativeSnapshotInfo?.snapshotHandle),
+    csiSnapshotIds: list(
+      'csi-snapshot',
+      (info) => info.snapshotDataMoved !== true && info.csiSnapshotInfo?.snapshotHandle,
+    ),
+  };
+}
+
+/** What Velero has noted of each volume. @throws RekindleError `velero-file-damaged` */
+export function volumeRecords(text: string | null, file: string): readonly VolumeInfo[] {
+  if (text === null) return [];
+  let infos: unknown;
+  try {
+    infos = JSON.parse(text);
+  } catch (cause) {
+    throw new RekindleError('velero-file-damaged', `${file} is no JSON`, { cause, details: { file } });
+  }
+  return objectsOf(infos) as readonly VolumeInfo[];
+}
+
+// Velero 1.12 writes no BackupVolumeInfos. Its other files say the same, and later servers read them for such backups too.
+
+type VolumeFile = 'BackupVolumeSnapshots' | 'PodVolumeBackups';
+
+/** In the format of BackupVolumeInfos; null if the backup has no PVC. @throws RekindleError `velero-file-damaged` */
+export async function deriveVolumeInfos(
+  objects: readonly SavedObject[],
+  backup: string,
+  read: (kind: VolumeFile) => Promise<string | null>,
+): Promise<string | null> {
+  const claims = objects.filter(({ resource }) => resource === 'persistentvolumeclaims');
+  if (claims.length === 0) return null;
+  const listCompleted = async (kind: VolumeFile) =>
+    (volumeRecords(await read(kind), `${kind} of ${backup}`) as readonly Partial<KubernetesObject>[])
+      .map(({ metadata, spec, status }) => ({ metadata, spec: fieldsOf(spec), status: fieldsOf(status) }))
+      .filter(({ status }) => status.phase === 'Completed');
+  const [snapshots, copies] = [await listCompleted('BackupVolumeSnapshots'), await listCompleted('PodVolumeBackups')];
+  const infos = claims.flatMap(({ namespace: pvcNamespace, name: pvcName, object }): object[] => {
+    const pvName = fieldsOf(object.spec).volumeName;
+    const about = { pvcNamespace, pvcName, pvName, result: 'succeeded' };
+    const snapshot = snapshots.find(({ spec }) => spec.persistentVolumeName === pvName);
+    if (snapshot !== undefined) {
+      const { volumeType, volumeAZ, volumeIOPS: iops } = snapshot.spec;
+      const nativeSnapshotInfo = { snapshotHandle: snapshot.status.providerSnapshotID, volumeType, volumeAZ, iops };
+      return [{ ...about, backupMethod: 'NativeSnapshot', nativeSnapshotInfo }];
+    }
+    const copy = copies.find(
+      ({ metadata, spec }) =>
+        metadata?.annotations?.['velero.io/pvc-name'] === pvcName && fieldsOf(spec.pod).namespace === pvcNamespace,
+    );
+    if (copy !== undefined) {
+      const { pod, volume: volumeName, uploaderType } = copy.spec;
+      const pvbInfo = { podName: fieldsOf(pod).name, volumeName, uploaderType, snapshotHandle: copy.status.snapshotID };
+      return [{ ...about, backupMethod: 'PodVolumeBackup', pvbInfo }];
+    }
+    const { annotations = {} } = object.metadata;
+    const snapshotDataMoved = 'velero.io/data-upload-name' in annotations;
+    const isByCsi = snapshotDataMoved || 'velero.io/volume-snapshot-name' in annotations;
+    return isByCsi ? [{ ...about, backupMethod: 'CSISnapshot', snapshotDataMoved }] : [];
+  });
+  return JSON.stringify(infos);
+}

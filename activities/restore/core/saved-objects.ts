@@ -1,0 +1,112 @@
+import { createHash } from 'node:crypto';
+import { ownValue } from '../../../lib/objects.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { PlannedObject } from './contract.ts';
+import { type PlannedAction, plannedActions } from './contract.ts';
+
+/** One object as the backup has it. */
+export interface SavedObject {
+  /** As Velero names it: `deployments.apps`, `services`. */
+  readonly resource: string;
+  /** Null for cluster-scoped kinds. */
+  readonly namespace: string | null;
+  readonly name: string;
+  /** Read from disk and parsed at each asking: take it once, and only where it is needed. */
+  readonly object: KubernetesObject;
+  /** The same object in the other API versions that the backup has; absent if there are none. */
+  readonly otherVersions?: readonly SavedObject[];
+}
+
+/** By resource, namespace and name. */
+export function keyOf({ resource, namespace, name }: Pick<SavedObject, 'resource' | 'namespace' | 'name'>): string {
+  return `${resource} ${namespace ?? ''} ${name}`;
+}
+
+export type SavedOf = (
+  planned: Pick<PlannedObject, 'resource' | 'from' | 'name' | 'apiVersion'>,
+) => SavedObject | undefined;
+
+/** Finds the saved object of a planned one. The plan knows a namespace by the name that it gets. */
+export function savedByPlan(saved: readonly SavedObject[], mapping: Readonly<Record<string, string>>): SavedOf {
+  // By folder and then by name: a joined key for each object would take more memory than the object.
+  const folders = new Map<string, Map<string, SavedObject>>();
+  for (const one of saved) {
+    const { resource, namespace, name } = one;
+    const folder = `${resource} ${namespace ?? ''}`;
+    const called = resource === 'namespaces' ? (ownValue(mapping, name) ?? name) : name;
+    folders.set(folder, (folders.get(folder) ?? new Map()).set(called, one));
+  }
+  return ({ resource, from, name, apiVersion }) => {
+    const found = folders.get(`${resource} ${from ?? ''}`)?.get(name);
+    return apiVersion === undefined || found === undefined ? found : findVersion(found, apiVersion);
+  };
+}
+
+/** The saved object in an API version other than the backup's preferred one. Pure. */
+export function findVersion(saved: SavedObject, apiVersion: string): SavedObject | undefined {
+  return saved.otherVersions?.find(
+    ({ object }) => object.apiVersion === apiVersion && object.kind === saved.object.kind,
+  );
+}
+
+export interface SavedFiles {
+  readonly objects: readonly SavedObject[];
+  /** Files of the archive that hold no object: each is lost, and hides none of the others. */
+  readonly damaged: readonly string[];
+}
+
+const longestLabel = 63;
+
+/** As Velero shortens a name, so that its tools find the objects. */
+export function labelValue(name: string): string {
+  if (name.length <= longestLabel) return name;
+  return name.slice(0, longestLabel - 6) + createHash('sha256').update(name).digest('hex').slice(0, 6);
+}
+
+/** Listed by name: `*.k8s.io` also has custom resources, such as Gateways. */
+const builtInGroups: ReadonlySet<string> = new Set([
+  ...['', 'apps', 'autoscaling', 'batch', 'extensions', 'policy'],
+  ...[
+    ...['admissionregistration', 'apiextensions', 'apiregistration', 'certificates', 'coordination', 'discovery'],
+    ...['events', 'flowcontrol.apiserver', 'internal.apiserver', 'networking', 'node', 'rbac.authorization'],
+    ...['resource', 'scheduling', 'storage', 'storagemigration'],
+  ].map((name) => `${name}.k8s.io`),
+]);
+
+export function isCustomResource(resource: string): boolean {
+  return !builtInGroups.has(getGroup(resource));
+}
+
+/** `deployments.apps` is in the group `apps`. */
+export function getGroup(resource: string): string {
+  return resource.split('.').slice(1).join('.');
+}
+
+const mostSamples = 10;
+
+/** How many objects meet which action, a few of each, and a digest of all. Pure. */
+export function summarize(objects: readonly PlannedObject[]) {
+  const counts = Object.fromEntries(plannedActions.map((action) => [action, 0])) as Record<PlannedAction, number>;
+  const samples = Object.fromEntries(plannedActions.map((action) => [action, [] as string[]])) as Record<
+    PlannedAction,
+    string[]
+  >;
+  const digest = createHash('sha256');
+  for (const object of objects) {
+    const { resource, from, namespace, name, action, differs = [], engine = null } = object;
+    digest.update(JSON.stringify([resource, from, namespace, name, action, differs, engine]));
+    counts[object.action] += 1;
+    if (samples[object.action].length < mostSamples) samples[object.action].push(describeObject(object));
+  }
+  return { counts, samples, actionsSha256: digest.digest('hex') };
+}
+
+/** `Deployment production/web (spec.replicas)`. Pure. */
+function describeObject({ why, differs = [], ...object }: PlannedObject): string {
+  const told = [...(why === undefined ? [] : [why]), ...(differs.length === 0 ? [] : [differs.slice(0, 3).join(', ')])];
+  return told.length === 0 ? nameOf(object) : `${nameOf(object)} (${told.join('; ')})`;
+}
+
+export function nameOf({ kind, namespace, name }: Pick<PlannedObject, 'kind' | 'namespace' | 'name'>): string {
+  return `${kind} ${namespace === null ? name : `${namespace}/${name}`}`;
+}

@@ -1,0 +1,129 @@
+import { createHash } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { isBucketFailure } from '../../../errors/advice.ts';
+import { checkFormatVersion, formatMetadata, versionMetadataKey } from '../../../errors/formats.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { longestUnpacked, unpack } from '../../../lib/streams.ts';
+import { s3Uri } from '../../aws/s3/keys.ts';
+import type { S3Regions } from '../../aws/s3/port.ts';
+import { demandReadable } from '../../aws/s3/translate.ts';
+import type { ListPlace, StoredList } from './contract.ts';
+
+/** A list of more objects is streamed to S3. */
+const mostInMemory = 20_000;
+const linesOfPart = 500;
+/** Temporal accepts 2 MiB for each payload, and one activity input can hold several lists. */
+export const maxInlineLength = 384 * 1024;
+
+/** Beside the report of the same run; the content decides the name, so that a repeat meets its own object. */
+function keyOf({ workflowId, recoveryId }: RecoveryIdentity, what: string, sha256: string): string {
+  return `reports/${workflowId}/${recoveryId}/${what}-${sha256.slice(0, 16)}.json`;
+}
+
+/** Stores a list, one line of JSON an object. Equal lists are one object on S3. If the bucket is unreachable, returns the list inline. */
+export async function storeList(
+  regions: S3Regions,
+  place: ListPlace,
+  holder: RecoveryIdentity,
+  what: string,
+  objects: readonly unknown[],
+): Promise<StoredList> {
+  const digest = createHash('sha256');
+  for (const part of partsOf(objects)) digest.update(part);
+  const sha256 = digest.digest('hex');
+  const { bucket } = place;
+  const key = keyOf(holder, what, sha256);
+  const about = {
+    bucket,
+    key,
+    contentType: 'application/x-ndjson',
+    metadata: { ...formatMetadata('restore-list'), sha256, objects: String(objects.length) },
+  };
+  const store = regions.region(place.region);
+  const list = { bucket, key, sha256, objects: objects.length };
+  try {
+    if (objects.length > mostInMemory)
+      await store.upload({ ...about, body: Readable.from(partsOf(objects), { objectMode: false }) });
+    else await store.putIfAbsent({ ...about, body: [...partsOf(objects)].join('') });
+    return list;
+  } catch (error) {
+    if (!(error instanceof RekindleError && isBucketFailure(error.code))) throw error;
+    const gzipBase64 = gzipSync([...partsOf(objects)].join('')).toString('base64');
+    if (gzipBase64.length <= maxInlineLength) return { ...list, inline: { gzipBase64, reason: error.message } };
+    throw new RekindleError(error.code, error.message, {
+      advice: `The list of ${objects.length} objects is too large for the workflow history. Restore access to the artefact bucket, or restore fewer namespaces or resources at a time.`,
+    });
+  }
+}
+
+function unpackInline(gzipBase64: string): Readable | null {
+  try {
+    return Readable.from([unpack(Buffer.from(gzipBase64, 'base64'), longestUnpacked.saved)], { objectMode: false });
+  } catch {
+    return null;
+  }
+}
+
+async function download(regions: S3Regions, region: string, { bucket, key }: StoredList, signal: AbortSignal) {
+  const uri = s3Uri(bucket, key);
+  const stored = await regions.region(region).download(bucket, key, signal);
+  if (stored === null) return null;
+  try {
+    checkFormatVersion('restore-list', uri, stored.metadata?.[versionMetadataKey]);
+  } catch (error) {
+    stored.body.destroy();
+    throw error;
+  }
+  demandReadable(stored.body, stored.bytes, uri);
+  return stored.body;
+}
+
+function* partsOf(objects: readonly unknown[]): Generator<string> {
+  for (let from = 0; from < objects.length; from += linesOfPart)
+    yield objects
+      .slice(from, from + linesOfPart)
+      .map((object) => `${JSON.stringify(object)}\n`)
+      .join('');
+}
+
+/**
+ * The objects of a list that are `wanted`. Its text is never whole in memory, and nothing is returned before all of it has matched its digest.
+ * @throws RekindleError `definitions-damaged` when the list is gone or its bytes are others; `object-too-large`, `format-unsupported`
+ */
+export async function readList<T>(
+  regions: S3Regions,
+  region: string,
+  list: StoredList,
+  signal: AbortSignal,
+  wanted: (one: T) => boolean = () => true,
+): Promise<readonly T[]> {
+  const { bucket, key, sha256, objects, inline } = list;
+  const uri = s3Uri(bucket, key);
+  const damaged = () =>
+    new RekindleError('definitions-damaged', `${uri} is not the list that the plan was made with`, {
+      details: { uri },
+    });
+  const body = inline === undefined ? await download(regions, region, list, signal) : unpackInline(inline.gzipBase64);
+  if (body === null) throw damaged();
+  const digest = createHash('sha256');
+  const kept: T[] = [];
+  let [rest, count] = ['', 0];
+  for await (const part of body.setEncoding('utf8') as AsyncIterable<string>) {
+    digest.update(part);
+    const lines = part.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    count += lines.length;
+    // Sealed objects are one line, however few they are.
+    if (count > Math.max(1, objects)) throw damaged();
+    try {
+      for (const one of lines.map((line) => JSON.parse(line) as T)) if (wanted(one)) kept.push(one);
+    } catch {
+      throw damaged();
+    }
+  }
+  if (digest.digest('hex') !== sha256) throw damaged();
+  return kept;
+}

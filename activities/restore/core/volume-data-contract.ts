@@ -1,0 +1,75 @@
+import type { AttributesCheck, VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+
+/**
+ * The data that a PVC has after the restore.
+ *
+ * - `existing`     the PVC keeps its volume, which is the saved one or was restored from it
+ * - `retained`     a PV that outlived the PVC and is newer than the backup
+ * - `snapshot`     a volume created from the backup's EBS snapshot
+ * - `copy`         a new volume that Velero fills from a CSI snapshot or a file-system backup
+ * - `saved-volume` the saved PV is created again for the same volume, because the backup has no data
+ * - `empty`        a new, empty volume
+ * - `other`        the PVC keeps a volume that does not hold the saved data
+ */
+export type ClaimSource = 'existing' | 'retained' | 'snapshot' | 'copy' | 'saved-volume' | 'empty' | 'other';
+
+/** What the plan promises for one PVC. Verification compares the live volume with it. */
+export interface ClaimData {
+  readonly source: ClaimSource;
+  /** The volume, if it exists when the plan is made: an EBS volume id, a CSI handle, or else the PV's name. */
+  readonly handle?: string;
+  readonly snapshotId?: string;
+  /** The type and performance that the PVC requests for a volume from a snapshot, beyond what the backup records. */
+  readonly attributes?: VolumeAttributes;
+  /** The PV that this recovery reserves for the PVC before either engine starts. */
+  readonly volumeName?: string;
+  /** The live PVC that is deleted and recreated for that PV. */
+  readonly replacesUid?: string;
+}
+
+/** A PVC that exists under the saved name without the saved data. */
+export interface MismatchedClaim {
+  /** `namespace/name` in the cluster. */
+  readonly claim: string;
+  readonly detail: string;
+  /** What can bring the data back: `replaceVolumes`, volume-rebind from this backup, or only another source. */
+  readonly remedy: 'replace' | 'rebind' | 'none';
+}
+
+export interface ClaimReplacement {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** The PV that the PVC gets, with its class and capacity. */
+  readonly volumeName: string;
+  readonly storageClassName: string;
+  readonly capacity: string | null;
+}
+
+/** The data of all selected PVCs. Every list is bounded; the stored plan has each PVC. */
+export interface ClaimDataSurvey<NewVolume> {
+  /** One sentence for each PVC. */
+  readonly sources: readonly string[];
+  readonly mismatched: readonly MismatchedClaim[];
+  readonly mismatchedCount: number;
+  /** PVCs with a reserved PV, and a SHA-256 of which PV and volume each gets. */
+  readonly reserved: { readonly count: number; readonly sha256: string };
+  readonly retainedCount: number;
+  readonly replacements: readonly ClaimReplacement[];
+  /** Volumes and PVs that this recovery creates for reserved PVCs, under their names in the cluster. */
+  readonly newVolumes: readonly NewVolume[];
+  /** Why the restore cannot start. */
+  readonly obstacles: readonly string[];
+  /** Why an operator must approve. */
+  readonly doubts: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** The live volumes compared with the plan. Lists name at most 20. */
+export interface ClaimDataCheck {
+  readonly verified: number;
+  readonly wrong: readonly string[];
+  readonly inconclusive: readonly string[];
+  /** Volumes that are not verified to have the type and performance that their PVCs request; absent: none. */
+  readonly performance?: readonly AttributesCheck[];
+}

@@ -1,0 +1,280 @@
+import { isZoneLabel } from '../../../contracts/ebs-driver.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
+import { knownStoredBackup } from '../../velero/api/stored-backups.ts';
+import { bucketFiles } from '../archive/backup-files.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import { openFound } from '../archive/open-saved.ts';
+import {
+  type NativeSnapshot,
+  parseEbsSnapshots,
+  parseNativeSnapshots,
+  parseVolumeInfos,
+} from '../archive/volume-infos.ts';
+import type { RestoreSurvey, SnapshotVolume } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { findDependents } from '../plan/held-back.ts';
+import { selectObjects } from '../plan/select-objects.ts';
+import { planSaved } from '../survey.ts';
+import { leftAlone } from '../transform/left-alone.ts';
+import { inOtherZones, snapshotVolumes } from '../velero/snapshot-volumes.ts';
+import type { StoredSurvey, SurveyStoredInput } from './contract.ts';
+import { mergeRules, namesPlaceholderClass, neutralise, type Patch, type PatchedObject, specOf } from './neutralise.ts';
+
+const mostNamed = 50;
+
+/** The backup of a bucket against the cluster that it is restored into. */
+export async function surveyStoredBackup(deps: RestoreDependencies, input: SurveyStoredInput): Promise<StoredSurvey> {
+  const { pace, regions } = deps;
+  const backup = await knownStoredBackup(regions, input.store, input.backup, pace.signal());
+  const opened = await openFound(deps, { backup, files: bucketFiles(deps, input.store, input.backup) });
+  const { objects: saved, infos } = opened;
+  const meant = saved.filter(
+    ({ namespace }) => input.namespaces === null || namespace === null || input.namespaces.includes(namespace),
+  );
+  const { outward } = input.neutralising;
+  const dependents = outward ? findDependents(meant, deps.allowedCustomResources?.(input.cluster) ?? []) : undefined;
+  const { rules, changes } = neutralise(meant, input.neutralising, dependents);
+  // What a controller makes comes from its template, and is not restored.
+  const made = meant.filter((saved) => leftAlone(saved, { usesCsiSnapshots: false }) === null);
+  const moved = zoneChanges(made, input.neutralising.zones);
+  const modifiers = [...input.modifiers, ...rules, ...mergeRules(moved)];
+  const { survey, claims } = await planSaved(
+    deps,
+    {
+      ...input,
+      modifiers,
+      holdBack: outward,
+      zones: input.neutralising.zones,
+      isOtherAccount: input.listSnapshots ?? false,
+    },
+    opened,
+    null,
+    { modifiers: input.modifiers, storageClasses: input.neutralising.storageClasses },
+  );
+  const selected = selectObjects(saved, {
+    namespaces: input.namespaces,
+    resources: survey.includedResources,
+    labelSelector: survey.labelSelector,
+  });
+  const cluster = deps.clusters.cluster(input.cluster);
+  const snapshots = parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`);
+  const { zones, storageClasses } = input.neutralising;
+  const inOthers = inOtherZones(claims.completeVolumes(snapshotVolumes(selected, snapshots, storageClasses)), zones);
+  const toMove = await absentFrom(cluster, inOthers, pace.signal());
+  const unusedOptions = [...(survey.unusedOptions ?? []), ...describeUnusedZones(selected, snapshots, zones)];
+  return {
+    ...survey,
+    ...(unusedOptions.length > 0 && { unusedOptions }),
+    ...(input.listSnapshots && listNeededSnapshots(selected, infos, survey)),
+    rules: modifiers,
+    neutralised: changes.slice(0, mostNamed),
+    neutralisedCount: changes.length,
+    ...(outward && selected.some(namesPlaceholderClass) && { needsIngressClass: true }),
+    sharedVolumes: sharedVolumes(meant, infos, survey),
+    movedVolumes: toMove.slice(0, mostNamed),
+    movedVolumeCount: toMove.length,
+    movedWorkloads: moved.slice(0, mostNamed).map(({ saved: one }) => nameOf(one)),
+    unplacedWorkloads: await unplaced(cluster, selected, input.neutralising.zones, pace.signal()),
+  };
+}
+
+/** Those of all selected PVCs: Velero cannot skip single PVs. */
+function listNeededSnapshots(
+  selected: readonly SavedObject[],
+  infos: string | null,
+  { backup, claimsWithData, claimData }: RestoreSurvey,
+): Pick<StoredSurvey, 'neededSnapshots'> {
+  if (claimsWithData === 0 && !claimData?.newVolumes.length) return {};
+  const volumeNames = new Set(
+    selected.flatMap(({ resource, object }) =>
+      resource === 'persistentvolumeclaims' ? ((object as PersistentVolumeClaim).spec?.volumeName ?? []) : [],
+    ),
+  );
+  const neededSnapshots = parseEbsSnapshots(infos, `BackupVolumeInfos of ${backup.name}`, volumeNames);
+  return neededSnapshots.snapshotIds.length + neededSnapshots.csiSnapshotIds.length === 0 ? {} : { neededSnapshots };
+}
+
+function describeUnusedZones(
+  selected: readonly SavedObject[],
+  snapshots: ReadonlyMap<string, NativeSnapshot>,
+  zones: ZoneMapping,
+): string[] {
+  if (Object.keys(zones).length === 0) return [];
+  const ofVolumes = snapshotVolumes(selected, snapshots).map(({ fromZone }) => fromZone);
+  const used = new Set([...ofVolumes, ...selected.flatMap((saved) => zonesAskedFor(saved))]);
+  const unused = Object.keys(zones).filter((zone) => !used.has(zone));
+  const reason = 'no selected workload or EBS snapshot is in that zone';
+  return unused.length === 0 ? [] : [`\`zoneMapping\` has no effect for ${unused.join(', ')}: ${reason}`];
+}
+
+function nameOf({ resource, namespace, name, object }: SavedObject): string {
+  return `${object.kind ?? resource} ${namespace}/${name}`;
+}
+
+/** What the target has of a name already stays as it is. */
+async function absentFrom(cluster: KubernetesPort, volumes: readonly SnapshotVolume[], signal: AbortSignal) {
+  if (volumes.length === 0) return [];
+  const there = new Set((await cluster.list(kinds.volume, {}, signal)).map(({ metadata }) => metadata.name));
+  const claims = await Promise.all(volumes.map(({ claim }) => cluster.read(kinds.claim, claim.metadata, signal)));
+  return volumes.filter(({ volume }, index) => claims[index] === null && !there.has(volume.metadata.name));
+}
+
+/** Workloads that no node takes for its zone alone. */
+async function unplaced(
+  cluster: KubernetesPort,
+  selected: readonly SavedObject[],
+  zones: ZoneMapping,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const nodes = await cluster.list<Node>(kinds.node, {}, signal);
+  const there = new Set(nodes.map(zoneOf));
+  return selected
+    .flatMap((saved) => {
+      if (leftAlone(saved, { usesCsiSnapshots: false }) !== null) return [];
+      const asked = zonesAskedFor(saved).map((zone) => ownValue(zones, zone) ?? zone);
+      return asked.length === 0 || asked.some((zone) => there.has(zone))
+        ? []
+        : [`${nameOf(saved)} asks for ${asked.join(', ')}`];
+    })
+    .slice(0, mostNamed);
+}
+
+/** Without data in the backup and kept by its policy, a PersistentVolume would name the volume that the source still writes to. */
+function sharedVolumes(saved: readonly SavedObject[], infos: string | null, { backup }: RestoreSurvey): string[] {
+  const data = parseVolumeInfos(infos, `volumes of ${backup.name}`);
+  const claims = new Set(
+    saved.flatMap(({ resource, namespace, name }) =>
+      resource === 'persistentvolumeclaims' ? `${namespace}/${name}` : [],
+    ),
+  );
+  return saved.flatMap(({ resource, name, object }) => {
+    const { persistentVolumeReclaimPolicy: policy, claimRef } = (object.spec ?? {}) as VolumeSpec;
+    if (resource !== 'persistentvolumes' || policy === 'Delete' || (data.get(name) ?? 'none') !== 'none') return [];
+    const claim = `${claimRef?.namespace}/${claimRef?.name}`;
+    return claims.has(claim) ? [`${claim} (volume ${name})`] : [];
+  });
+}
+
+interface VolumeSpec {
+  readonly persistentVolumeReclaimPolicy?: string;
+  readonly claimRef?: { readonly namespace?: string; readonly name?: string };
+}
+
+/** From the zone in the backup to that of the target. */
+export type ZoneMapping = Readonly<Record<string, string>>;
+
+interface Requirement {
+  readonly key: string;
+  readonly operator?: string;
+  readonly values?: readonly string[];
+}
+interface Term {
+  readonly matchExpressions?: readonly Requirement[];
+}
+interface Placement {
+  readonly nodeSelector?: Readonly<Record<string, string>>;
+  readonly affinity?: {
+    readonly nodeAffinity?: {
+      readonly requiredDuringSchedulingIgnoredDuringExecution?: { readonly nodeSelectorTerms?: readonly Term[] };
+      readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly { readonly preference?: Term }[];
+    };
+  };
+}
+
+/** Where a kind keeps the specification of its pods, below `spec`. */
+const podSpecs: Readonly<Record<string, readonly string[]>> = {
+  pods: [],
+  'deployments.apps': ['template', 'spec'],
+  'statefulsets.apps': ['template', 'spec'],
+  'daemonsets.apps': ['template', 'spec'],
+  replicationcontrollers: ['template', 'spec'],
+  'replicasets.apps': ['template', 'spec'],
+  'jobs.batch': ['template', 'spec'],
+  'cronjobs.batch': ['jobTemplate', 'spec', 'template', 'spec'],
+};
+
+/** What makes each workload run in the zones of the mapping: node selectors and node affinities that name a zone. Pure. */
+export function zoneChanges(saved: readonly SavedObject[], mapping: ZoneMapping): readonly PatchedObject[] {
+  return saved.flatMap((object) => {
+    const path = podSpecs[object.resource];
+    const placement = path === undefined ? undefined : placementOf(object, path);
+    const patch = placement === undefined ? null : placementPatch(placement, mapping);
+    return path === undefined || patch === null ? [] : [{ saved: object, patch: nested(['spec', ...path], patch) }];
+  });
+}
+
+/** Zones that the workload asks for; none where it runs anywhere. Pure. */
+export function zonesAskedFor(object: SavedObject): readonly string[] {
+  const path = podSpecs[object.resource];
+  const placement = path === undefined ? undefined : placementOf(object, path);
+  if (placement === undefined) return [];
+  const selected = Object.entries(placement.nodeSelector ?? {}).flatMap(([key, zone]) =>
+    isZoneLabel(key) ? zone : [],
+  );
+  const required = placement.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const named = (required?.nodeSelectorTerms ?? []).flatMap(({ matchExpressions = [] }) =>
+    matchExpressions.flatMap(({ key, operator = 'In', values = [] }) =>
+      isZoneLabel(key) && operator === 'In' ? values : [],
+    ),
+  );
+  return [...new Set([...selected, ...named])];
+}
+
+function placementOf(object: SavedObject, path: readonly string[]): Placement | undefined {
+  let found: unknown = specOf(object);
+  for (const field of path) found = (found as Patch | undefined)?.[field];
+  return found as Placement | undefined;
+}
+
+/** Null where no zone of the mapping is named. Lists are written whole, as a merge patch replaces them. */
+function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: ZoneMapping): Patch | null {
+  const selector = Object.fromEntries(
+    Object.entries(nodeSelector).flatMap(([key, zone]) => {
+      const to = isZoneLabel(key) ? ownValue(mapping, zone) : undefined;
+      return to === undefined ? [] : [[key, to]];
+    }),
+  );
+  const { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution } =
+    affinity?.nodeAffinity ?? {};
+  const preferred = preferredDuringSchedulingIgnoredDuringExecution ?? [];
+  const terms = required?.nodeSelectorTerms?.map((term) => movedTerm(term, mapping));
+  const wishes = preferred.map((wish) =>
+    wish.preference === undefined ? wish : { ...wish, preference: movedTerm(wish.preference, mapping) },
+  );
+  const nodeAffinity = {
+    ...(differs(terms, required?.nodeSelectorTerms) && {
+      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms },
+    }),
+    ...(differs(wishes, preferred) && { preferredDuringSchedulingIgnoredDuringExecution: wishes }),
+  };
+  const patch = {
+    ...(Object.keys(selector).length > 0 && { nodeSelector: selector }),
+    ...(Object.keys(nodeAffinity).length > 0 && { affinity: { nodeAffinity } }),
+  };
+  return Object.keys(patch).length === 0 ? null : patch;
+}
+
+/** Two zones that become one are named once. */
+function movedTerm(term: Term, mapping: ZoneMapping): Term {
+  if (term.matchExpressions === undefined) return term;
+  return {
+    ...term,
+    matchExpressions: term.matchExpressions.map((requirement) =>
+      isZoneLabel(requirement.key) && requirement.values !== undefined
+        ? { ...requirement, values: [...new Set(requirement.values.map((zone) => ownValue(mapping, zone) ?? zone))] }
+        : requirement,
+    ),
+  };
+}
+
+function differs(after: unknown, before: unknown): boolean {
+  return JSON.stringify(after) !== JSON.stringify(before);
+}
+
+function nested(path: readonly string[], patch: Patch): Patch {
+  return path.reduceRight<Patch>((inner, field) => ({ [field]: inner }), patch);
+}

@@ -1,0 +1,226 @@
+import { isDeepStrictEqual } from 'node:util';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { limitConcurrency } from '../../../lib/concurrency.ts';
+import { isObject, objectsOf, ownValue } from '../../../lib/objects.ts';
+import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
+import { cleanDefinition } from '../../kubernetes/api/definitions.ts';
+import type { Kind } from '../../kubernetes/api/kinds.ts';
+import type { Change, KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import type { PlannedObject, RestoreSelectionInput } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { actedOn } from '../transform/item-actions.ts';
+import { type Modifiers, noModifiers } from '../transform/modifiers.ts';
+import { meetsModifier } from '../transform/prepare-object.ts';
+import { noVolumes } from '../transform/volumes.ts';
+import { lostFields } from './created-object.ts';
+
+/** An object of the backup by the names that it gets in the cluster. */
+export interface Wanted extends Omit<PlannedObject, 'action'> {
+  readonly saved: SavedObject;
+}
+
+export interface Comparing {
+  readonly cluster: Pick<KubernetesPort, 'rehearsePatch' | 'dryRun'>;
+  readonly live: LiveKinds;
+  readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping'>;
+  readonly modifiers: Modifiers;
+  readonly rehearse: ReturnType<typeof limitConcurrency>;
+}
+
+export type Decided = Pick<PlannedObject, 'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion'>;
+
+/** Deleting one of these would take what is in it, or the data, along. */
+const neverRecreated: ReadonlySet<string> = new Set(['namespaces', 'customresourcedefinitions.apiextensions.k8s.io']);
+
+/** What is done with an object, by what the cluster has of its name. Only a change that is to be made is rehearsed. */
+export async function againstLive(
+  { saved, namespace: target, name: called }: Wanted,
+  found: KubernetesObject | null,
+  { cluster, live, options, modifiers, rehearse }: Comparing,
+): Promise<Decided> {
+  const { resource } = saved;
+  const mapping = options.namespaceMapping;
+  const kind = live.kind(resource);
+  // A list that failed has no object, which does not mean that there is none.
+  if (live.silence(resource) !== null || kind === null)
+    return { action: 'unserved', why: unservedBecause(resource, live) };
+  if (found === null) return { action: 'create' };
+  if (resource === 'persistentvolumes' && Object.keys(mapping).length > 0) {
+    return { action: 'leave', why: 'restored under another name, because this one is in use' };
+  }
+  if (isSharedWithOriginal(saved, mapping)) {
+    const differs = differences(comparable(resource, saved.object, mapping), comparable(resource, found));
+    if (differs.length === 0 && !meetsModifier(saved, { modifiers })) return { action: 'same' };
+    return { action: 'keep', why: 'a namespace copy never changes a cluster-scoped object', differs, shared: true };
+  }
+  if (grantsToOriginal(saved, mapping)) {
+    const differs = differences(comparable(resource, saved.object, mapping), comparable(resource, found));
+    const why = 'a namespace copy never changes a RoleBinding of another namespace that names the original';
+    if (differs.length > 0) return { action: 'keep', why, differs, shared: true };
+  }
+  if (meetsModifier(saved, { modifiers })) {
+    return options.existing === 'keep'
+      ? { action: 'keep', why: 'it is there; the saved one would be changed by a modifier' }
+      : { action: 'update', why: 'by a modifier' };
+  }
+  if (resource === 'namespaces') return namespaceThere(saved, found, called);
+  const wanted = comparable(resource, saved.object, mapping);
+  const there = comparable(resource, found);
+  const differs = differences(wanted, there);
+  if (differs.length === 0) return { action: 'same' };
+  if (options.existing === 'keep') return { action: 'keep', differs };
+  if (resource === 'persistentvolumeclaims') {
+    return { action: 'keep', why: 'a claim that is there is never changed: it could lose its volume', differs };
+  }
+  const ref = target === null ? { name: called } : { name: called, namespace: target };
+  const refusal = await rehearse('patch', () => cluster.rehearsePatch(kind, ref, patchBody(there, wanted)));
+  if (refusal === null) return { action: 'update', differs };
+  const why = /immutable|forbidden|may not change/i.test(refusal)
+    ? 'the API refuses the change: a field is immutable'
+    : 'the API refuses the change';
+  if (options.existing === 'update') return { action: 'conflict', why, differs };
+  const kept =
+    neverRecreatedBecause(resource, found) ??
+    (await rehearse('patch', () => recreationObstacle(cluster, { kind, saved, found, mapping })));
+  return kept === null
+    ? { action: 'recreate', why, differs }
+    : { action: 'conflict', why: `${why}, and ${kept}`, differs };
+}
+
+/** Whether the object is cluster-scoped in a restore that renames a namespace. The original namespace may still use it. */
+export function isSharedWithOriginal(
+  { resource, namespace }: Pick<SavedObject, 'resource' | 'namespace'>,
+  mapping: Readonly<Record<string, string>>,
+): boolean {
+  return namespace === null && resource !== 'namespaces' && Object.entries(mapping).some(([from, to]) => from !== to);
+}
+
+/** Whether it is a RoleBinding outside the renamed namespaces with a subject in one of them. An update would revoke that subject's permissions. */
+function grantsToOriginal(saved: SavedObject, mapping: Readonly<Record<string, string>>): boolean {
+  const isRenamed = (namespace: unknown) =>
+    typeof namespace === 'string' && (ownValue(mapping, namespace) ?? namespace) !== namespace;
+  if (saved.resource !== 'rolebindings.rbac.authorization.k8s.io' || isRenamed(saved.namespace)) return false;
+  return objectsOf(saved.object.subjects).some(({ namespace }) => isRenamed(namespace));
+}
+
+/** Velero's update policy applies to a whole Restore, so these kinds need their own. PVs already have one, and snapshot contents get new names. */
+export function listCreateOnlyResources(
+  planned: readonly PlannedObject[],
+  { existing, namespaceMapping }: Comparing['options'],
+): string[] {
+  if (existing === 'keep') return [];
+  const shared = planned.filter((one) => isSharedWithOriginal(one, namespaceMapping));
+  return [...new Set(shared.map(({ resource }) => resource))].filter(
+    (resource) => resource !== 'persistentvolumes' && resource !== 'volumesnapshotcontents.snapshot.storage.k8s.io',
+  );
+}
+
+/** Velero never changes a namespace that is there; one that the mapping names has labels of its own. */
+function namespaceThere(
+  saved: SavedObject,
+  found: KubernetesObject,
+  called: string,
+): Pick<PlannedObject, 'action' | 'why' | 'differs'> {
+  const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };
+  const differs = called === saved.name ? lostFields(saved, found, context) : [];
+  if (differs.length === 0) return { action: 'same' };
+  return { action: 'keep', why: 'Velero never changes a namespace that is there', differs };
+}
+
+export function unservedBecause(resource: string, live: LiveKinds): string {
+  const silence = live.silence(resource);
+  return silence === null
+    ? `the cluster serves no ${resource}, and the backup does not hold the definition`
+    : `the cluster does not answer for ${resource}: ${silence.slice(0, 200)}`;
+}
+
+function patchBody(
+  { labels: _liveLabels, annotations: _liveAnnotations, ...there }: Readonly<Record<string, unknown>>,
+  { labels, annotations, ...wanted }: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  return { ...mergePatchOf(there, wanted), metadata: { labels, annotations } };
+}
+
+function neverRecreatedBecause(resource: string, { spec }: KubernetesObject): string | null {
+  if (neverRecreated.has(resource)) return `a ${resource} is never deleted to make room`;
+  const { persistentVolumeClaimRetentionPolicy: policy } = (spec ?? {}) as {
+    persistentVolumeClaimRetentionPolicy?: { whenDeleted?: string };
+  };
+  if (resource === 'statefulsets.apps' && policy?.whenDeleted === 'Delete')
+    return 'deleting it would delete its claims';
+  return null;
+}
+
+// What is tried before an object is deleted to be recreated: whatever refuses the change may refuse the new object and the undo too.
+
+/** Kubernetes removes it by itself. Any other finalizer may hold the object for ever, or destroy what it stands for. */
+const ofLoadBalancers = 'service.kubernetes.io/load-balancer-cleanup';
+
+interface Recreation {
+  readonly kind: Kind;
+  readonly saved: SavedObject;
+  readonly found: KubernetesObject;
+  readonly mapping: Readonly<Record<string, string>>;
+}
+
+/** Why the live object must not be deleted, or null. Changes nothing. */
+async function recreationObstacle(
+  cluster: Pick<KubernetesPort, 'dryRun'>,
+  { kind, saved, found, mapping }: Recreation,
+): Promise<string | null> {
+  const { namespace, finalizers = [] } = found.metadata;
+  const guard = finalizers.find((finalizer) => finalizer !== ofLoadBalancers);
+  if (guard !== undefined) return `the finalizer ${guard} guards its deletion`;
+  const wanted = actedOn(saved.resource, cleanDefinition(saved.object), {
+    mapping,
+    keepNodePorts: false,
+    volumes: noVolumes,
+  });
+  const object = { ...wanted, metadata: { ...wanted.metadata, ...(namespace !== undefined && { namespace }) } };
+  const changes: Readonly<Record<string, Change>> = {
+    'deleting it': { verb: 'delete', kind, ref: found.metadata },
+    'creating the saved one': {
+      verb: 'create',
+      kind: { ...kind, apiVersion: object.apiVersion ?? kind.apiVersion },
+      object,
+    },
+    'putting it back': { verb: 'create', kind, object: cleanDefinition(found) },
+  };
+  for (const [what, change] of Object.entries(changes)) {
+    try {
+      await cluster.dryRun(change);
+    } catch (error) {
+      if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
+      if (isHeldByOldObject(error)) continue;
+      if (error.retryable && !/failed calling webhook/.test(error.message)) throw error;
+      // The refusal may quote values of the object.
+      return `${what} fails in a dry run (${error.code})`;
+    }
+  }
+  return null;
+}
+
+/** Until it is deleted, the live object holds its name, its addresses and its share of a quota. */
+function isHeldByOldObject({ code, message }: RekindleError): boolean {
+  return code === 'already-exists' || code === 'quota-exceeded' || /is already allocated/.test(message);
+}
+
+type Tree = Readonly<Record<string, unknown>>;
+
+/** The JSON merge patch that makes `live` equal `wanted`; fields that are only in `live` are taken away. Pure. */
+export function mergePatchOf(live: Tree, wanted: Tree): Tree {
+  const patch: Record<string, unknown> = {};
+  for (const field of new Set([...Object.keys(live), ...Object.keys(wanted)])) {
+    const before = live[field];
+    const after = wanted[field];
+    if (isObject(before) && isObject(after)) {
+      const inner = mergePatchOf(before, after);
+      if (Object.keys(inner).length > 0) patch[field] = inner;
+    } else if (!isDeepStrictEqual(before, after)) {
+      patch[field] = after === undefined ? null : after;
+    }
+  }
+  return patch;
+}

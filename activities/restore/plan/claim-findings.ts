@@ -1,0 +1,110 @@
+import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { volumeStanding } from '../../../contracts/finalizers.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { VolumeData } from '../archive/volume-infos.ts';
+import type { ClaimFinding, PlannedObject } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+
+export interface ClaimOptions {
+  readonly remapped: boolean;
+  /** From the zone in the backup to that of the new volume. */
+  readonly zones?: Readonly<Record<string, string>> | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** What stands in the way of the claims that are to be created, or leaves them empty. */
+export async function claimFindings(
+  cluster: KubernetesPort,
+  saved: readonly SavedObject[],
+  planned: readonly PlannedObject[],
+  volumes: ReadonlyMap<string, VolumeData>,
+  { remapped, zones: zoneMapping = {}, signal }: ClaimOptions,
+): Promise<{ findings: ClaimFinding[]; withData: number }> {
+  const created = planned.filter(
+    ({ resource, action }) => resource === 'persistentvolumeclaims' && action === 'create',
+  );
+  if (created.length === 0) return { findings: [], withData: 0 };
+  const claims = new Map(
+    saved
+      .filter(({ resource }) => resource === 'persistentvolumeclaims')
+      .map((one) => [`${one.namespace}/${one.name}`, one]),
+  );
+  const volumeObjects = new Map(
+    saved
+      .filter(({ resource }) => resource === 'persistentvolumes')
+      .map((one) => [one.name, one.object as PersistentVolume]),
+  );
+  const classes = new Set((await cluster.list(kinds.storageClass, {}, signal)).map(({ metadata }) => metadata.name));
+  const nodes = await cluster.list<Node>(kinds.node, {}, signal);
+  const zones = new Set(nodes.flatMap(({ metadata }) => zoneLabels.flatMap((label) => metadata.labels?.[label] ?? [])));
+  const live = new Map(
+    (await cluster.list<PersistentVolume>(kinds.volume, {}, signal)).map((volume) => [volume.metadata.name, volume]),
+  );
+  const findings: ClaimFinding[] = [];
+  let withData = 0;
+  for (const { from: source, namespace, name, data: promised } of created) {
+    if (promised?.source === 'retained') {
+      withData += 1;
+      continue;
+    }
+    const claim = `${namespace}/${name}`;
+    const spec = (claims.get(`${source}/${name}`)?.object.spec ?? {}) as {
+      storageClassName?: string;
+      volumeName?: string;
+    };
+    const volume = volumeObjects.get(spec.volumeName ?? '');
+    const data = dataOf(volume, volumes.get(spec.volumeName ?? '') ?? 'none');
+    const about = { claim, ...(source !== namespace && { from: `${source}/${name}` }) };
+    if (data === null)
+      findings.push({ ...about, code: 'no-data', detail: 'the backup has no data of its volume: it comes back empty' });
+    else withData += 1;
+    const { storageClassName = '' } = spec;
+    if (storageClassName !== '' && !classes.has(storageClassName) && data !== 'native-snapshot') {
+      findings.push({
+        ...about,
+        code: 'no-storage-class',
+        detail: `the cluster has no storage class ${storageClassName}`,
+      });
+    }
+    const from = volume === undefined ? null : zoneOfVolume(volume);
+    const zone = from === null ? null : (ownValue(zoneMapping, from) ?? from);
+    if (data === 'native-snapshot' && zone !== null && !zones.has(zone)) {
+      findings.push({
+        ...about,
+        code: 'zone-without-nodes',
+        detail: `its volume is made in ${zone}, where no node is`,
+      });
+    }
+    const there = live.get(spec.volumeName ?? '');
+    const standing = volumeStanding(there?.status?.phase);
+    const isInTheWay = there !== undefined && (standing === 'released' || standing === 'stuck');
+    if (isInTheWay && !remapped && promised?.volumeName === undefined && data === 'native-snapshot') {
+      const detail = `PersistentVolume ${there.metadata.name} is ${there.status?.phase} and in the way. If its data is not needed, run \`kubectl delete pv ${there.metadata.name}\``;
+      const leaving = standing === 'released' && there.spec.persistentVolumeReclaimPolicy === 'Delete';
+      findings.push({ claim, code: 'volume-released', detail, ...(leaving && { leaving }) });
+    }
+  }
+  return { findings, withData };
+}
+
+/** Null: there is none. A volume that is kept when its claim goes is simply used again. */
+function dataOf(volume: PersistentVolume | undefined, data: VolumeData): VolumeData | 'kept' | null {
+  if (data !== 'none') return data;
+  return volume !== undefined && volume.spec.persistentVolumeReclaimPolicy !== 'Delete' ? 'kept' : null;
+}
+
+/** Where a PersistentVolume says that its volume lies. Pure. */
+export function zoneOfVolume({ metadata, spec }: PersistentVolume): string | null {
+  for (const label of zoneLabels) {
+    const named = metadata.labels?.[label];
+    if (named !== undefined) return named;
+  }
+  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  const zone = terms
+    .flatMap(({ matchExpressions = [] }) => matchExpressions)
+    .find(({ key, values }) => isZoneLabel(key) && values?.length === 1);
+  return zone?.values?.[0] ?? null;
+}

@@ -1,0 +1,171 @@
+/**
+ * Whether an object that Velero created is what the backup has of it, changed by the rules of the restore. Invariants:
+ * 1. What is there in addition is no difference: the server fills in defaults, webhooks and controllers add what is theirs.
+ * 2. What the backup has, and the object has not or has otherwise, is one; but for fields that the cluster itself rewrites.
+ */
+
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { isObject } from '../../../lib/objects.ts';
+import { byPresence, comparable, lostPaths } from '../../kubernetes/api/compare-objects.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { NodePortFindings, PlannedObject } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { keyOf } from '../core/saved-objects.ts';
+import type { Modifiers } from '../transform/modifiers.ts';
+import { withModifiers } from '../transform/prepare-object.ts';
+import { lostOwners } from './definitions.ts';
+
+type Tree = Readonly<Record<string, unknown>>;
+
+export interface CreatedContext {
+  /** From the namespace in the backup to that in the cluster. */
+  readonly mapping: Readonly<Record<string, string>>;
+  readonly modifiers: Modifiers;
+  /** Whether an autoscaler of the backup sets the replicas of the workload. */
+  readonly autoscaled: (saved: SavedObject) => boolean;
+  /** Whether Services are to have the node ports of the backup. */
+  readonly nodePorts?: boolean;
+}
+
+/** Paths of what was lost on the way, at most ten; never a value. Pure. */
+export function lostFields(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string[] {
+  const owners = lostOwners(saved.resource, saved.object, found);
+  const wanted = wantedObject(saved, context);
+  // Of another version of its kind it has other fields, and what a modifier makes that we cannot apply is Velero's to know.
+  if (wanted === null || (found.apiVersion ?? '') !== (saved.object.apiVersion ?? '')) return owners;
+  const kept = lasting(saved, comparable(saved.resource, wanted, context.mapping), context);
+  const lost = lostPaths(kept, comparable(saved.resource, found));
+  const ports = context.nodePorts && saved.resource === 'services' ? changedNodePorts(wanted, found) : [];
+  return [...lost, ...ports, ...owners].slice(0, 10);
+}
+
+/** Why an object is only looked for and not compared, or null. Pure. */
+export function notCompared(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string | null {
+  if (byPresence.has(saved.resource)) return 'looked for alone';
+  if (wantedObject(saved, context) === null) return 'changed by a modifier that only Velero applies';
+  return (found.apiVersion ?? '') === (saved.object.apiVersion ?? '') ? null : 'served in another version';
+}
+
+/** The saved object as the modifiers change it; null where only Velero can say how. */
+function wantedObject(saved: SavedObject, { modifiers, mapping, nodePorts = false }: CreatedContext) {
+  try {
+    return withModifiers(saved, { modifiers, mapping, keepNodePorts: nodePorts }) ?? saved.object;
+  } catch (error) {
+    if (error instanceof RekindleError) return null;
+    throw error;
+  }
+}
+
+/** Without what the cluster or Velero's own actions write again. */
+function lasting(saved: SavedObject, tree: Tree, { autoscaled }: CreatedContext): Tree {
+  const spec = isObject(tree.spec) ? tree.spec : {};
+  switch (saved.resource) {
+    case 'persistentvolumeclaims': {
+      // A claim that is filled from a snapshot names it, and is at least as large.
+      const { resources: _resources, dataSource: _source, dataSourceRef: _reference, ...rest } = spec;
+      return { ...tree, spec: rest };
+    }
+    case 'clusterroles.rbac.authorization.k8s.io': {
+      const { rules: _rules, ...rest } = tree;
+      return tree.aggregationRule === undefined ? tree : rest;
+    }
+    default: {
+      const { replicas: _replicas, ...rest } = spec;
+      return autoscaled(saved) ? { ...tree, spec: rest } : tree;
+    }
+  }
+}
+
+const kindsOfWorkloads: Readonly<Record<string, string>> = {
+  'deployments.apps': 'Deployment',
+  'statefulsets.apps': 'StatefulSet',
+  'replicasets.apps': 'ReplicaSet',
+  replicationcontrollers: 'ReplicationController',
+};
+
+/** By the HorizontalPodAutoscalers of the backup; those that KEDA makes are among them. Pure. */
+export function autoscaledIn(saved: Iterable<SavedObject>): CreatedContext['autoscaled'] {
+  const targets = new Set<string>();
+  for (const one of saved) {
+    if (one.resource !== 'horizontalpodautoscalers.autoscaling') continue;
+    const { namespace } = one;
+    const { scaleTargetRef: { kind = '', name = '' } = {} } = (one.object.spec ?? {}) as {
+      scaleTargetRef?: { kind?: string; name?: string };
+    };
+    targets.add(`${kind} ${namespace}/${name}`);
+  }
+  return ({ resource, namespace, name }) => targets.has(`${kindsOfWorkloads[resource]} ${namespace}/${name}`);
+}
+
+const mostTaken = 20;
+
+interface ServicePort {
+  readonly port?: number;
+  readonly protocol?: string;
+  readonly nodePort?: number;
+}
+
+interface ServiceSpec {
+  readonly type?: string;
+  readonly ports?: readonly ServicePort[];
+  readonly healthCheckNodePort?: number;
+}
+
+const specOf = ({ spec }: KubernetesObject) => (spec ?? {}) as ServiceSpec;
+
+/** The ports that a Service has on every node. */
+function nodePortsOf(service: KubernetesObject): readonly number[] {
+  const { ports = [], healthCheckNodePort: health = 0 } = specOf(service);
+  return [...ports.map(({ nodePort = 0 }) => nodePort), health].filter((port) => port > 0);
+}
+
+/** Firewalls and load balancers outside of the cluster know these numbers. Pure. */
+export function changedNodePorts(saved: KubernetesObject, found: KubernetesObject): string[] {
+  const { ports: live = [] } = specOf(found);
+  return (specOf(saved).ports ?? []).flatMap(({ port, protocol = 'TCP', nodePort = 0 }, index) => {
+    const now = live.find((one) => one.port === port && (one.protocol ?? 'TCP') === protocol);
+    return nodePort === 0 || now?.nodePort === nodePort ? [] : [`spec.ports[${index}].nodePort`];
+  });
+}
+
+/**
+ * Saved node ports that another Service has by now, as `Service shop/web: 30080 is that of Service blog/web`. With one of them Velero could
+ * not create the Service, if it were to keep the ports. Pure.
+ */
+function takenNodePorts(
+  returning: readonly { readonly planned: PlannedObject; readonly saved: KubernetesObject }[],
+  live: readonly KubernetesObject[],
+): string[] {
+  const holders = new Map(
+    live.flatMap((service) =>
+      nodePortsOf(service).map((port): [number, string] => [
+        port,
+        `${service.metadata.namespace}/${service.metadata.name}`,
+      ]),
+    ),
+  );
+  return returning.flatMap(({ planned: { namespace, name }, saved }) =>
+    nodePortsOf(saved).flatMap((port) => {
+      const holder = holders.get(port);
+      const own = `${namespace}/${name}`;
+      return holder === undefined || holder === own ? [] : [`Service ${own}: ${port} is that of Service ${holder}`];
+    }),
+  );
+}
+
+/** What is known before the restore of the node ports of the Services that come back. */
+export async function nodePortFindings(
+  planned: readonly PlannedObject[],
+  saved: readonly SavedObject[],
+  live: LiveKinds,
+): Promise<NodePortFindings> {
+  const byKey = new Map(saved.filter(({ resource }) => resource === 'services').map((one) => [keyOf(one), one.object]));
+  const returning = planned.flatMap((one) => {
+    const service = one.action === 'create' ? byKey.get(keyOf({ ...one, namespace: one.from })) : undefined;
+    return service === undefined || nodePortsOf(service).length === 0 ? [] : [{ planned: one, saved: service }];
+  });
+  const kind = live.kind('services');
+  const there = returning.length === 0 || kind === null ? [] : await live.list(kind, {});
+  return { services: returning.length, taken: takenNodePorts(returning, there).slice(0, mostTaken) };
+}

@@ -1,0 +1,137 @@
+/**
+ * Custom resources that are not restored while their source may still be running. A controller acts on them from its own namespace with its
+ * own credentials, so no NetworkPolicy stops it: a restored TargetGroupBinding deregisters the source's targets.
+ */
+
+import { createYielder } from '../../../lib/concurrency.ts';
+import type { HeldBack, NamedObjects, PlannedObject, SideEffects } from '../core/contract.ts';
+import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
+import { getGroup, isCustomResource, nameOf } from '../core/saved-objects.ts';
+import { finishedReason, getRunState } from '../transform/left-alone.ts';
+
+/** Kinds, never whole groups: a group can gain a kind that acts outside the cluster. */
+const inClusterKinds: ReadonlySet<string> = new Set([
+  // Velero restores PVCs through these. Without CSI snapshots in the backup, the first two are left out anyway.
+  'volumesnapshots.snapshot.storage.k8s.io',
+  'volumesnapshotcontents.snapshot.storage.k8s.io',
+  'volumesnapshotclasses.snapshot.storage.k8s.io',
+  'verticalpodautoscalers.autoscaling.k8s.io',
+  'verticalpodautoscalercheckpoints.autoscaling.k8s.io',
+  'podmonitors.monitoring.coreos.com',
+  'servicemonitors.monitoring.coreos.com',
+  'sealedsecrets.bitnami.com',
+  'authorizationpolicies.security.istio.io',
+  'peerauthentications.security.istio.io',
+  'destinationrules.networking.istio.io',
+]);
+
+/** Kinds that identify something outside their namespace, so that a copy competes with the original for it. */
+const outwardKinds = new RegExp(
+  [
+    '\\.(elbv2|services|application-networking)\\.k8s\\.aws$',
+    '\\.(eks\\.amazonaws\\.com|externaldns\\.k8s\\.io|crossplane\\.io|upbound\\.io)$',
+    '\\.(kustomize|helm)\\.toolkit\\.fluxcd\\.io$',
+    '^(applications|applicationsets)\\.argoproj\\.io$',
+    '^pushsecrets\\.external-secrets\\.io$',
+  ].join('|'),
+);
+
+/** Kinds whose objects run pods. */
+const podKinds: ReadonlySet<string> = new Set([
+  ...['pods', 'replicationcontrollers', 'jobs.batch'],
+  ...['deployments.apps', 'statefulsets.apps', 'daemonsets.apps', 'replicasets.apps'],
+]);
+
+const maxSamples = 20;
+
+/** `allowed` holds API groups and `<plural>.<group>` names from the inventory. A group does not include its subgroups. */
+export function isHeldBack(resource: string, allowed: readonly string[]): boolean {
+  if (!isCustomResource(resource) || inClusterKinds.has(resource)) return false;
+  return !allowed.includes(resource) && !allowed.includes(getGroup(resource));
+}
+
+/** The default for a namespace copy in the same cluster, which restores all other custom resources. */
+export function isHeldBackInCopy(resource: string, allowed: readonly string[]): boolean {
+  return outwardKinds.test(resource) && isHeldBack(resource, allowed);
+}
+
+/** Maps each workload that a held-back object owns to that owner, as `Cluster db`. */
+export function findDependents(
+  selected: readonly SavedObject[],
+  allowed: readonly string[],
+  holdsBack = ({ resource }: SavedObject) => isHeldBack(resource, allowed),
+): ReadonlyMap<SavedObject, string> {
+  const owners = new Set(
+    selected.flatMap((saved) => {
+      if (!holdsBack(saved) || getRunState(saved) === 'finished') return [];
+      return `${saved.object.kind}.${getGroup(saved.resource)} ${saved.namespace ?? ''} ${saved.name}`;
+    }),
+  );
+  const dependents = new Map<SavedObject, string>();
+  if (owners.size === 0) return dependents;
+  for (const saved of selected) {
+    if (!podKinds.has(saved.resource) || getRunState(saved) === 'finished') continue;
+    const owner = saved.object.metadata.ownerReferences?.find(({ apiVersion = '', kind, name }) =>
+      [saved.namespace, ''].some((namespace) => owners.has(`${kind}.${apiVersion.split('/')[0]} ${namespace} ${name}`)),
+    );
+    if (owner !== undefined) dependents.set(saved, `${owner.kind} ${owner.name}`);
+  }
+  return dependents;
+}
+
+/** Undefined if nothing is held back. */
+export function summarizeHeldBack(
+  planned: readonly PlannedObject[],
+  dependents: ReadonlyMap<SavedObject, string>,
+): HeldBack | undefined {
+  const held = planned.filter(({ heldBack }) => heldBack);
+  if (held.length === 0) return undefined;
+  return {
+    count: held.length,
+    resources: [...new Set(held.map(({ resource }) => resource))],
+    samples: held.slice(0, maxSamples).map(nameOf),
+    dependentCount: dependents.size,
+    dependents: [...dependents]
+      .map(([{ object, namespace, name }, owner]) => `${object.kind} ${namespace}/${name} (${owner})`)
+      .sort()
+      .slice(0, maxSamples),
+  };
+}
+
+const maxSideEffectSamples = 10;
+
+/** The objects that an approver must know about beyond their action. Undefined if there are none. */
+export async function findSideEffects(
+  planned: readonly PlannedObject[],
+  savedOf: SavedOf,
+  isCopied: (object: PlannedObject) => boolean,
+): Promise<SideEffects | undefined> {
+  const found = new Map<keyof SideEffects, PlannedObject[]>();
+  const add = (effect: keyof SideEffects, object: PlannedObject) => {
+    const objects = found.get(effect) ?? [];
+    objects.push(object);
+    found.set(effect, objects);
+  };
+  const pause = createYielder();
+  for (const object of planned) {
+    await pause();
+    const { action, why, resource } = object;
+    if (action === 'leave' && why === finishedReason && resource !== 'pods') add('finished', object);
+    const saved = action === 'create' || action === 'recreate' ? savedOf(object) : undefined;
+    if (saved === undefined) continue;
+    const state = getRunState(saved);
+    if (state !== null) add(state !== 'unfinished' && isCustomResource(resource) ? 'mayRunAgain' : 'runAgain', object);
+    if (resource === 'secrets' && saved.object.type === 'kubernetes.io/service-account-token') add('newTokens', object);
+    if (isCustomResource(resource) && isCopied(object)) add('copiedCustomResources', object);
+  }
+  if (found.size === 0) return undefined;
+  return Object.fromEntries([...found].map(([effect, objects]) => [effect, summarizeObjects(objects)]));
+}
+
+function summarizeObjects(objects: readonly PlannedObject[]): NamedObjects {
+  return {
+    count: objects.length,
+    resources: [...new Set(objects.map(({ resource }) => resource))].slice(0, maxSideEffectSamples),
+    samples: objects.slice(0, maxSideEffectSamples).map(nameOf),
+  };
+}

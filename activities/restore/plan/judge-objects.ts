@@ -1,0 +1,213 @@
+import pLimit from 'p-limit';
+
+import { grouped } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
+import type { RunMessage } from '../../velero/api/results.ts';
+import type { FailedObject, PlannedObject } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
+import { nameOf } from '../core/saved-objects.ts';
+import { finishedReason } from '../transform/left-alone.ts';
+import { meetsModifier } from '../transform/prepare-object.ts';
+import { type CreatedContext, lostFields, notCompared } from './created-object.ts';
+import { ownerPath } from './definitions.ts';
+
+/** Kinds whose objects are read at once. */
+const kindsAtOnce = 6;
+
+export interface JudgingSources {
+  readonly planned: readonly PlannedObject[];
+  readonly savedOf: SavedOf;
+  readonly messages: MessageIndex;
+  readonly live: LiveKinds;
+  readonly context: CreatedContext;
+}
+
+/** Each planned object as the cluster has it now. */
+export async function judgeObjects(sources: JudgingSources) {
+  const meant = grouped(
+    sources.planned.filter(({ action }) => action !== 'leave'),
+    ({ resource }) => resource,
+  );
+  const heldOwners = new Set(
+    sources.planned.flatMap(({ heldBack, why, namespace, kind, name }) =>
+      heldBack || why === finishedReason ? `${namespace ?? ''} ${ownerPath}[${kind} ${name}]` : [],
+    ),
+  );
+  const limited = pLimit(kindsAtOnce);
+  const judged = await Promise.all(
+    [...meant].map(([resource, group]) =>
+      limited(() =>
+        sources.live.judge(resource, group, (planned, found) => judgeOne(planned, found, sources, heldOwners)),
+      ),
+    ),
+  );
+  const all = judged.flat();
+  const uncompared = new Map<string, number>();
+  for (const { notCompared: what } of all) if (what !== null) uncompared.set(what, (uncompared.get(what) ?? 0) + 1);
+  const fine = all.filter(({ failure }) => failure === null);
+  const asSaved = fine.filter(({ same }) => same).length;
+  return {
+    ...{ restored: fine.length - asSaved, asSaved, left: sources.planned.length - all.length },
+    withoutOwner: all.filter(({ ownerLost }) => ownerLost).length,
+    failures: all.flatMap(({ failure }) => failure ?? []),
+    uncompared: [...uncompared].map(([what, count]) => `${count} ${what}`).sort(),
+  };
+}
+
+function judgeOne(
+  object: PlannedObject,
+  found: SavedObject['object'] | null,
+  { savedOf, context, messages, live }: JudgingSources,
+  heldOwners: ReadonlySet<string>,
+) {
+  const kept = savedOf(object);
+  const paths = found === null || kept === undefined ? [] : stillDiffers(object, found, kept, context);
+  // An owner that was held back, or left out as finished, is not lost.
+  const differs = paths.filter((path) => !heldOwners.has(`${object.namespace} ${path}`) && !heldOwners.has(` ${path}`));
+  const failure = failureOf(object, found !== null, differs, messages(object), live.silence(object.resource));
+  const why = found === null || kept === undefined ? 'under another name' : notCompared(kept, found, context);
+  return {
+    failure,
+    same: object.action === 'same',
+    ownerLost: differs.some((path) => path.startsWith(ownerPath)),
+    notCompared: failure !== null || why === null ? null : `${object.kind} ${why}`,
+  };
+}
+
+function stillDiffers(
+  { action, resource }: PlannedObject,
+  found: SavedObject['object'],
+  kept: SavedObject,
+  created: CreatedContext,
+): string[] {
+  // What a modifier changed is not as it was saved, and a namespace that is there is never changed: what it has besides is its own.
+  const isOwn = resource === 'namespaces' || meetsModifier(kept, created);
+  if (action === 'create' || action === 'recreate' || isOwn) return lostFields(kept, found, created);
+  return differences(comparable(resource, kept.object, created.mapping), comparable(resource, found));
+}
+
+/** Null when the object is as the plan wanted it. Pure. */
+export function failureOf(
+  planned: PlannedObject,
+  there: boolean,
+  differs: readonly string[],
+  messages: readonly RunMessage[],
+  silence: string | null = null,
+): FailedObject | null {
+  const object = nameOf(planned);
+  const said = messages.find(({ text, namespace, object: about }) =>
+    about === undefined
+      ? (namespace === null || namespace === planned.namespace) && mentions(text, planned.name)
+      : about === object,
+  );
+  const told = said === undefined ? '' : `; ${said.object === undefined ? 'Velero: ' : ''}${vendorMessage(said.text)}`;
+  switch (planned.action) {
+    case 'keep':
+      if (planned.shared) {
+        return {
+          object,
+          reason: `it is ${planned.namespace === null ? 'cluster-scoped' : 'outside the copy'} and shared with the original namespace, so the copy does not change it: ${differing(planned)}`,
+          next: `If the copy needs it, create a separate ${planned.kind} under another name. Changing this one would affect the original namespace.`,
+        };
+      }
+      return {
+        object,
+        reason: `kept as it is, by the policy: ${differing(planned)}`,
+        next:
+          planned.resource === 'namespaces'
+            ? `Set them by hand, as \`kubectl label namespace ${planned.name}\` does; the backup has the values.`
+            : 'Start again with existing "update" or "recreate" where the saved state is wanted.',
+      };
+    case 'conflict':
+      return {
+        object,
+        reason: `${planned.why ?? 'it cannot be changed'}: ${differing(planned)}`,
+        next: 'Change it by hand, or start again with existing "recreate" once nothing that the reason names prevents its deletion.',
+      };
+    case 'unserved':
+      return {
+        object,
+        reason: planned.why ?? 'its kind is not served',
+        next: 'Install what defines the kind, in the API version that the backup has, then start again. Or run `velero backup download`, convert the manifest and apply it.',
+      };
+    default:
+      if (silence !== null) {
+        return {
+          object,
+          reason: `it could not be looked at: ${vendorMessage(silence)}`,
+          next: 'Bring back what serves its kind (`kubectl get apiservices`), then look at it by hand.',
+        };
+      }
+      if (!there) {
+        return {
+          object,
+          reason: `it is not in the cluster${told}`,
+          next: 'Fix what the reason names, then start again: what is there already is left as it is.',
+        };
+      }
+      if (differs.length > 0 && differs.every((path) => path.startsWith(ownerPath))) {
+        return {
+          object,
+          reason: `it has lost its owner: ${differs.slice(0, 5).join(', ')}`,
+          next: 'Write the reference again with the new uid of the owner, or let its operator make the object again; else it outlives its owner, and the operator may refuse it.',
+        };
+      }
+      if (differs.length > 0) {
+        return {
+          object,
+          reason: `it differs from the saved one in ${differs.slice(0, 5).join(', ')}${told}`,
+          next: 'Compare it by hand; something else may write these fields.',
+        };
+      }
+      if (said?.incomplete) {
+        return {
+          object,
+          reason: `it is not complete${told}`,
+          next: 'Write by hand what the reason names; the backup has it.',
+        };
+      }
+      return null;
+  }
+}
+
+function differing({ differs = [], why }: PlannedObject): string {
+  return differs.length === 0 ? (why ?? 'it differs') : `differs in ${differs.slice(0, 5).join(', ')}`;
+}
+
+/** Velero names an object by its plain name in its sentences. */
+export function mentions(text: string, name: string): boolean {
+  const quoted = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  return new RegExp(`(^|[^a-z0-9.-])${quoted}($|[^a-z0-9.-]|\\.($|\\s))`).test(text);
+}
+
+/** The messages that may be about an object: our own about it, then those of Velero, each in their order. */
+export type MessageIndex = (planned: PlannedObject) => readonly RunMessage[];
+
+/**
+ * A quota or a policy refuses objects by the thousand, each with a message. Reading all messages for each object would keep a worker from its
+ * heartbeats for minutes, so Velero's are found by the rarest word of the object's name. Pure.
+ */
+export function indexMessages(messages: readonly RunMessage[]): MessageIndex {
+  const byKey = new Map<string, RunMessage[]>();
+  for (const message of messages) {
+    // `Kind namespace/name` has a space, and so is never a word.
+    for (const key of message.object === undefined ? wordsOf(message.text) : [message.object]) {
+      const known = byKey.get(key) ?? [];
+      known.push(message);
+      byKey.set(key, known);
+    }
+  }
+  const ofVelero = messages.filter(({ object }) => object === undefined);
+  return (planned) => {
+    const rarest = wordsOf(planned.name)
+      .map((word) => byKey.get(word) ?? [])
+      .reduce((fewest, found) => (found.length < fewest.length ? found : fewest), ofVelero);
+    return [...(byKey.get(nameOf(planned)) ?? []), ...rarest];
+  };
+}
+
+function wordsOf(text: string): string[] {
+  return [...new Set(text.match(/[a-z0-9-]+/g))];
+}

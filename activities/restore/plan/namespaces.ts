@@ -1,0 +1,76 @@
+import { ownValue } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { PlanDependencies } from '../archive/dependencies.ts';
+import type { NamespaceState, PlannedObject, SurveyInput } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+
+/** What the recovery changes. */
+export const changingActions: ReadonlySet<string> = new Set(['create', 'update', 'recreate']);
+
+/** Every namespace has these, also an empty one. */
+export const ofEveryNamespace: ReadonlySet<string> = new Set([
+  'configmaps kube-root-ca.crt',
+  'configmaps openshift-service-ca.crt',
+  'serviceaccounts default',
+]);
+
+/**
+ * Namespaces that are wanted and of which the backup has nothing, because they were gone or empty when it was taken; all of them where it
+ * has nothing that was selected. Pure.
+ */
+export function emptyNamespaces(
+  wanted: readonly string[] | null,
+  saved: readonly SavedObject[],
+  chosen: readonly SavedObject[],
+): string[] {
+  const own = (objects: readonly SavedObject[]) =>
+    objects.filter(({ resource, name }) => !ofEveryNamespace.has(`${resource} ${name}`));
+  const held = new Set(own(saved).flatMap(({ namespace }) => namespace ?? []));
+  const nothing = own(chosen).every(({ resource }) => resource === 'namespaces');
+  return (wanted ?? []).filter((name) => nothing || !held.has(name));
+}
+
+/** How the namespaces of the restore are in the cluster, and their labels, which webhooks select by. */
+export async function namespaceStates(
+  { clusters, pace }: PlanDependencies,
+  { cluster: name, namespaceMapping }: Pick<SurveyInput, 'cluster' | 'namespaceMapping'>,
+  objects: readonly PlannedObject[],
+  saved: readonly SavedObject[],
+) {
+  const cluster = clusters.cluster(name);
+  const there = new Map(
+    (await cluster.list<NamespaceObject>(kinds.namespace, {}, pace.signal())).map((one) => [one.metadata.name, one]),
+  );
+  const savedLabels = new Map(
+    saved
+      .filter(({ resource }) => resource === 'namespaces')
+      .map((one) => [one.name, one.object.metadata.labels ?? {}]),
+  );
+  const changesIn = new Map<string, number>();
+  for (const { from, action } of objects)
+    if (from !== null) changesIn.set(from, (changesIn.get(from) ?? 0) + (changingActions.has(action) ? 1 : 0));
+  const labels = new Map<string, Readonly<Record<string, string>>>();
+  const states = [...changesIn.keys()].sort().map((from): NamespaceState => {
+    const target = ownValue(namespaceMapping, from) ?? from;
+    const found = there.get(target);
+    labels.set(target, {
+      ...(found?.metadata.labels ?? savedLabels.get(from)),
+      'kubernetes.io/metadata.name': target,
+    });
+    const changes = changesIn.get(from) ?? 0;
+    const terminating = found?.metadata.deletionTimestamp !== undefined;
+    const state = found === undefined ? 'absent' : terminating ? 'terminating' : 'active';
+    const held = (found?.status?.conditions ?? [])
+      .filter(({ status }) => status === 'True')
+      .map(({ type, message }) => `${type}: ${message ?? ''}`);
+    return { from, name: target, state, held: terminating ? held : [], changes };
+  });
+  return { states, labels };
+}
+
+interface NamespaceObject extends KubernetesObject {
+  readonly status?: {
+    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
+  };
+}

@@ -1,0 +1,210 @@
+import pLimit from 'p-limit';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+
+import { createYielder, limitConcurrency } from '../../../lib/concurrency.ts';
+import { grouped, ownValue } from '../../../lib/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { VolumeData } from '../archive/volume-infos.ts';
+import type { PlannedObject, RestoreSelectionInput } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import { findVersion, keyOf, type SavedObject } from '../core/saved-objects.ts';
+import { excludedKinds, finishedReason, getRunState, leftAlone } from '../transform/left-alone.ts';
+import { readModifiers } from '../transform/modifiers.ts';
+import { newVolumeInstead } from '../transform/volumes.ts';
+import { againstLive, type Comparing, type Decided, unservedBecause, type Wanted } from './against-live.ts';
+
+import { isRecreatedForService } from './service-endpoints.ts';
+
+export interface PlanSources {
+  readonly cluster: KubernetesPort;
+  readonly live: LiveKinds;
+  readonly volumes: ReadonlyMap<string, VolumeData>;
+  /** Kinds whose definition comes back before their objects. */
+  readonly returning: ReadonlySet<string>;
+  /** The whole backup; default: the selected objects. */
+  readonly saved?: readonly SavedObject[];
+  /** Whether an object is held back; default none. */
+  readonly holdsBack?: (saved: SavedObject) => boolean;
+  /** Whether a failed Job or a finished one-time object is restored; default none. */
+  readonly includesFinished?: (saved: SavedObject) => boolean;
+  readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping' | 'modifiers'>;
+}
+
+export interface PlannedRestore {
+  /** In the order of resource, namespace and name. */
+  readonly objects: readonly PlannedObject[];
+  /** Kinds that the Restore must not touch: left alone altogether, or not served in the backup's preferred version. */
+  readonly excludedResources: readonly string[];
+}
+
+const snapshotKinds: ReadonlySet<string> = new Set([
+  'volumesnapshots.snapshot.storage.k8s.io',
+  'volumesnapshotcontents.snapshot.storage.k8s.io',
+]);
+
+const serviceReason = 'its Service makes it';
+const heldBackReason = 'held back: it may act outside the cluster';
+
+/** Kinds whose objects are read at once, each page by page, and dry runs of changes. */
+const kindsAtOnce = 6;
+const rehearsalsAtOnce = 16;
+
+/** What a Restore of these objects does with each of them, against the cluster as it is now. Changes nothing. */
+export async function planObjects(selected: readonly SavedObject[], sources: PlanSources): Promise<PlannedRestore> {
+  const { volumes } = sources;
+  const usesCsiSnapshots = [...volumes.values()].includes('csi-snapshot');
+  const fileSystem = [...volumes.values()].includes('file-system');
+  const services = new Map(
+    (sources.saved ?? selected).flatMap((one) => (one.resource === 'services' ? [[keyOf(one), one] as const] : [])),
+  );
+  const why = (saved: SavedObject) => {
+    const findService = (name: string) =>
+      services.get(keyOf({ resource: 'services', namespace: saved.namespace, name }));
+    if (isRecreatedForService(saved, findService)) return serviceReason;
+    if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
+    if (sources.holdsBack?.(saved)) return leftAlone(saved, { usesCsiSnapshots }) ?? heldBackReason;
+    // Data of a file-system backup comes back through the pods.
+    if (fileSystem && saved.resource === 'pods') return null;
+    return leftAlone(saved, { usesCsiSnapshots });
+  };
+  const excludedResources = excludedKinds(selected, why);
+  const plan = {
+    ...{ ...sources, why, excluded: new Set(excludedResources), outdated: new Set<string>() },
+    ...{ modifiers: readModifiers(sources.options.modifiers), rehearse: limitConcurrency(rehearsalsAtOnce) },
+  };
+  const limited = pLimit(kindsAtOnce);
+  const planned = await Promise.all(
+    [...grouped(selected, ({ resource }) => resource)].map(([resource, group]) =>
+      limited(() => planKind(resource, group, plan)),
+    ),
+  );
+  const objects = planned.flat();
+  const unserved = objects.flatMap(({ action, resource }) => (action === 'unserved' ? resource : []));
+  // Velero would wait without a limit for a cache of the version that is gone.
+  const excluded = new Set([...excludedResources, ...unserved, ...plan.outdated]);
+  return { objects: objects.sort(byName), excludedResources: [...excluded].sort() };
+}
+
+type Planning = PlanSources &
+  Comparing & {
+    readonly why: (saved: SavedObject) => string | null;
+    readonly excluded: ReadonlySet<string>;
+    /** Collects the kinds whose preferred version in the backup is no longer served. */
+    readonly outdated: Set<string>;
+  };
+
+/** Objects of one kind: those that need no look at the cluster, then the others against one reading of it. */
+async function planKind(
+  resource: string,
+  group: readonly SavedObject[],
+  planning: Planning,
+): Promise<readonly PlannedObject[]> {
+  const { live, options } = planning;
+  const mapping = options.namespaceMapping;
+  // All objects of a kind have one name for it, which was looked at when they were read.
+  const saidKind = group[0]?.object.kind ?? '';
+  const served = live.kind(resource);
+  if (served !== null && saidKind !== served.kind) {
+    const message = `the backup has ${saidKind} as ${resource}, which is ${served.kind} in the cluster`;
+    throw new RekindleError('backup-unreadable', message);
+  }
+  // Velero saves all objects of a kind in the same preferred version.
+  const savedVersion = group[0]?.object.apiVersion;
+  const versions = served === null ? null : live.listVersions(resource);
+  const isOutdated = savedVersion !== undefined && versions !== null && !versions.includes(savedVersion);
+  if (isOutdated) planning.outdated.add(resource);
+  const done: PlannedObject[] = [];
+  const open: Wanted[] = [];
+  const pause = createYielder();
+  for (const saved of group) {
+    await pause();
+    const { namespace, name } = saved;
+    const target = namespace === null ? null : (ownValue(mapping, namespace) ?? namespace);
+    const called = resource === 'namespaces' ? (ownValue(mapping, name) ?? name) : name;
+    const wanted = { resource, kind: saidKind, from: namespace, namespace: target, name: called, saved };
+    const known = withoutLooking(saved, planning);
+    if (known === null) open.push(wanted);
+    else done.push(plannedAs(wanted, known));
+  }
+  if (open.length === 0) return done;
+  const judged = await live.judge(resource, open, async (wanted, found) =>
+    plannedAs(
+      wanted,
+      await (isOutdated ? planOutdated(wanted, found, versions, planning) : againstLive(wanted, found, planning)),
+    ),
+  );
+  return [...done, ...judged];
+}
+
+/** Uses another saved version that is served. Without one, an existing object can be compared but nothing can be written. */
+async function planOutdated(
+  wanted: Wanted,
+  found: KubernetesObject | null,
+  versions: readonly string[],
+  planning: Planning,
+): Promise<Decided> {
+  const gone = `the cluster does not serve ${wanted.saved.object.apiVersion}`;
+  for (const apiVersion of versions) {
+    const saved = findVersion(wanted.saved, apiVersion);
+    if (saved === undefined) continue;
+    const decided = await againstLive({ ...wanted, saved }, found, planning);
+    return { why: `from its saved version ${apiVersion}, because ${gone}`, ...decided, apiVersion };
+  }
+  const options = { ...planning.options, existing: 'keep' } as const;
+  const decided = await againstLive(wanted, found, { ...planning, options });
+  if (decided.action === 'same' || (decided.action === 'keep' && planning.options.existing === 'keep')) return decided;
+  return { action: 'unserved', why: `${gone}, and the backup has none of the served versions: ${versions.join(', ')}` };
+}
+
+/** What is decided whatever the cluster has, or null. */
+function withoutLooking(saved: SavedObject, { live, volumes, returning, why, excluded }: Planning): Decided | null {
+  const { resource, name } = saved;
+  const leftBecause = why(saved);
+  if (leftBecause === heldBackReason) return { action: 'leave', why: leftBecause, heldBack: true };
+  // In a kind that Velero restores anyway, finished objects are excluded, and the cluster overwrites what it manages.
+  if (
+    leftBecause !== null &&
+    (excluded.has(resource) || /finished|kubelet|cluster makes|its Service/.test(leftBecause))
+  ) {
+    return { action: 'leave', why: leftBecause };
+  }
+  // Only with CSI snapshots in the backup, where their kinds must be restored: Velero gives each a name of the Restore.
+  if (snapshotKinds.has(resource)) {
+    return { action: 'leave', why: 'Velero restores it under a name of its own, to fill the claim' };
+  }
+  if (live.kind(resource) === null) {
+    return returning.has(resource)
+      ? { action: 'create', why: 'with its definition, which comes back first' }
+      : { action: 'unserved', why: unservedBecause(resource, live) };
+  }
+  if (resource !== 'persistentvolumes') return null;
+  const provisioned = newVolumeInstead(saved.object, volumes.get(name) ?? 'none');
+  return provisioned === null ? null : { action: 'leave', why: provisioned };
+}
+
+function byName(left: PlannedObject, right: PlannedObject): number {
+  const order = (one: string, other: string) => (one < other ? -1 : one > other ? 1 : 0);
+  return (
+    order(left.resource, right.resource) ||
+    order(left.namespace ?? '', right.namespace ?? '') ||
+    order(left.name, right.name)
+  );
+}
+
+type Name = 'resource' | 'kind' | 'from' | 'namespace' | 'name';
+
+/**
+ * An entry of the plan. It does not begin with a spread: Node.js 20 gives each `{ ...one, more }` a hidden class of its own, which triples
+ * the memory of a plan. Pure.
+ */
+function plannedAs(
+  { resource, kind, from, namespace, name }: Pick<PlannedObject, Name>,
+  decided: Omit<PlannedObject, Name>,
+): PlannedObject {
+  return { resource, kind, from, namespace, name, ...decided };
+}
+
+/** Without a spread, for the same reason. Pure. */
+export function changedTo(planned: PlannedObject, change: Partial<PlannedObject>): PlannedObject {
+  return Object.assign({}, planned, change);
+}

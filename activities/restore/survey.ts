@@ -1,0 +1,284 @@
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { createYielder } from '../../lib/concurrency.ts';
+import { parseSelector } from '../kubernetes/api/label-selector.ts';
+import { parseResults } from '../velero/api/results.ts';
+import { backupSummary } from '../velero/api/translate.ts';
+import { shareOut } from './apply/choose-engines.ts';
+import { dryRunCreations } from './apply/dry-run.ts';
+import type { RestoreDependencies } from './archive/dependencies.ts';
+import { openSaved, type SavedBackup } from './archive/open-saved.ts';
+import { parseNativeSnapshots, parseVolumeInfos } from './archive/volume-infos.ts';
+import type { PlannedObject, RestoreSurvey, SurveyInput } from './core/contract.ts';
+import { LiveKinds } from './core/live-kinds.ts';
+import { isCustomResource, type SavedObject, savedByPlan, summarize } from './core/saved-objects.ts';
+import { storeList } from './core/stored-list.ts';
+import { listCreateOnlyResources } from './plan/against-live.ts';
+import { claimFindings } from './plan/claim-findings.ts';
+import { nodePortFindings } from './plan/created-object.ts';
+import { lostDefinitions } from './plan/definitions.ts';
+import { listExpectations } from './plan/expectations.ts';
+import { surveyGitOps } from './plan/gitops.ts';
+import { findDependents, findSideEffects, isHeldBack, isHeldBackInCopy, summarizeHeldBack } from './plan/held-back.ts';
+import { changingActions, emptyNamespaces, namespaceStates } from './plan/namespaces.ts';
+import { planObjects } from './plan/plan-objects.ts';
+import { buildExclusionRules, selectObjects } from './plan/select-objects.ts';
+import { deadWebhooks } from './plan/webhooks.ts';
+import { passedOver } from './transform/left-alone.ts';
+import { readModifiers } from './transform/modifiers.ts';
+import { type PrepareContext, wantsStatus } from './transform/prepare-object.ts';
+import { type RestoredVolumes, restoredVolumes } from './transform/volumes.ts';
+import { findUnusedOptions, type GivenOptions } from './unused-options.ts';
+import {
+  demandUploader,
+  fileVolumes,
+  kopiaCopies,
+  missingMovers,
+  movedVolumes,
+  separated,
+} from './velero/file-volumes.ts';
+import { snapshotVolumes } from './velero/snapshot-volumes.ts';
+import { expectedOf, findMissingPods, getsData } from './verify/readiness.ts';
+import { ClaimPlan } from './volumes/plan-claims.ts';
+
+const mostErrors = 20;
+const mostFindings = 50;
+
+/** Reads the backup and the cluster, and plans every object. Changes nothing but the list that it stores. */
+export async function surveyRestore(deps: RestoreDependencies, input: SurveyInput): Promise<RestoreSurvey> {
+  const saved = await openSaved(deps, input);
+  return surveySaved(deps, input, saved, backupSummary(saved.backup).storageLocation);
+}
+
+/** Plans every object of a backup that was read, against the cluster as it is now. `location`: of a backup that is this cluster's own. */
+export async function surveySaved(...args: Parameters<typeof planSaved>): Promise<RestoreSurvey> {
+  return (await planSaved(...args)).survey;
+}
+
+/** The survey, and the plan of its PVCs. */
+export async function planSaved(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  { backup, content, objects: saved, damaged, results, infos }: SavedBackup,
+  location: string | null = null,
+  given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: input.modifiers, storageClasses: {} },
+): Promise<{ readonly survey: RestoreSurvey; readonly claims: ClaimPlan }> {
+  const { clusters, regions, pace } = deps;
+  const signal = pace.signal();
+  const cluster = clusters.cluster(input.cluster);
+  const labelSelector = input.selector === null ? null : parseSelector(input.selector);
+  if (input.selector !== null && labelSelector === null) {
+    throw new RekindleError(
+      'invalid-input',
+      `selector: got ${JSON.stringify(input.selector)}, allowed is a label selector such as tier=frontend`,
+    );
+  }
+  const live = await LiveKinds.of(cluster, signal);
+  const includedResources = input.resources === null ? null : chosenKinds(input.resources, live, saved);
+  const restoreStatus = input.restoreStatus && statusKinds(input.restoreStatus, live, saved);
+  const chosen = selectObjects(saved, { namespaces: input.namespaces, resources: includedResources, labelSelector });
+  const allowed = deps.allowedCustomResources?.(input.cluster) ?? [];
+  const copied = input.holdBack === undefined ? await listCopiedNamespaces(input.namespaceMapping, live) : [];
+  const holdsBack = ({ resource, namespace }: SavedObject) =>
+    input.holdBack
+      ? isHeldBack(resource, allowed)
+      : copied.includes(namespace ?? '') && isHeldBackInCopy(resource, allowed);
+  const finishedKinds = fullNames('includeFinished', input.includeFinished ?? [], live, saved);
+  // A Job is never included for its status: the Job controller starts its pods before the status is written.
+  const includesFinished = ({ resource, object }: SavedObject) =>
+    finishedKinds.has(resource) ||
+    (isCustomResource(resource) && wantsStatus(resource, object, { restoreStatus: restoreStatus ?? [] }));
+  const restored = chosen.filter((one) => !holdsBack(one));
+  const definitions = await lostDefinitions(restored, saved, live);
+  const selected = [...new Set([...chosen, ...definitions])];
+  const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
+  const claims = await ClaimPlan.create(deps, input, {
+    ...{ saved, selected, live, methods, storageClasses: given.storageClasses },
+    snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
+    savedAt: backupSummary(backup).startedAt,
+    // A cross-cluster restore or a drill makes another cluster's backups known under such a location.
+    isOwnBackup: location !== null && !location.startsWith('rekindle-from-'),
+  });
+  const volumes = claims.listMethods();
+  const { objects: byName, excludedResources: excludedKinds } = await planObjects(selected, {
+    ...{ cluster, live, volumes, saved, holdsBack, includesFinished, options: input },
+    returning: new Set(definitions.map(({ name }) => name)),
+  });
+  const planned = claims.apply(byName);
+  const ownVolumes = input.ownVolumes || (input.engine === 'auto' && location !== null && claims.conflictsWithVelero());
+  const pause = createYielder();
+  await pause();
+  const { veleroVersion: version = '' } = input;
+  demandUploader(planned, { infos, file: `BackupVolumeInfos of ${input.backup}`, version });
+  const { objects, share } = await shareOut(
+    cluster,
+    { ...input, ownVolumes, ...(restoreStatus && { restoreStatus }) },
+    planned,
+    { saved, volumes },
+    signal,
+  );
+  await pause();
+  const veleroRestoresVolumes = objects.some(isVolumeForVelero);
+  const skipsVolumes = claims.conflictsWithVelero() && !veleroRestoresVolumes;
+  const excludedResources = [...new Set([...excludedKinds, ...(skipsVolumes ? ['persistentvolumes'] : [])])];
+  const claimData = await claims.summarize(cluster, veleroRestoresVolumes);
+  const unusedOptions = await findUnusedOptions(selected, objects, {
+    ...{ ...given, restoreStatus },
+    ...{ namespaceMapping: input.namespaceMapping, resources: includedResources },
+  });
+  const changed = objects.filter(({ action }) => changingActions.has(action));
+  const { states, labels } = await namespaceStates(deps, input, objects, saved);
+  const remapped = Object.keys(input.namespaceMapping).length > 0;
+  const { zones } = input;
+  const { findings, withData } = await claimFindings(cluster, saved, objects, methods, { remapped, zones, signal });
+  await pause();
+  const list = await storeList(regions, input.lists, input, 'plan', objects);
+  await pause();
+  const files = fileVolumes(objects, infos, input.backup);
+  const uploaded = [...files, ...movedVolumes(objects, infos, input.backup)];
+  const obstacles = [...separated(files), ...(await missingMovers(live, uploaded, input.veleroNamespace, location))];
+  const { errors } = parseResults(results, `BackupResults of ${input.backup}`);
+  const heldBack = summarizeHeldBack(objects, findDependents(chosen, allowed, holdsBack));
+  const expectations = await listExpectations(objects, saved);
+  const missingPods = changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations) : undefined;
+  const savedOf = savedByPlan(saved, input.namespaceMapping);
+  const isCopied = ({ resource, from }: PlannedObject) => copied.includes(from ?? '') && isHeldBack(resource, allowed);
+  const sideEffects = await findSideEffects(objects, savedOf, isCopied);
+  const veleroExclusions = buildExclusionRules(objects, (object) => {
+    const { resource, action } = object;
+    if (excludedResources.includes(resource) || (action === 'keep' && input.existing === 'keep')) return false;
+    const isVeleroKind = !share?.direct || share.kinds.some((kind) => kind.resource === resource);
+    const one = savedOf(object);
+    return isVeleroKind && one !== undefined && passedOver(one) === null;
+  });
+  const createOnlyResources = listCreateOnlyResources(objects, input).filter((one) => !excludedResources.includes(one));
+  const gitOps = await surveyGitOps({ cluster, live, savedOf }, objects, input.existing);
+  const survey: RestoreSurvey = {
+    ...(gitOps !== undefined && { gitOps }),
+    ...(heldBack !== undefined && { heldBack: { ...heldBack, ...(!input.holdBack && { isCopy: true }) } }),
+    ...(expectations.length > 0 && {
+      expectations: await storeList(regions, input.lists, input, 'expected', expectations),
+    }),
+    ...(missingPods !== undefined && { missingPods }),
+    ...(sideEffects !== undefined && { sideEffects }),
+    ...(veleroExclusions.length > 0 && { veleroExclusions }),
+    ...(createOnlyResources.length > 0 && { createOnlyResources }),
+    backup: backupSummary(backup),
+    content,
+    backupErrors: [
+      ...damaged.map((file) => `${file} of the backup is damaged`),
+      ...errors.map(({ namespace, text }) => (namespace === null ? text : `${namespace}: ${text}`)),
+    ].slice(0, mostErrors),
+    ...summarize(objects),
+    list,
+    namespaces: states,
+    excludedResources,
+    includedResources: includedResources?.filter((resource) => !excludedResources.includes(resource)) ?? null,
+    labelSelector,
+    ...(restoreStatus && { restoreStatus }),
+    unservedKinds: [...new Set(objects.flatMap(({ action, resource }) => (action === 'unserved' ? resource : [])))],
+    definitions: definitions.length,
+    nodePorts: await nodePortFindings(objects, saved, live),
+    emptyNamespaces: emptyNamespaces(input.namespaces, saved, chosen),
+    silences: live.silences().slice(0, mostErrors),
+    webhooks: await deadWebhooks(cluster, changed, labels, signal, expectations),
+    claims: findings.slice(0, mostFindings),
+    claimsWithData: withData + objects.filter((one) => one.action !== 'create' && getsData(one)).length,
+    ...(claimData !== undefined && { claimData }),
+    ...(unusedOptions.length > 0 && { unusedOptions }),
+    ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, mostErrors) }),
+    ...(input.listFiles && { files: kopiaCopies(files, backupSummary(backup).storageLocation) }),
+    expected: expectedOf(objects),
+    ...(share !== undefined && { engines: share }),
+    ...(ownVolumes && volumesToMake(objects, selected, claims, infos, input.backup)),
+    ...(input.validate === 'server' && {
+      dryRuns: await dryRunCreations(objects, {
+        cluster,
+        live,
+        pace,
+        saved,
+        context: dryRunContext(input, restoredVolumes(saved, volumes)),
+      }),
+    }),
+  };
+  return { survey, claims };
+}
+
+/** A PVC with a reserved PV exists before Velero starts. */
+function isVolumeForVelero({ resource, action, engine, data }: PlannedObject): boolean {
+  return (
+    resource.startsWith('persistentvolume') &&
+    action === 'create' &&
+    engine !== 'direct' &&
+    data?.volumeName === undefined
+  );
+}
+
+/** The renamed namespaces whose original still exists in the cluster. */
+async function listCopiedNamespaces(mapping: SurveyInput['namespaceMapping'], live: LiveKinds): Promise<string[]> {
+  const renamed = Object.keys(mapping).filter((from) => mapping[from] !== from);
+  const originals = await Promise.all(renamed.map((name) => live.find('namespaces', null, name)));
+  return renamed.filter((_name, index) => originals[index] !== null);
+}
+
+function dryRunContext(
+  { recoveryId, workflowId, backup, ...input }: SurveyInput,
+  volumes: RestoredVolumes,
+): PrepareContext {
+  return {
+    ...{ recoveryId, workflowId, backup, volumes, restoreName: 'dry-run', keepNodePorts: false, restoreStatus: [] },
+    ...{ mapping: input.namespaceMapping, modifiers: readModifiers(input.modifiers) },
+  };
+}
+
+/** For the claims that come back with new PersistentVolumes. */
+function volumesToMake(
+  planned: readonly PlannedObject[],
+  selected: readonly SavedObject[],
+  claims: ClaimPlan,
+  infos: string | null,
+  backup: string,
+): Pick<RestoreSurvey, 'volumes' | 'volumeCount'> {
+  const created = new Set(
+    planned.flatMap(({ resource, name, action, engine }) =>
+      resource === 'persistentvolumes' && action === 'create' && engine !== 'velero' ? [name] : [],
+    ),
+  );
+  const snapshots = parseNativeSnapshots(infos, `BackupVolumeInfos of ${backup}`);
+  const all = claims
+    .completeVolumes(snapshotVolumes(selected, snapshots))
+    .filter(({ volume }) => created.has(volume.metadata.name));
+  return { volumes: all.slice(0, mostFindings), volumeCount: all.length };
+}
+
+function chosenKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): string[] {
+  const names = fullNames('resources', words, live, saved);
+  // A claim that comes back without its PersistentVolume waits for it for ever.
+  if (names.has('persistentvolumeclaims')) names.add('persistentvolumes');
+  return [...names].sort();
+}
+
+function statusKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): readonly string[] {
+  return words.includes('*') ? ['*'] : [...fullNames('restoreStatus', words, live, saved)].sort();
+}
+
+/** A word that means no kind of the cluster may still be one of the backup, which the cluster does not serve. */
+function fullNames(
+  field: string,
+  words: readonly string[],
+  live: LiveKinds,
+  saved: readonly SavedObject[],
+): Set<string> {
+  const inBackup = new Set(saved.map(({ resource }) => resource));
+  return new Set(
+    words.flatMap((word) => {
+      const served = live.namesOf(word);
+      const known =
+        served.length > 0 ? served : [...inBackup].filter((one) => one === word || one.split('.')[0] === word);
+      if (known.length > 0) return known;
+      throw new RekindleError(
+        'invalid-input',
+        `${field}: got ${JSON.stringify(word)}, which is no kind of the cluster or the backup; allowed are names such as deployments or statefulsets.apps`,
+      );
+    }),
+  );
+}

@@ -1,0 +1,237 @@
+/**
+ * Velero's resource modifiers, read by us: for what we create ourselves, and to know what Velero should have made. As in Velero 1.18 the
+ * conditions of all rules are asked before the first one changes anything, and the rules apply one after another.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Operation } from 'rfc6902';
+import { applyPatch, Pointer, type TestOperation } from 'rfc6902';
+import { parse } from 'yaml';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, isObject, objectsOf } from '../../../lib/objects.ts';
+import { glob, regularExpression } from '../../../lib/patterns.ts';
+import { selects } from '../../kubernetes/api/label-selector.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { ModifierRule } from '../core/contract.ts';
+
+export interface Modifiers {
+  readonly rules: number;
+  /** Whether a rule changes objects like this one, of the namespace that the backup has it in. */
+  meets(resource: string, object: KubernetesObject): boolean;
+  /** @throws RekindleError `invalid-input` naming the rule that does not apply */
+  modified(resource: string, object: KubernetesObject): KubernetesObject;
+}
+
+interface Rule {
+  readonly meets: (resource: string, object: KubernetesObject) => boolean;
+  readonly change: (object: unknown) => unknown;
+}
+
+/**
+ * A change that only Velero can make is an error of the objects that it meets, not of the others.
+ * @throws RekindleError `invalid-input` naming the rule whose conditions cannot be read
+ */
+export function readModifiers(rules: readonly ModifierRule[]): Modifiers {
+  const read = rules.map((rule, index) => named(index, () => readRule(rule)));
+  const meeting = (resource: string, object: KubernetesObject) =>
+    read.flatMap((rule, index) => (rule.meets(resource, object) ? [{ rule, index }] : []));
+  return {
+    rules: rules.length,
+    meets: (resource, object) => meeting(resource, object).length > 0,
+    modified: (resource, object) =>
+      meeting(resource, object).reduce<KubernetesObject>(
+        (changed, { rule, index }) => named(index, () => rule.change(changed) as KubernetesObject),
+        object,
+      ),
+  };
+}
+
+export const noModifiers: Modifiers = { rules: 0, meets: () => false, modified: (_resource, object) => object };
+
+function named<T>(index: number, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new RekindleError('invalid-input', `modifier ${index + 1}: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+function readRule(rule: ModifierRule): Rule {
+  const meets = readConditions(rule);
+  try {
+    return { meets, change: readChange(rule) };
+  } catch (error) {
+    return {
+      meets,
+      change: () => {
+        throw error;
+      },
+    };
+  }
+}
+
+function readChange({ patches, mergePatches, strategicPatches }: ModifierRule): Rule['change'] {
+  const kinds = [patches, mergePatches, strategicPatches].filter((list) => objectsOf(list).length > 0);
+  if (kinds.length !== 1) throw new Error('it needs one of patches, mergePatches and strategicPatches');
+  if (kinds[0] === strategicPatches) throw new Error('only Velero applies strategicPatches');
+  return kinds[0] === patches ? byPaths(patches) : byMerging(mergePatches);
+}
+
+function readConditions({ conditions }: ModifierRule): Rule['meets'] {
+  const { groupResource, namespaces = [], resourceNameRegex = '', labelSelector, matches } = conditions;
+  const kind = glob(groupResource, '.');
+  const homes = namespaces.map((namespace) => glob(namespace));
+  const name = regularExpression(resourceNameRegex);
+  const tests = objectsOf(matches).map(({ path, value }) => testOf({ path: String(path), value: String(value ?? '') }));
+  return (resource, object) => {
+    const { namespace = '', labels } = object.metadata;
+    return (
+      kind.test(resource) &&
+      (namespace === '' || homes.length === 0 || homes.some((home) => home.test(namespace))) &&
+      name.test(object.metadata.name) &&
+      (labelSelector === undefined || selects(labelSelector, labels)) &&
+      tests.every(({ path, value }) => tested(object, path, value) === 'equal')
+    );
+  };
+}
+
+function testOf(match: Pick<PatchOperation, 'path' | 'value'>): { readonly path: string; readonly value: unknown } {
+  const operation = readOperation({ operation: 'test', ...match });
+  return { path: operation.path, value: 'value' in operation ? operation.value : null };
+}
+
+function byPaths(patches: unknown): Rule['change'] {
+  const operations: readonly Operation[] = objectsOf(patches).map((patch) =>
+    readOperation(patch as unknown as PatchOperation),
+  );
+  return (object) => patched(object, operations);
+}
+
+function byMerging(patches: unknown): Rule['change'] {
+  const read = objectsOf(patches).map(({ patchData }) => readYaml(String(patchData ?? '')));
+  return (object) => read.reduce(mergePatched, object);
+}
+
+/** YAML 1.1, as Velero reads it: `yes` is true. Dates and times of day stay text there. */
+function readYaml(text: string): unknown {
+  return parse(text, {
+    version: '1.1',
+    customTags: (tags) =>
+      tags.filter((tag) => typeof tag === 'string' || (!/timestamp/.test(tag.tag) && tag.format !== 'TIME')),
+  }) as unknown;
+}
+
+/**
+ * An object after a JSON merge patch, as Velero applies it (Go's json-patch): null takes a field away, and where a value is new or takes the
+ * place of one that is no object, nulls within it are left out, also in lists, where RFC 7396 keeps them. Pure.
+ */
+function mergePatched(target: unknown, patch: unknown): unknown {
+  if (!isObject(target)) return withoutNulls(patch);
+  if (!isObject(patch)) return patch;
+  const kept = Object.entries(target).filter(([field]) => !Object.hasOwn(patch, field));
+  const set = Object.entries(patch).flatMap(([field, value]) => {
+    if (value === null) return [];
+    return [[field, Object.hasOwn(target, field) ? mergePatched(target[field], value) : withoutNulls(value)]];
+  });
+  return Object.fromEntries([...kept, ...set]);
+}
+
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isObject(value)) return value;
+  const kept = Object.entries(value).filter(([, inner]) => inner !== null);
+  return Object.fromEntries(kept.map(([field, inner]) => [field, withoutNulls(inner)]));
+}
+
+/** One operation as a resource modifier writes it: `value` is text that Velero reads as JSON where it looks like it. */
+export interface PatchOperation {
+  readonly operation: string;
+  readonly path: string;
+  readonly from?: string;
+  readonly value?: string;
+}
+
+const operations: ReadonlySet<string> = new Set(['add', 'remove', 'replace', 'move', 'copy', 'test']);
+
+/** What Go's ParseFloat takes, and so what Velero puts between no quotes. */
+const number =
+  /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|0x(?:[\da-f]+\.?[\da-f]*|\.[\da-f]+)p[+-]?\d+|inf|infinity|nan)$/i;
+
+/**
+ * The operation as RFC 6902 has it. The text is put together as Velero does it, so that what is no JSON there is none here.
+ * @throws RekindleError `invalid-input`
+ */
+export function readOperation({ operation, path, from = '', value = '' }: PatchOperation): Operation {
+  const quoted = value.startsWith('"') && value.endsWith('"');
+  const bare = value === '' || quoted ? false : /^(null|true|false|[{[].*)$/is.test(value) || number.test(value);
+  const inner = quoted ? value.replace(/^"/, '').replace(/"$/, '') : value;
+  const text = `{"op":"${operation}","from":"${from}","path":"${path}","value":${bare ? inner : `"${inner}"`}}`;
+  let read: Operation;
+  try {
+    read = JSON.parse(text) as Operation;
+  } catch {
+    throw refused(`${operation} ${path}: its value is no JSON`);
+  }
+  if (!operations.has(read.op)) throw refused(`${read.op} is no operation of a JSON patch`);
+  for (const pointer of read.op === 'move' || read.op === 'copy' ? [read.path, read.from] : [read.path]) {
+    if (!/^\//.test(pointer)) throw refused(`${operation} ${pointer}: a path begins with /`);
+    // The library skips these, and takes an index from the end for a new field.
+    if (/\/(__proto__|constructor|prototype|-\d+)(\/|$)/.test(pointer))
+      throw refused(`${pointer} cannot be a path here`);
+  }
+  return read;
+}
+
+/**
+ * The object after the operations; the object itself where one of their tests fails.
+ * @throws RekindleError `invalid-input` for an operation that does not apply
+ */
+function patched(object: unknown, operations: readonly Operation[]): unknown {
+  const copy = JSON.parse(JSON.stringify(object)) as unknown;
+  for (const operation of operations) {
+    if (operation.op === 'test') {
+      const found = tested(copy, operation.path, operation.value);
+      if (found === 'missing') throw refused(`test ${operation.path}: the object has no such path`);
+      if (found === 'differs') return object;
+      continue;
+    }
+    for (const step of stepsOf(copy, operation)) {
+      // What every object inherits is no field.
+      const there = step.op === 'add' || fieldAt(copy, step.path).found !== undefined;
+      const [problem = null] = there ? applyPatch(copy, [step]) : [step];
+      if (problem !== null) throw refused(`${operation.op} ${step.path}: the object has no such path`);
+    }
+  }
+  return copy;
+}
+
+/** By their definition in RFC 6902. The library's own move and copy put a value into a list at any index. */
+function stepsOf(object: unknown, operation: Exclude<Operation, TestOperation>): readonly Operation[] {
+  if (operation.op !== 'move' && operation.op !== 'copy') return [operation];
+  const { from, path } = operation;
+  const { found: value } = fieldAt(object, from);
+  if (value === undefined) throw refused(`${operation.op} ${from}: the object has no such path`);
+  const add = { op: 'add', path, value } as const;
+  return operation.op === 'copy' ? [add] : [{ op: 'remove', path: from }, add];
+}
+
+/** As Velero tests: a field that is not there equals null, and below a path that leads nowhere there is nothing to test. Pure. */
+function tested(object: unknown, path: string, value: unknown): 'equal' | 'differs' | 'missing' {
+  const { parent, found } = fieldAt(object, path);
+  if (!isObject(parent) && (!Array.isArray(parent) || found === undefined)) return 'missing';
+  return isDeepStrictEqual(found ?? null, value ?? null) ? 'equal' : 'differs';
+}
+
+function fieldAt(object: unknown, path: string): { readonly parent: unknown; readonly found: unknown } {
+  let parent: unknown;
+  let found = object;
+  for (const token of Pointer.fromJSON(path).tokens.slice(1)) {
+    parent = found;
+    found = Object.hasOwn(fieldsOf(parent), token) ? fieldsOf(parent)[token] : undefined;
+  }
+  return { parent, found };
+}
+
+function refused(message: string): RekindleError {
+  return new RekindleError('invalid-input', message);
+}

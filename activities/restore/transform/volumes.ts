@@ -1,0 +1,80 @@
+import { fieldsOf, isObject, ownValue } from '../../../lib/objects.ts';
+import { withoutAnnotations } from '../../kubernetes/api/definitions.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { VolumeData } from '../archive/volume-infos.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { changeAt, omit, removeAt } from './fields.ts';
+
+/** How the PersistentVolumes of the backup come back, by their names. */
+export interface RestoredVolumes {
+  /** Those that do not: their claims get new volumes, filled from the backup or empty. */
+  readonly provisioned: ReadonlySet<string>;
+  /** Those whose EBS volume has to be made from its snapshot first. */
+  readonly snapshots: ReadonlySet<string>;
+  /** The volumes that were made: `vol-...`. */
+  readonly made: Readonly<Record<string, string>>;
+}
+
+export const noVolumes: RestoredVolumes = { provisioned: new Set(), snapshots: new Set(), made: {} };
+
+/** Pure. */
+export function restoredVolumes(
+  saved: readonly SavedObject[],
+  data: ReadonlyMap<string, VolumeData>,
+  made: RestoredVolumes['made'] = {},
+): RestoredVolumes {
+  const volumes = saved.filter(({ resource }) => resource === 'persistentvolumes');
+  const dataOf = (name: string) => data.get(name) ?? 'none';
+  const provisioned = volumes.filter(({ name, object }) => newVolumeInstead(object, dataOf(name)) !== null);
+  const snapshots = volumes.filter(({ name }) => dataOf(name) === 'native-snapshot');
+  return {
+    provisioned: new Set(provisioned.map(({ name }) => name)),
+    snapshots: new Set(snapshots.map(({ name }) => name)),
+    made,
+  };
+}
+
+/** Why Velero makes no PersistentVolume but lets the claim get a new volume, or null. Pure. */
+export function newVolumeInstead({ spec }: KubernetesObject, data: VolumeData): string | null {
+  const { persistentVolumeReclaimPolicy: policy } = fieldsOf(spec);
+  if (data === 'csi-snapshot' || data === 'file-system') return 'its claim gets a new volume, filled from the backup';
+  return data === 'none' && policy === 'Delete' ? 'its claim gets a new, empty volume' : null;
+}
+
+/** By them the volume controller knows what it bound, and the scheduler what it chose. */
+const bindingAnnotations = ['pv.kubernetes.io/bind-completed', 'pv.kubernetes.io/bound-by-controller'];
+const claimAnnotations = [
+  ...bindingAnnotations,
+  'volume.kubernetes.io/storage-provisioner',
+  'volume.beta.kubernetes.io/storage-provisioner',
+  'volume.kubernetes.io/selected-node',
+  'velero.io/volume-snapshot-name',
+  'velero.io/data-upload-name',
+];
+
+export function preparedClaim(claim: KubernetesObject, { provisioned }: RestoredVolumes): KubernetesObject {
+  const free = withoutAnnotations(claim, claimAnnotations);
+  const { volumeName } = fieldsOf(claim.spec);
+  return typeof volumeName === 'string' && provisioned.has(volumeName) ? removeAt(free, ['spec', 'volumeName']) : free;
+}
+
+export function preparedVolume(
+  volume: KubernetesObject,
+  { made }: RestoredVolumes,
+  mapping: Readonly<Record<string, string>>,
+): KubernetesObject {
+  const free = changeAt(withoutAnnotations(volume, bindingAnnotations), ['spec', 'claimRef'], (claim) =>
+    isObject(claim) ? omit(claim, ['uid', 'resourceVersion']) : claim,
+  );
+  const claimed = changeAt(free, ['spec', 'claimRef', 'namespace'], (name) => ownValue(mapping, String(name)) ?? name);
+  const volumeId = ownValue(made, volume.metadata.name);
+  return volumeId === undefined ? claimed : withVolume(claimed, volumeId);
+}
+
+/** As Velero's AWS plugin writes it: an in-tree volume names its zone where its label does. */
+function withVolume(volume: KubernetesObject, volumeId: string): KubernetesObject {
+  const zone = volume.metadata.labels?.['failure-domain.beta.kubernetes.io/zone'];
+  const inTree = zone === undefined ? volumeId : `aws://${zone}/${volumeId}`;
+  const named = changeAt(volume, ['spec', 'csi', 'volumeHandle'], () => volumeId);
+  return changeAt(named, ['spec', 'awsElasticBlockStore', 'volumeID'], () => inTree);
+}

@@ -1,0 +1,197 @@
+/**
+ * Claims whose data is in a file-system backup. Velero writes the files through the pod that it restores, whatever becomes of the claim: a new claim without
+ * its pod stays empty, and a new pod puts old files over a claim that was to be kept. Velero calls both `Completed`.
+ */
+
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { KopiaCopy } from '../../velero/api/contract.ts';
+import { ofVelero } from '../../velero/api/objects.ts';
+import { backupKinds } from '../../velero/backup/objects.ts';
+import { volumeRecords } from '../archive/volume-infos.ts';
+import type { FailedObject, JudgeInput, PlannedObject } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+
+export const podVolumeRestore = ofVelero('PodVolumeRestore', 'podvolumerestores');
+
+export interface FileVolume {
+  /** As the backup has it, and as it is called in the cluster. */
+  readonly from: string;
+  readonly namespace: string;
+  readonly claim: string;
+  readonly pod: string;
+  /** Its name in the pod. */
+  readonly volume: string;
+  /** `kopia` or `restic` */
+  readonly uploader: unknown;
+  readonly snapshot: Pick<KopiaCopy, 'snapshotId' | 'sizeBytes'>;
+  readonly newClaim: boolean;
+  readonly newPod: boolean;
+}
+
+/** Those whose claim or pod the plan creates; a claim that several pods mount may come more than once. Pure. */
+export function fileVolumes(planned: readonly PlannedObject[], infos: string | null, backup: string): FileVolume[] {
+  const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
+    ({ backupMethod, pvcName, result, skipped }) =>
+      backupMethod === 'PodVolumeBackup' && pvcName && result !== 'failed' && !skipped,
+  );
+  if (records.length === 0) return [];
+  const created = new Map(
+    planned
+      .filter(({ action, data }) => (action === 'create' || action === 'recreate') && data?.source !== 'retained')
+      .map(({ resource, from, name, namespace }) => [`${resource} ${from}/${name}`, namespace]),
+  );
+  return records.flatMap(({ pvcNamespace, pvcName, pvbInfo }) => {
+    const { podName, volumeName, uploaderType: uploader, snapshotHandle, size } = fieldsOf(pvbInfo);
+    const snapshot = { snapshotId: vendorMessage(String(snapshotHandle), 128), sizeBytes: Number(size) || 0 };
+    const [from = '', claim = '', pod = '', volume = ''] = [pvcNamespace, pvcName, podName, volumeName].map((name) =>
+      typeof name === 'string' ? vendorMessage(name, 253) : '',
+    );
+    const [claimIn, podIn] = [
+      created.get(`persistentvolumeclaims ${from}/${claim}`),
+      created.get(`pods ${from}/${pod}`),
+    ];
+    const namespace = claimIn ?? podIn;
+    return namespace
+      ? { from, namespace, claim, pod, volume, uploader, snapshot, newClaim: Boolean(claimIn), newPod: Boolean(podIn) }
+      : [];
+  });
+}
+
+/** The repositories of new claims whose snapshots the data mover has uploaded. They need no pod, but the node agent. Pure. */
+export function movedVolumes(
+  planned: readonly PlannedObject[],
+  infos: string | null,
+  backup: string,
+): Pick<FileVolume, 'from' | 'uploader'>[] {
+  const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
+    (one) => one.snapshotDataMoved === true,
+  );
+  const moved = new Set(records.map(({ pvcNamespace, pvcName }) => `${pvcNamespace}/${pvcName}`));
+  return planned.flatMap(({ resource, action, from, name, data }) =>
+    resource === 'persistentvolumeclaims' &&
+    action === 'create' &&
+    data?.source !== 'retained' &&
+    moved.has(`${from}/${name}`)
+      ? { from: from ?? '', uploader: 'kopia' }
+      : [],
+  );
+}
+
+/** Pure. */
+export function kopiaCopies(volumes: readonly FileVolume[], location: string): { claim: string; from: KopiaCopy }[] {
+  return volumes.map(({ claim, from: namespace, snapshot }) => ({
+    claim,
+    from: { kind: 'files', namespace, location, ...snapshot },
+  }));
+}
+
+/** Claims and pods that would not come back together. Pure. */
+export function separated(volumes: readonly FileVolume[]): string[] {
+  const filled = new Set(volumes.flatMap(({ namespace, claim, newPod }) => (newPod ? `${namespace}/${claim}` : [])));
+  return volumes.flatMap(({ namespace, claim, pod, newClaim }) => {
+    const name = `${namespace}/${claim}`;
+    if (!newClaim) {
+      return `restoring pod ${pod} would write old files over claim ${name}, which is not restored: restore both, or leave pods out of \`resources\``;
+    }
+    return filled.has(name)
+      ? []
+      : `claim ${name} would stay empty, since its files come back through pod ${pod}: select that pod too, and delete its workload if it exists`;
+  });
+}
+
+/** What would leave the pods waiting for their files. `location` is null for another cluster's backup, whose repositories are not known here yet. */
+export async function missingMovers(
+  live: Pick<LiveKinds, 'list'>,
+  volumes: readonly Pick<FileVolume, 'from' | 'uploader'>[],
+  namespace: string,
+  location: string | null,
+): Promise<string[]> {
+  if (volumes.length === 0) return [];
+  const agents = await live.list(kinds.daemonSet, { namespace });
+  const runs = agents.some(
+    ({ metadata, status }) => metadata.name === 'node-agent' && Number(fieldsOf(status).numberReady) > 0,
+  );
+  const broken = (await live.list(backupKinds.repository, { namespace })).flatMap(({ metadata, spec, status }) => {
+    const { volumeNamespace, backupStorageLocation, repositoryType } = fieldsOf(spec);
+    const { phase, message = 'no reason is given' } = fieldsOf(status);
+    const needed =
+      backupStorageLocation === location &&
+      volumes.some(({ from, uploader }) => from === volumeNamespace && uploader === repositoryType);
+    return needed && phase === 'NotReady'
+      ? `repository ${metadata.name} is NotReady: ${vendorMessage(String(message), 300)}`
+      : [];
+  });
+  return [...(runs ? [] : [`no pod of DaemonSet ${namespace}/node-agent is ready to write the files`]), ...broken];
+}
+
+/** Each claim for which no PodVolumeRestore of this recovery has completed. */
+export async function unfilledClaims(
+  cluster: KubernetesPort,
+  volumes: readonly FileVolume[],
+  { veleroNamespace, restores }: Pick<JudgeInput, 'veleroNamespace' | 'restores'>,
+  signal: AbortSignal,
+): Promise<FailedObject[]> {
+  if (volumes.length === 0) return [];
+  const all = await cluster.list(podVolumeRestore, { namespace: veleroNamespace }, signal);
+  const ours = all.filter(({ metadata }) => restores.includes(metadata.labels?.['velero.io/restore-name'] ?? ''));
+  return volumes
+    .filter(({ newPod }) => newPod)
+    .flatMap(({ namespace, claim, pod, volume }) => {
+      const states = ours.flatMap(({ spec, status }) => {
+        const into = fieldsOf(fieldsOf(spec).pod);
+        return into.namespace === namespace && into.name === pod && fieldsOf(spec).volume === volume
+          ? [fieldsOf(status)]
+          : [];
+      });
+      if (states.some(({ phase }) => phase === 'Completed')) return [];
+      const said = states.map(
+        ({ phase = 'New', message = 'no message' }) => `${phase}: ${vendorMessage(String(message), 800)}`,
+      );
+      return {
+        object: `files of claim ${namespace}/${claim}`,
+        reason: `they were not restored; ${said.join('; ') || 'Velero made no PodVolumeRestore'}`,
+        next: `Do not restart pod ${pod}: it would run on incomplete data. Delete its workload and the claim, then restore from another backup.`,
+      };
+    });
+}
+
+const mostNamed = 5;
+
+/** Velero reads what restic has saved up to 1.18, and has no restic from 1.19 on. A version that cannot be read is no reason. Pure. */
+export function hasRestic(version: string): boolean {
+  const [, major, minor] = /^v?(\d+)\.(\d+)\./.exec(version) ?? [];
+  return major === undefined || Number(major) < 1 || (Number(major) === 1 && Number(minor) < 19);
+}
+
+/**
+ * Velero would restore the pods and leave their volumes empty.
+ * @throws RekindleError `backup-not-usable` where objects that come back had their data saved by restic, and this Velero cannot read it
+ */
+export function demandUploader(
+  planned: readonly PlannedObject[],
+  { infos, file, version }: { readonly infos: string | null; readonly file: string; readonly version: string },
+): void {
+  if (hasRestic(version)) return;
+  const created = new Set(
+    planned.flatMap(({ resource, action, from, name }) =>
+      action === 'create' && /^(persistentvolumeclaims|pods)$/.test(resource) ? `${resource} ${from}/${name}` : [],
+    ),
+  );
+  const lost = volumeRecords(infos, file).flatMap((record) => {
+    const { uploaderType, podNamespace, podName, volumeName } = fieldsOf(record.pvbInfo);
+    if (uploaderType !== 'restic') return [];
+    const claim = `${record.pvcNamespace}/${record.pvcName}`;
+    if (created.has(`persistentvolumeclaims ${claim}`)) return `claim ${claim}`;
+    return created.has(`pods ${podNamespace}/${podName}`)
+      ? `volume ${volumeName} of pod ${podNamespace}/${podName}`
+      : [];
+  });
+  if (lost.length === 0) return;
+  const some = `${lost.slice(0, mostNamed).join(', ')}${lost.length > mostNamed ? ` and ${lost.length - mostNamed} more` : ''}`;
+  const message = `the data of ${some} was saved by restic, which Velero ${version} has no more: restore it with Velero 1.18`;
+  throw new RekindleError('backup-not-usable', message);
+}

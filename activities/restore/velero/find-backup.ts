@@ -1,0 +1,95 @@
+import { type BackupScope, backupScope, lackingNamespaces, lackingParts } from '../../../contracts/backup-scope.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import type { BackupObject } from '../../velero/api/objects.ts';
+import { veleroKinds } from '../../velero/api/objects.ts';
+import { storedBackups } from '../../velero/api/stored-backups.ts';
+import { backupSummary } from '../../velero/api/translate.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { FindBackupInput, FoundBackup } from '../core/contract.ts';
+
+const mostOthers = 10;
+
+type Wanted = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable'>;
+
+/**
+ * The newest completed backup that holds what is wanted, or the one of that name. Where Velero is out of reach, the bucket itself is asked: what the
+ * cluster knows of its backups may be old, or gone with Velero's namespace.
+ */
+export async function findBackup(
+  { clusters, regions, stores, pace }: RestoreDependencies,
+  { cluster, veleroNamespace: namespace, fromBucket = false, ...wanted }: FindBackupInput,
+): Promise<FoundBackup> {
+  if (fromBucket) {
+    const store = stores(cluster);
+    return chooseBackup(store === null ? [] : await storedBackups(regions, store, pace.signal()), wanted);
+  }
+  return chooseBackup(await clusters.cluster(cluster).list(veleroKinds.backup, { namespace }, pace.signal()), wanted);
+}
+
+interface Candidate {
+  readonly object: BackupObject;
+  /** Why it cannot be taken at all: its phase, or a namespace that it does not hold. */
+  readonly unfit: string | null;
+  /** What it lacks of what is wanted; null for nothing. */
+  readonly lacks: string | null;
+  /** Whether claims have their data in it, or none are wanted. */
+  readonly volumes: boolean;
+}
+
+/**
+ * `latest` is the newest that holds all of what is wanted. Where none does, it is the newest of those that hold a part, and
+ * `olderHoldsMore` says whether that is less than an older one has. Pure.
+ */
+export function chooseBackup(backups: readonly BackupObject[], wanted: Wanted): FoundBackup {
+  const all = [...backups].sort(newestFirst);
+  if (wanted.backup !== 'latest') {
+    const named = all.find(({ metadata }) => metadata.name === wanted.backup);
+    if (named === undefined)
+      return { backup: null, others: all.slice(0, mostOthers).map(({ metadata }) => metadata.name) };
+    return { backup: backupSummary(named), others: [], lacks: lackingOf(backupScope(named.spec), wanted) };
+  }
+  const candidates = all.map((object) => candidateOf(object, wanted));
+  const fit = candidates.filter(({ unfit }) => unfit === null);
+  const whole = fit.filter(({ lacks }) => lacks === null);
+  const chosen = whole.find(({ volumes }) => volumes) ?? whole[0] ?? fit[0];
+  const newer = chosen === undefined ? candidates : candidates.slice(0, candidates.indexOf(chosen));
+  const others = newer.slice(0, mostOthers).map(passedOver);
+  if (chosen === undefined) return { backup: null, others };
+  const olderHoldsMore = chosen.lacks !== null && fit.some(({ lacks }) => lacks !== chosen.lacks);
+  return { backup: backupSummary(chosen.object), others, lacks: chosen.lacks, olderHoldsMore };
+}
+
+function candidateOf(object: BackupObject, wanted: Wanted): Candidate {
+  const scope = backupScope(object.spec);
+  const phase = object.status?.phase ?? 'New';
+  const empty = wanted.empty?.includes(object.metadata.name)
+    ? 'it holds no object of a namespace that is wanted'
+    : null;
+  // Without named namespaces any backup has some, and what it lacks of the others is a part.
+  const absent = wanted.namespaces === null ? null : lackingNamespaces(scope, wantedScope(wanted));
+  const unfit =
+    phase === 'Completed' ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent) : phase;
+  return { object, unfit, lacks: lackingOf(scope, wanted), volumes: scope.volumes || !wantsClaims(wanted) };
+}
+
+function wantsClaims({ resources = null }: Wanted): boolean {
+  return resources === null || resources.some((kind) => /^(pvc|persistentvolumeclaims?)(\.|$)/i.test(kind));
+}
+
+function wantedScope({ namespaces, resources = null }: Wanted) {
+  return { namespaces, resources };
+}
+
+function lackingOf(scope: BackupScope, wanted: Wanted): string | null {
+  const asked = wantedScope(wanted);
+  return [lackingNamespaces(scope, asked), lackingParts(scope, asked)].filter((one) => one !== null).join(', ') || null;
+}
+
+function passedOver({ object, unfit, lacks }: Candidate): string {
+  return `${object.metadata.name}: ${unfit ?? lacks ?? 'without the data of volumes'}`;
+}
+
+function newestFirst(left: BackupObject, right: BackupObject): number {
+  const when = ({ status, metadata }: BackupObject) => status?.startTimestamp ?? metadata.creationTimestamp ?? '';
+  return when(left) < when(right) ? 1 : when(left) > when(right) ? -1 : 0;
+}

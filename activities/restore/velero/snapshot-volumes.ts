@@ -1,0 +1,62 @@
+import { ownValue } from '../../../lib/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { NativeSnapshot } from '../archive/volume-infos.ts';
+import type { SnapshotVolume } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { zoneOfVolume } from '../plan/claim-findings.ts';
+
+/** The volumes of the selected claims whose data is in snapshots, each in the zone that it was in. Pure. */
+export function snapshotVolumes(
+  selected: readonly SavedObject[],
+  snapshots: ReadonlyMap<string, NativeSnapshot>,
+  storageClasses: Readonly<Record<string, string>> = {},
+): readonly SnapshotVolume[] {
+  const volumes = new Map(
+    selected.flatMap(({ resource, name, object }) =>
+      resource === 'persistentvolumes' ? [[name, object as PersistentVolume] as const] : [],
+    ),
+  );
+  const namespaces = new Map(
+    selected.flatMap(({ resource, name, object }) => (resource === 'namespaces' ? [[name, object] as const] : [])),
+  );
+  return selected.flatMap(({ resource, namespace, object }) => {
+    if (resource !== 'persistentvolumeclaims' || namespace === null) return [];
+    const claim = object as PersistentVolumeClaim;
+    const volume = volumes.get(claim.spec.volumeName ?? '');
+    const snapshot = snapshots.get(claim.spec.volumeName ?? '');
+    if (volume === undefined || snapshot === undefined) return [];
+    const zone = snapshot.zone ?? zoneOfVolume(volume);
+    if (zone === null) return [];
+    const { labels = {}, annotations = {} } = namespaces.get(namespace)?.metadata ?? {};
+    const { snapshotId, type, iops } = snapshot;
+    return [
+      {
+        ...{ snapshotId, type, iops, fromZone: zone, zone },
+        volume: ofClass(volume, storageClasses) as PersistentVolume,
+        claim: ofClass(claim, storageClasses) as PersistentVolumeClaim,
+        namespace: { name: namespace, labels, annotations },
+      },
+    ];
+  });
+}
+
+/**
+ * Those that lie in a zone of the mapping, in their new zone. Velero makes the volume of a snapshot in the zone that its own file of the backup
+ * names, whatever the PersistentVolume says (`pkg/restore/pv_restorer.go` of 1.18), so no modifier can move it. Pure.
+ */
+export function inOtherZones(
+  volumes: readonly SnapshotVolume[],
+  zones: Readonly<Record<string, string>>,
+): readonly SnapshotVolume[] {
+  return volumes.flatMap((one) => {
+    const zone = ownValue(zones, one.fromZone);
+    return zone === undefined || zone === one.fromZone ? [] : [{ ...one, zone }];
+  });
+}
+
+function ofClass(object: PersistentVolume | PersistentVolumeClaim, classes: Readonly<Record<string, string>>) {
+  const { status: _status, metadata: whole, spec, ...rest } = object;
+  const to = classes[spec.storageClassName ?? ''];
+  const { managedFields: _managed, ...metadata } = whole;
+  return { ...rest, metadata, spec: { ...spec, ...(to !== undefined && { storageClassName: to }) } };
+}

@@ -1,0 +1,127 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { madeBy } from '../../kubernetes/api/marks.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { type ActivityRuntime, endOfWait } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { RestoreObject } from '../../velero/api/objects.ts';
+import { veleroKinds } from '../../velero/api/objects.ts';
+import { restoreSummary, standingOf } from '../../velero/api/translate.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { RestoreProgress, SettledRestores, SettleRestoreInput, WatchRestoreInput } from '../core/contract.ts';
+import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
+import { nameOf } from '../core/saved-objects.ts';
+import { storeList } from '../core/stored-list.ts';
+
+const pauseMs = 500;
+/** Between two answers of a restore that goes on: a history is no log. */
+const leastSeconds = 5;
+
+/** Looks until the restore has ended, has got further, or the limit is reached; then returns its state. */
+export async function watchRestore(
+  cluster: KubernetesPort,
+  { veleroNamespace: namespace, name, seen, limitSeconds }: WatchRestoreInput,
+  pace: ActivityRuntime,
+): Promise<RestoreProgress> {
+  const began = pace.now();
+  const until = endOfWait(pace, began, limitSeconds);
+  for (;;) {
+    const object = await patientRead(cluster, { namespace, name }, pace);
+    const waited = (pace.now() - began) / 1000;
+    if (object !== null) {
+      const progress = { ...restoreSummary(object), itemsRestored: object.status?.progress?.itemsRestored ?? 0 };
+      const further = seen !== progress.itemsRestored && waited >= Math.min(leastSeconds, limitSeconds);
+      if (progress.standing === 'ended' || further || pace.now() >= until) return progress;
+      pace.report(`Restore ${name}: ${progress.phase || 'not begun'}, ${progress.itemsRestored} items`);
+    } else if (pace.now() >= until) {
+      throw new RekindleError(
+        'unavailable',
+        `the API of ${cluster.cluster} did not answer for ${Math.round(waited)} s`,
+      );
+    } else {
+      pace.report(`Restore ${name}: the API server of ${cluster.cluster} is unreachable`);
+    }
+    await pace.sleep(pauseMs);
+  }
+}
+
+/** Null while the API is unreachable. */
+async function patientRead(cluster: KubernetesPort, ref: { namespace: string; name: string }, pace: ActivityRuntime) {
+  try {
+    const object = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
+    if (object === null)
+      throw new RekindleError('not-found', `Restore ${ref.name} is not in cluster ${cluster.cluster}`);
+    return object;
+  } catch (error) {
+    if (error instanceof RekindleError && (error.code === 'unavailable' || error.code === 'throttled')) return null;
+    throw error;
+  }
+}
+
+const restoreLabel = 'velero.io/restore-name';
+const mostSamples = 10;
+
+/**
+ * After a cancel: takes away a Restore that has not begun, waits a while for one that has, since Velero knows no cancel, and names
+ * what was created until now by the label that Velero puts on it.
+ */
+export async function settleRestores(deps: RestoreDependencies, input: SettleRestoreInput): Promise<SettledRestores> {
+  const { pace } = deps;
+  const cluster = deps.clusters.cluster(input.cluster);
+  const withdrawn: string[] = [];
+  const running: string[] = [];
+  for (const name of input.names) {
+    const ref = { namespace: input.veleroNamespace, name };
+    const restore = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
+    if (restore === null || madeBy(restore) !== input.recoveryId) continue;
+    const phase = restore.status?.phase ?? '';
+    const { resourceVersion = '' } = restore.metadata;
+    if (phase === '' || phase === 'New') {
+      try {
+        // By its version: a server that has just begun it has changed it.
+        await cluster.remove(veleroKinds.restore, ref, { resourceVersion });
+        withdrawn.push(name);
+        continue;
+      } catch (error) {
+        if (!(error instanceof RekindleError && error.code === 'conflict')) throw error;
+      }
+    }
+    const ended = await poll(pace, input.limitSeconds, 'not-yet', async () => {
+      const seen = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
+      if (seen === null || standingOf(seen.status?.phase ?? '') === 'ended') return { done: true };
+      return { missing: `Velero still works on ${name}, and knows no cancel` };
+    }).catch((error: unknown) => {
+      if (error instanceof RekindleError && error.code === 'not-yet') return false;
+      throw error;
+    });
+    if (!ended) running.push(name);
+  }
+  const begun = input.names.filter((name) => !withdrawn.includes(name));
+  const { created, silences } =
+    begun.length === 0 ? { created: [], silences: [] } : await labelled(deps, input.cluster, begun);
+  return {
+    withdrawn,
+    running,
+    created: created.length,
+    samples: created.slice(0, mostSamples).map(nameOf),
+    silences: silences.slice(0, mostSamples),
+    list: created.length === 0 ? null : await storeList(deps.regions, input.lists, input, 'created', created),
+  };
+}
+
+async function labelled({ clusters, pace }: RestoreDependencies, clusterName: string, names: readonly string[]) {
+  const cluster = clusters.cluster(clusterName);
+  const labelSelector = `${restoreLabel} in (${names.join(',')})`;
+  const found: { resource: string; kind: string; namespace: string | null; name: string }[] = [];
+  const live = await LiveKinds.of(cluster, pace.signal());
+  for (const kind of live.all()) {
+    for (const { metadata } of await live.list(kind, { labelSelector })) {
+      found.push({
+        resource: resourceOf(kind),
+        kind: kind.kind,
+        namespace: metadata.namespace ?? null,
+        name: metadata.name,
+      });
+    }
+  }
+  return { created: found, silences: live.silences() };
+}

@@ -1,0 +1,138 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { demandContent } from '../../velero/api/approved-content.ts';
+import { downloadIfThere } from '../../velero/api/download.ts';
+import { parseResults, type RunMessage } from '../../velero/api/results.ts';
+import { closePlan } from '../apply/opened-plan.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import { openSaved } from '../archive/open-saved.ts';
+import type { AppliedObject, JudgeInput, Judgement, PlannedObject } from '../core/contract.ts';
+import { LiveKinds } from '../core/live-kinds.ts';
+import { nameOf, savedByPlan } from '../core/saved-objects.ts';
+import { readList, storeList } from '../core/stored-list.ts';
+import { autoscaledIn } from '../plan/created-object.ts';
+import { indexMessages, judgeObjects, type MessageIndex, mentions } from '../plan/judge-objects.ts';
+import { readModifiers } from '../transform/modifiers.ts';
+import { fileVolumes, unfilledClaims } from '../velero/file-volumes.ts';
+
+const mostFailures = 50;
+const mostMessages = 20;
+/** Operators take their objects back within one of their loops; after that a person has to. */
+const adoptionSeconds = 30;
+const pauseMs = 10_000;
+
+/**
+ * Every planned object against the cluster as it is now: `Completed` alone says nothing of a single one. What Velero said is only the
+ * reason for what is missing; a message that explains no object is reported on its own.
+ */
+export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput): Promise<Judgement> {
+  const { regions, pace } = deps;
+  const cluster = deps.clusters.cluster(input.cluster);
+  closePlan(input.recoveryId);
+  const planned = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
+  // Velero read it after we had compared it.
+  const { objects, content, infos } = await openSaved(deps, { ...input, content: undefined });
+  if (input.content !== undefined) demandContent(content, input.backup, input.content);
+  const savedOf = savedByPlan(objects, {});
+  const messages = [...(await refusalsOf(deps, input)), ...(await messagesOf(deps, input))];
+  const index = indexMessages(messages);
+  const mapping = mappingOf(planned);
+  const { modifiers, nodePorts = false } = input;
+  const context = {
+    ...{ mapping, nodePorts, modifiers: readModifiers(modifiers) },
+    autoscaled: autoscaledIn(objects),
+  };
+  const unfilled = await unfilledClaims(cluster, fileVolumes(planned, infos, input.backup), input, pace.signal());
+  const until = pace.now() + adoptionSeconds * 1000;
+  for (;;) {
+    const live = await LiveKinds.of(cluster, pace.signal());
+    const seen = await judgeObjects({ planned, savedOf, messages: index, live, context });
+    if (seen.withoutOwner === 0 || pace.now() >= until) {
+      const judgement = await summed(
+        deps,
+        input,
+        { ...seen, failures: [...unfilled, ...seen.failures] },
+        unexplained(messages, index, planned),
+      );
+      return { ...judgement, ...(unfilled.length > 0 && { filesMissing: true }) };
+    }
+    pace.report(`${seen.withoutOwner} objects wait for their owners to take them back`);
+    await pace.sleep(pauseMs);
+  }
+}
+
+function mappingOf(planned: readonly PlannedObject[]): Record<string, string> {
+  const mapping = new Map<string, string>();
+  for (const { from, namespace } of planned) if (from !== null && namespace !== null) mapping.set(from, namespace);
+  return Object.fromEntries(mapping);
+}
+
+/** The messages that name no object of the plan. */
+function unexplained(messages: readonly RunMessage[], index: MessageIndex, planned: readonly PlannedObject[]) {
+  const rest = new Set(messages);
+  for (const one of planned)
+    for (const message of index(one))
+      if (rest.has(message) && (message.object !== undefined || mentions(message.text, one.name))) rest.delete(message);
+  return [...rest];
+}
+
+async function summed(
+  { regions }: RestoreDependencies,
+  input: JudgeInput,
+  { failures, uncompared, restored, asSaved, left }: Awaited<ReturnType<typeof judgeObjects>>,
+  other: readonly RunMessage[],
+): Promise<Judgement> {
+  return {
+    ...{ restored, asSaved, left },
+    failed: failures.length,
+    failures: failures.slice(0, mostFailures),
+    notCompared: uncompared.slice(0, mostMessages),
+    otherMessages: [...new Set(other.map(({ text }) => vendorMessage(text)))].slice(0, mostMessages),
+    list: failures.length === 0 ? null : await storeList(regions, input.lists, input, 'failed', failures),
+  };
+}
+
+/** What the API server said to this recovery itself. */
+async function refusalsOf({ regions, pace }: RestoreDependencies, { lists, applied = [] }: JudgeInput) {
+  const said: RunMessage[] = [];
+  for (const list of applied) {
+    for (const one of await readList<AppliedObject>(regions, lists.region, list, pace.signal())) {
+      const { namespace, why, outcome } = one;
+      if (why === undefined) continue;
+      const object = nameOf(one);
+      said.push({
+        scope: 'namespace',
+        namespace,
+        text: `${object}: ${why}`,
+        object,
+        incomplete: outcome === 'created',
+      });
+    }
+  }
+  return said;
+}
+
+async function messagesOf(deps: RestoreDependencies, input: JudgeInput): Promise<RunMessage[]> {
+  const { files, pace, clusters } = deps;
+  const cluster = clusters.cluster(input.cluster);
+  const messages: RunMessage[] = [];
+  for (const name of input.restores) {
+    const target = { veleroNamespace: input.veleroNamespace, name, kind: 'RestoreResults' as const, holder: input };
+    // A restore that a restarted server gave up has no results.
+    const text = await downloadIfThere({ cluster, files, pace }, target);
+    if (text === null) continue;
+    messages.push(...messagesIn(text, `RestoreResults of ${name}`));
+  }
+  return messages;
+}
+
+/** What Velero said is the reason for what is missing, and no proof: without it every object is still looked for. */
+function messagesIn(text: string, file: string): readonly RunMessage[] {
+  try {
+    const { errors, warnings } = parseResults(text, file);
+    return [...errors, ...warnings];
+  } catch (error) {
+    if (!(error instanceof RekindleError && error.code === 'velero-file-damaged')) throw error;
+    return [{ scope: 'velero', namespace: null, text: `what Velero said is not known: ${error.message}` }];
+  }
+}

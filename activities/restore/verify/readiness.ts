@@ -1,0 +1,196 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { quoted } from '../../../lib/shell-quote.ts';
+import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
+import type { PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { workloadKinds } from '../../kubernetes/workloads/workload-status.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { Expectation, PlannedObject, Readiness, ReadinessInput, RestoreSurvey } from '../core/contract.ts';
+import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
+import { nameOf } from '../core/saved-objects.ts';
+import { readList } from '../core/stored-list.ts';
+import { checkClaimData } from '../volumes/check-data.ts';
+import { checkExpectations, type Gap, type LiveObjects } from './check-expectations.ts';
+
+const mostNamed = 20;
+const mostCommands = 3;
+/** A running operator reacts to a new object within seconds, and at the latest in its next periodic reconciliation. */
+const stalledSeconds = 120;
+
+/** Objects that are to be there after the restore, whether it made them or not. Pure. */
+function toBeThere(planned: readonly PlannedObject[]): readonly PlannedObject[] {
+  return planned.filter(({ action }) => ['create', 'update', 'recreate', 'same'].includes(action));
+}
+
+/** How many of the objects can be asked whether they are bound or run. Pure. */
+export function expectedOf(planned: readonly PlannedObject[]): { readonly claims: number; readonly workloads: number } {
+  const there = toBeThere(planned);
+  return {
+    claims: there.filter(({ resource }) => resource === 'persistentvolumeclaims').length,
+    workloads: there.filter(({ resource }) => Object.hasOwn(workloadKinds, resource)).length,
+  };
+}
+
+/** Whether the restore gives the PVC a retained PV or a volume from a snapshot, also if the PVC exists. */
+export function getsData({ data }: PlannedObject): boolean {
+  return data?.source === 'retained' || data?.source === 'snapshot';
+}
+
+/** Claims that the restore made, without those that are known to come back empty. Pure. */
+function filledClaims(planned: readonly PlannedObject[], withoutData: readonly string[]): readonly string[] {
+  return planned
+    .filter((one) => (one.resource === 'persistentvolumeclaims' && one.action === 'create') || getsData(one))
+    .flatMap(({ namespace, name }) => (namespace === null ? [] : [`${namespace}/${name}`]))
+    .filter((claim) => !withoutData.includes(claim));
+}
+
+/**
+ * Waits until every PVC is bound, every workload has its ready replicas and the expectations are met. At the limit it names what is missing. Once
+ * only stalled things are left, such as a controller without any pod, it waits `stalledSeconds` at most.
+ */
+export async function waitRestoredReady(deps: RestoreDependencies, input: ReadinessInput): Promise<Readiness> {
+  const { regions, pace } = deps;
+  const canBeAsked = ({ resource }: PlannedObject) =>
+    resource === 'persistentvolumeclaims' || Object.hasOwn(workloadKinds, resource);
+  const listed = await readList(regions, input.lists.region, input.list, pace.signal(), canBeAsked);
+  const planned = toBeThere(listed);
+  const kept = listed.filter(({ action }) => action === 'keep' || action === 'conflict');
+  const expectations =
+    input.expectations === undefined
+      ? []
+      : await readList<Expectation>(regions, input.lists.region, input.expectations, pace.signal());
+  let last: Seen | null = null;
+  let progressAt = pace.now();
+  try {
+    last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
+      last = await look(openLive(deps, input.cluster), { planned, kept, expectations });
+      const { claims, workloads, others } = last;
+      const starting = claims.missing.length + workloads.missing.length;
+      if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
+      const missing = [...claims.missing, ...workloads.missing, ...others.gaps.map(({ detail }) => detail)];
+      const isOver = missing.length === 0 || pace.now() - progressAt >= stalledSeconds * 1000;
+      return isOver ? { done: last } : { missing: missing.slice(0, 3).join('; ') };
+    });
+  } catch (error) {
+    if (!(error instanceof RekindleError && error.code === 'not-yet') || last === null) throw error;
+  }
+  const { claims, workloads, others, commands } = last;
+  const next = [...commands, ...others.gaps.map((gap) => gap.next)].slice(0, mostCommands).join('\n');
+  const data = await checkClaimData(deps, input, listed);
+  const retainedClaims = listed.flatMap((one) =>
+    one.data?.source === 'retained' ? `${one.namespace}/${one.name}` : [],
+  );
+  return {
+    claims: { ...claims, missing: named(claims.missing) },
+    workloads: { ...workloads, missing: named(workloads.missing), idle: named(workloads.idle) },
+    ...(others.met + others.gaps.length > 0 && {
+      others: { ready: others.met, missing: named(others.gaps.map(({ detail }) => detail)) },
+    }),
+    ...(next !== '' && { next }),
+    filledClaims: filledClaims(listed, input.withoutData ?? []),
+    ...(retainedClaims.length > 0 && { retainedClaims }),
+    ...(data !== undefined && { data }),
+  };
+}
+
+/** Checks once, without waiting, whether custom controllers have their pods. Undefined if they all do. */
+export async function findMissingPods(
+  deps: RestoreDependencies,
+  cluster: string,
+  expectations: readonly Expectation[],
+): Promise<RestoreSurvey['missingPods']> {
+  const pods = expectations.filter(({ type }) => type === 'pods');
+  const { gaps } = await checkExpectations(pods, openLive(deps, cluster), new Set());
+  if (gaps.length === 0) return undefined;
+  const commands = gaps.slice(0, mostCommands).map(({ next }) => next);
+  return { missing: named(gaps.map(({ detail }) => detail)), next: commands.join('\n') };
+}
+
+/** What is beyond the limit is counted, never dropped. */
+function named(lines: readonly string[]): readonly string[] {
+  if (lines.length <= mostNamed) return lines;
+  return [...lines.slice(0, mostNamed), `${lines.length - mostNamed} more`];
+}
+
+interface Seen extends Pick<Readiness, 'claims' | 'workloads'> {
+  readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
+  /** One for each workload that is missing. */
+  readonly commands: readonly string[];
+}
+
+interface Checked {
+  readonly planned: readonly PlannedObject[];
+  /** Objects that differ from the backup and were not changed. */
+  readonly kept: readonly PlannedObject[];
+  readonly expectations: readonly Expectation[];
+}
+
+function openLive({ clusters, pace }: RestoreDependencies, cluster: string): LiveObjects {
+  const port = clusters.cluster(cluster);
+  let discovered: Promise<LiveKinds> | undefined;
+  return {
+    kinds: () => {
+      discovered ??= LiveKinds.of(port, pace.signal());
+      return discovered;
+    },
+    list: once((kind: Kind, namespace: string) => port.list(kind, kind.namespaced ? { namespace } : {}, pace.signal())),
+  };
+}
+
+async function look(live: LiveObjects, { planned, kept, expectations }: Checked): Promise<Seen> {
+  const find = async (kind: Kind, { namespace, name }: PlannedObject) =>
+    (await live.list(kind, namespace ?? '')).find(({ metadata }) => metadata.name === name);
+  const checkWorkload = async (object: PlannedObject) => {
+    const workload = ownValue(workloadKinds, object.resource);
+    return workload?.standing(await find(workload.kind, object));
+  };
+  const claims = { bound: 0, missing: [] as string[] };
+  const workloads = { missing: [] as string[], idle: [] as string[] };
+  const ready = new Set<string>();
+  const commands: string[] = [];
+  for (const object of planned) {
+    if (object.resource === 'persistentvolumeclaims') {
+      const found = (await find(kinds.claim, object)) as PersistentVolumeClaim | undefined;
+      if (found?.status?.phase === 'Bound') claims.bound += 1;
+      else
+        claims.missing.push(`${nameOf(object)} is ${found === undefined ? 'absent' : (found.status?.phase ?? 'new')}`);
+    }
+    const standing = await checkWorkload(object);
+    if (standing === undefined) continue;
+    if (standing.kind === 'ready') ready.add(nameOf(object));
+    else workloads[standing.kind].push(`${nameOf(object)}: ${standing.detail}`);
+    if (standing.kind === 'missing') commands.push(adviseDescribing(object));
+  }
+  const readyCount = planned.filter((object) => ready.has(nameOf(object))).length;
+  const keptGaps: Gap[] = [];
+  for (const object of kept) {
+    const standing = await checkWorkload(object);
+    if (standing?.kind === 'ready') ready.add(nameOf(object));
+    if (standing?.kind !== 'missing') continue;
+    const detail = `${nameOf(object)}, which the restore did not change: ${standing.detail}`;
+    keptGaps.push({ detail, next: adviseDescribing(object), isStalled: true });
+  }
+  const { met, gaps } = await checkExpectations(expectations, live, ready);
+  return {
+    claims,
+    workloads: { ready: readyCount, ...workloads, idleCount: workloads.idle.length },
+    others: { met, gaps: [...gaps, ...keptGaps] },
+    commands,
+  };
+}
+
+function adviseDescribing({ resource, namespace, name }: PlannedObject): string {
+  return `Find the cause with: kubectl -n ${quoted([namespace ?? '', 'describe', resource, name])}`;
+}
+
+/** Each list is read once a look. */
+function once<T>(read: (kind: Kind, namespace: string) => Promise<T>) {
+  const known = new Map<string, Promise<T>>();
+  return (kind: Kind, namespace: string): Promise<T> => {
+    const key = `${resourceOf(kind)} ${namespace}`;
+    const asked = known.get(key) ?? read(kind, namespace);
+    known.set(key, asked);
+    return asked;
+  };
+}

@@ -1,0 +1,231 @@
+/** Decides which data one PVC gets. */
+import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { ClaimData, MismatchedClaim } from '../core/volume-data-contract.ts';
+import { descendsFrom, getHandle, isFilledByRestore, isRetained, type SavedClaim } from './lineage.ts';
+import { findLoss, findRetainedVolume, type LiveStorage, type RetainedSearch, reservedAnnotation } from './retained.ts';
+
+export interface WantedClaim {
+  /** `namespace/name` in the cluster. */
+  readonly claim: string;
+  readonly saved: SavedClaim;
+  readonly current: PersistentVolumeClaim | null;
+  /** Its namespace gets another name. */
+  readonly isCopy: boolean;
+  /** It is restored into the cluster and namespace that it was saved from. */
+  readonly isInPlace: boolean;
+  /** `volumeSource: backup` */
+  readonly wantsBackup: boolean;
+  /** `replaceVolumes` names it. */
+  readonly mayReplace: boolean;
+}
+
+export interface DataChoice {
+  readonly data: ClaimData;
+  /** Continues a sentence that begins with the PVC. */
+  readonly description: string;
+  readonly remedy?: MismatchedClaim['remedy'];
+  readonly obstacle?: string;
+  readonly doubts?: readonly string[];
+  readonly warnings?: readonly string[];
+}
+
+const noRetained: RetainedSearch = { volume: null, doubts: [], rejected: [] };
+
+/** Null for a PVC that is about to get its data from an earlier restore. */
+export async function chooseData(wanted: WantedClaim, live: LiveStorage): Promise<DataChoice | null> {
+  const { claim, saved, current, isInPlace, wantsBackup } = wanted;
+  const bound = current?.status?.phase === 'Bound' ? live.volumes.get(current.spec.volumeName ?? '') : undefined;
+  if (current !== null && bound !== undefined && (await holdsSavedData(current, bound, saved, live)))
+    return keepOrRollBack(wanted, bound, live);
+  const search = isInPlace ? await findRetainedVolume(claim, saved, live) : noRetained;
+  const retained = wantsBackup ? null : search.volume;
+  const choice =
+    current === null || (bound === undefined && canBind(current, saved, retained, live))
+      ? await chooseForUnbound(wanted, retained, live)
+      : await chooseForMismatch(wanted, current, bound, retained, live);
+  if (choice === null) return null;
+  const skipped = wantsBackup && search.volume !== null ? search.volume.metadata.name : null;
+  const warnings = [
+    ...search.rejected,
+    ...(skipped === null ? [] : [`retained PV ${skipped} has newer data than the backup; it is kept and not used`]),
+  ];
+  return {
+    ...choice,
+    warnings,
+    ...(choice.data.source === 'retained' && { doubts: search.doubts }),
+    ...(skipped !== null &&
+      saved.method === 'none' && {
+        obstacle: `the backup has no data of it; remove \`volumeSource\` to bind retained PV ${skipped} again`,
+      }),
+  };
+}
+
+async function holdsSavedData(
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume,
+  saved: SavedClaim,
+  { ebs }: LiveStorage,
+): Promise<boolean> {
+  return (await descendsFrom(volume, saved, ebs)) || isFilledByRestore(claim, volume, saved, ebs);
+}
+
+/** A rollback needs both options, so that repeating a command never discards what was written after its first run. */
+async function keepOrRollBack(wanted: WantedClaim, volume: PersistentVolume, live: LiveStorage): Promise<DataChoice> {
+  const { saved, current, wantsBackup, mayReplace } = wanted;
+  const handle = getHandle(volume);
+  const kept: DataChoice = {
+    data: { source: 'existing', handle },
+    description: `keeps its volume ${handle}, which is the saved volume or was restored from it`,
+  };
+  if (!wantsBackup && !mayReplace) return kept;
+  if (!wantsBackup || !mayReplace) {
+    const advice = 'to roll it back to the backup, set `volumeSource: backup` and name it in `replaceVolumes`';
+    return { ...kept, warnings: [`\`${mayReplace ? 'replaceVolumes' : 'volumeSource'}\` has no effect; ${advice}`] };
+  }
+  if (saved.snapshotId === undefined) return { ...kept, obstacle: describeNoSnapshot(saved) };
+  if ((await live.ebs.getSourceSnapshot(volume)) === saved.snapshotId) {
+    const advice = 'to roll it back again, use volume-rebind with `snapshotId` and `force`';
+    return { ...kept, warnings: [`it is not replaced: ${handle} was created from ${saved.snapshotId}; ${advice}`] };
+  }
+  return replace(await reserveSnapshot(wanted, saved.snapshotId, live), current, volume);
+}
+
+/** Whether a PVC without a volume will bind to the PV that the restore provides. */
+function canBind(
+  { spec: { volumeName } }: PersistentVolumeClaim,
+  saved: SavedClaim,
+  retained: PersistentVolume | null,
+  { volumes }: LiveStorage,
+): boolean {
+  if (retained !== null) return !volumeName || volumeName === retained.metadata.name;
+  const savedName = saved.claim.spec.volumeName ?? '';
+  const isRestorable = saved.method === 'native-snapshot' || isKeptByPolicy(saved);
+  return isRestorable && (!volumeName || (volumeName === savedName && !volumes.has(savedName)));
+}
+
+function isKeptByPolicy({ method, volume }: SavedClaim): boolean {
+  return method === 'none' && volume !== undefined && volume.spec.persistentVolumeReclaimPolicy !== 'Delete';
+}
+
+async function chooseForUnbound(
+  wanted: WantedClaim,
+  retained: PersistentVolume | null,
+  live: LiveStorage,
+): Promise<DataChoice> {
+  if (retained !== null) return reserveRetained(retained);
+  const { saved, isCopy } = wanted;
+  const { snapshotId, volume, method } = saved;
+  const occupant = live.volumes.get(saved.claim.spec.volumeName ?? '');
+  if (snapshotId !== undefined) {
+    if (occupant !== undefined && !isCopy && isStaying(occupant)) return reserveSnapshot(wanted, snapshotId, live);
+    return { data: { source: 'snapshot', snapshotId }, description: `gets a new volume from snapshot ${snapshotId}` };
+  }
+  if (method !== 'none') {
+    const origin = method === 'file-system' ? 'file-system backup' : 'snapshot';
+    return { data: { source: 'copy' }, description: `gets a new volume that Velero fills from its ${origin}` };
+  }
+  if (volume === undefined || !isKeptByPolicy(saved))
+    return { data: { source: 'empty' }, description: 'gets a new, empty volume' };
+  const handle = getHandle(volume);
+  const reason = occupant === undefined ? await findLoss(volume, live) : describeOccupant(occupant, wanted);
+  const advice = 'Restore a backup that has its data, or leave the PVC out with `resources` or `selector`';
+  return {
+    data: { source: 'saved-volume', handle },
+    description: `is bound to its saved volume ${handle} again; the backup has no copy of the data`,
+    ...(reason !== null && { obstacle: `the backup has no data of it, and ${reason}. ${advice}` }),
+  };
+}
+
+/** A Released PV with the policy Delete frees its name by itself, and a Failed one needs an operator. */
+function isStaying(volume: PersistentVolume): boolean {
+  const { phase = '' } = volume.status ?? {};
+  if (volume.metadata.deletionTimestamp !== undefined) return false;
+  return phase === 'Released' ? isRetained(volume) : phase === 'Bound' || phase === 'Available';
+}
+
+function describeOccupant({ metadata, spec, status }: PersistentVolume, { claim, isInPlace }: WantedClaim): string {
+  const owner = spec.claimRef === undefined ? claim : `${spec.claimRef.namespace}/${spec.claimRef.name}`;
+  if (owner !== claim) return `PV ${metadata.name} belongs to PVC ${owner}`;
+  const why = isInPlace ? 'cannot be bound again' : 'is bound again only in a restore in place';
+  return `PV ${metadata.name} (${status?.phase}) ${why}`;
+}
+
+async function chooseForMismatch(
+  wanted: WantedClaim,
+  current: PersistentVolumeClaim,
+  bound: PersistentVolume | undefined,
+  retained: PersistentVolume | null,
+  live: LiveStorage,
+): Promise<DataChoice | null> {
+  const { saved, mayReplace } = wanted;
+  const isFilling = bound === undefined && retained === null && !current.spec.volumeName;
+  if (isFilling && (await isFilledByRestore(current, undefined, saved, live.ebs))) return null;
+  const { snapshotId, method } = saved;
+  const offer =
+    retained !== null
+      ? reserveRetained(retained)
+      : snapshotId === undefined
+        ? null
+        : await reserveSnapshot(wanted, snapshotId, live);
+  if (mayReplace && offer !== null) return replace(offer, current, bound);
+  const savedHandle = saved.volume === undefined ? saved.claim.spec.volumeName : getHandle(saved.volume);
+  const state =
+    bound === undefined
+      ? `is ${current.status?.phase ?? 'Pending'} and will not bind to the saved data`
+      : `is bound to ${getHandle(bound)}, which is not the saved volume ${savedHandle} and was not restored from it`;
+  const location = retained === null ? snapshotId && `snapshot ${snapshotId}` : `retained PV ${retained.metadata.name}`;
+  return {
+    data: { source: 'other' },
+    description: `${state}${location === undefined ? '' : `; the data is in ${location}`}`,
+    remedy: offer !== null ? 'replace' : method === 'none' ? 'none' : 'rebind',
+    ...(mayReplace && { obstacle: describeNoSnapshot(saved) }),
+  };
+}
+
+function describeNoSnapshot({ method }: SavedClaim): string {
+  const advice = method === 'none' ? 'the backup has no data of it' : 'use volume-rebind with `backup` and `force`';
+  return `\`replaceVolumes\` needs an EBS snapshot that Velero's AWS plugin took, or a retained PV; ${advice}`;
+}
+
+function reserveRetained(volume: PersistentVolume): DataChoice {
+  const [volumeName, handle] = [volume.metadata.name, getHandle(volume)];
+  return {
+    data: { source: 'retained', volumeName, handle },
+    description: `is bound to retained PV ${volumeName} (${handle}), which is newer than the backup`,
+  };
+}
+
+/** Uses the PV that an earlier restore created from the snapshot and never bound, or else a new one under a free name. */
+export async function reserveSnapshot(
+  { claim, saved, isCopy }: WantedClaim,
+  snapshotId: string,
+  { volumes, volumesByClaim, ebs }: LiveStorage,
+): Promise<DataChoice> {
+  const description = `gets a new volume from snapshot ${snapshotId}`;
+  for (const spare of volumesByClaim.get(claim) ?? []) {
+    const isUnused = spare.status?.phase === 'Available' && !(reservedAnnotation in (spare.metadata.annotations ?? {}));
+    if (!isUnused || (await ebs.getSourceSnapshot(spare)) !== snapshotId) continue;
+    const data = { source: 'snapshot', snapshotId, volumeName: spare.metadata.name, handle: getHandle(spare) } as const;
+    return { data, description: `is bound to PV ${data.volumeName}, which was created from snapshot ${snapshotId}` };
+  }
+  const savedName = saved.claim.spec.volumeName ?? '';
+  let count = isCopy ? 1 : 0;
+  const name = () => (count === 0 ? savedName : `${savedName.slice(0, 230)}-restored-${count}`);
+  while (volumes.has(name())) count += 1;
+  return { data: { source: 'snapshot', snapshotId, volumeName: name() }, description };
+}
+
+function replace(
+  { data, description }: DataChoice,
+  current: PersistentVolumeClaim | null,
+  bound: PersistentVolume | undefined,
+): DataChoice {
+  const kept =
+    bound === undefined
+      ? ''
+      : `. Its current PV ${bound.metadata.name} (${getHandle(bound)}) is kept with reclaim policy Retain`;
+  return {
+    data: { ...data, replacesUid: current?.metadata.uid ?? '' },
+    description: `is recreated and ${description}${kept}`,
+  };
+}

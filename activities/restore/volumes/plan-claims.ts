@@ -1,0 +1,386 @@
+/** The data of every selected PVC, and what follows from it for the rest of the plan. */
+import { createHash } from 'node:crypto';
+import pLimit from 'p-limit';
+
+import { grouped, ownValue } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { missingRights, type Right } from '../../kubernetes/api/rights.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import type { NativeSnapshot, VolumeData } from '../archive/volume-infos.ts';
+import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import type { ClaimReplacement } from '../core/volume-data-contract.ts';
+import { changedTo } from '../plan/plan-objects.ts';
+import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
+import { chooseData, type DataChoice, reserveSnapshot, type WantedClaim } from './choose-data.ts';
+import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
+import type { LiveStorage } from './retained.ts';
+import {
+  findRestoredAttributes,
+  findTaggedName,
+  listForeignTags,
+  listPluginShortfalls,
+  readVolumeClasses,
+} from './volume-settings.ts';
+
+const claims = 'persistentvolumeclaims';
+const volumes = 'persistentvolumes';
+/** Each entry passes through the workflow history. */
+const maxListed = 50;
+const claimsAtOnce = 8;
+
+export interface ClaimSources {
+  readonly saved: readonly SavedObject[];
+  readonly selected: readonly SavedObject[];
+  readonly live: LiveKinds;
+  readonly methods: ReadonlyMap<string, VolumeData>;
+  readonly snapshots: ReadonlyMap<string, NativeSnapshot>;
+  readonly savedAt: string | null;
+  readonly isOwnBackup: boolean;
+  readonly storageClasses: Readonly<Record<string, string>>;
+}
+
+interface PlannedClaim extends WantedClaim, DataChoice {
+  readonly savedVolumeName: string;
+  /** What a volume from its snapshot needs. */
+  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName'>;
+}
+
+export class ClaimPlan {
+  /** By `namespace/name` in the backup. */
+  readonly #claims: ReadonlyMap<string, PlannedClaim>;
+  readonly #live: ReadonlyMap<string, PersistentVolume>;
+  readonly #input: SurveyInput;
+  readonly #sources: ClaimSources;
+
+  private constructor(
+    planned: ReadonlyMap<string, PlannedClaim>,
+    live: ReadonlyMap<string, PersistentVolume>,
+    input: SurveyInput,
+    sources: ClaimSources,
+  ) {
+    this.#claims = planned;
+    this.#live = live;
+    this.#input = input;
+    this.#sources = sources;
+  }
+
+  static async create(deps: RestoreDependencies, input: SurveyInput, sources: ClaimSources): Promise<ClaimPlan> {
+    const wanted = await listWantedClaims(input, sources);
+    if (wanted.length === 0) return new ClaimPlan(new Map(), new Map(), input, sources);
+    const live = await readStorage(deps, input, sources.savedAt);
+    const limited = pLimit(claimsAtOnce);
+    const planned = await Promise.all(
+      wanted.map(async (one) => {
+        const choice = await limited(() => chooseData(one, live));
+        const { metadata, spec } = one.saved.claim;
+        const entry = choice && { ...one, ...choice, savedVolumeName: spec.volumeName ?? '' };
+        return entry === null ? [] : [[`${metadata.namespace}/${metadata.name}`, entry] as const];
+      }),
+    );
+    const completed = await planVolumeSettings(deps, input, sources, planned.flat(), live);
+    return new ClaimPlan(new Map(completed), live.volumes, input, sources);
+  }
+
+  /** Adds to each volume what its PVC requests, and leaves out those that have a reserved PV. */
+  completeVolumes(found: readonly SnapshotVolume[]): readonly SnapshotVolume[] {
+    return found.flatMap((one) => {
+      const { namespace, name } = one.claim.metadata;
+      const { data, settings } = this.#claims.get(`${namespace}/${name}`) ?? {};
+      return data?.volumeName === undefined ? { ...one, ...settings } : [];
+    });
+  }
+
+  /** How each PV is restored, without those whose PVC must not get the backup's data from an engine. */
+  listMethods(): ReadonlyMap<string, VolumeData> {
+    const all = [...this.#claims.values()];
+    if (!all.some(isSpared)) return this.#sources.methods;
+    const used = new Set(all.filter((one) => !isSpared(one)).map(({ savedVolumeName }) => savedVolumeName));
+    const spared = new Set(all.filter(isSpared).map(({ savedVolumeName }) => savedVolumeName));
+    // One file-system backup is enough for all pods to be restored, and they would write files to the spared PVCs.
+    const isNeeded = ([name, method]: [string, VolumeData]) =>
+      method === 'file-system' ? used.has(name) : !spared.has(name);
+    return new Map([...this.#sources.methods].filter(isNeeded));
+  }
+
+  /** Adds its data to each PVC, and leaves out the PVs that no PVC would use. */
+  apply(planned: readonly PlannedObject[]): readonly PlannedObject[] {
+    if (this.#claims.size === 0) return planned;
+    const unused = new Set(
+      [...this.#listUnused(), ...[...this.#claims.values()].filter(isSpared)].map((one) => one.savedVolumeName),
+    );
+    return planned.map((one) => {
+      const data = one.resource === claims ? this.#claims.get(`${one.from}/${one.name}`)?.data : undefined;
+      if (data !== undefined) return changedTo(one, { data });
+      const isUnused = one.resource === volumes && /^(create|leave)$/.test(one.action) && unused.has(one.name);
+      return isUnused ? changedTo(one, { action: 'leave', why: 'its PVC does not use this PV' }) : one;
+    });
+  }
+
+  /** Velero restores the PV of every selected PVC, also if the PVC exists. It can only be told to skip all PVs. */
+  conflictsWithVelero(): boolean {
+    return this.#listUnused().length > 0;
+  }
+
+  async summarize(cluster: KubernetesPort, veleroRestoresVolumes: boolean): Promise<RestoreSurvey['claimData']> {
+    const all = [...this.#claims.values()];
+    const named = new Set(all.map(({ claim }) => claim));
+    const unknown = (this.#input.replaceVolumes ?? []).filter((claim) => !named.has(claim));
+    if (all.length === 0 && unknown.length === 0) return undefined;
+    const reserved = all.filter(({ data }) => data.volumeName !== undefined);
+    const mismatched = all.filter(({ data }) => data.source === 'other');
+    const newVolumes = reserved.filter(({ data }) => data.handle === undefined).map((one) => this.#planVolume(one));
+    const conflicts = veleroRestoresVolumes ? this.#listUnused() : [];
+    const isBlocking = ({ savedVolumeName, data, saved, isCopy }: PlannedClaim) =>
+      saved.method === 'native-snapshot' &&
+      !isCopy &&
+      data.volumeName !== savedVolumeName &&
+      this.#live.get(savedVolumeName)?.status?.phase === 'Released';
+    const isDuplicated = ({ savedVolumeName, data, isCopy }: PlannedClaim) =>
+      isCopy || (data.volumeName !== savedVolumeName && !this.#live.has(savedVolumeName));
+    const obstacles = [
+      ...unknown.map((claim) => `\`replaceVolumes\` names ${claim}, which is not a bound PVC of the selected objects`),
+      ...prefix(all, ({ obstacle }) => obstacle ?? []),
+      ...prefix(
+        conflicts.filter(isBlocking),
+        ({ savedVolumeName }) =>
+          `Velero would wait for Released PV ${savedVolumeName} to be deleted. Use \`engine: direct\`, or restore this PVC first with \`selector\``,
+      ),
+      ...(newVolumes.includes(undefined) ? ['the backup does not record the zone of a volume to create'] : []),
+      ...(newVolumes.length > maxListed ? [`more than ${maxListed} volumes need a new PV: name fewer namespaces`] : []),
+      ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster)),
+    ];
+    const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));
+    return {
+      sources: describeSources(all),
+      mismatched: mismatched
+        .slice(0, maxListed)
+        .map(({ claim, description, remedy = 'none' }) => ({ claim, detail: description, remedy })),
+      mismatchedCount: mismatched.length,
+      reserved: { count: reserved.length, sha256: createHash('sha256').update(bindings).digest('hex') },
+      retainedCount: reserved.filter(({ data }) => data.source === 'retained').length,
+      replacements: reserved.flatMap((one) => this.#planReplacement(one) ?? []),
+      newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxListed),
+      obstacles: obstacles.slice(0, maxListed),
+      doubts: prefix(all, ({ doubts = [] }) => doubts),
+      warnings: [
+        ...prefix(all, ({ warnings = [] }) => warnings),
+        ...prefix(all, ({ mayReplace, data }) =>
+          mayReplace && data.replacesUid === undefined && !['existing', 'other'].includes(data.source)
+            ? '`replaceVolumes` has no effect, because the PVC has no volume to replace'
+            : [],
+        ),
+        ...prefix(
+          conflicts.filter(isDuplicated),
+          ({ savedVolumeName }) =>
+            `Velero cannot skip single PVs, so it also restores PV ${savedVolumeName}, which stays unused. Delete that PV and its volume afterwards, or use \`engine: direct\``,
+        ),
+      ],
+    };
+  }
+
+  /** PVCs that do not use the PV which an engine would restore for them. */
+  #listUnused(): PlannedClaim[] {
+    return [...this.#claims.values()].filter(({ data, saved, savedVolumeName, isCopy }) => {
+      if (data.source !== 'existing' && data.source !== 'other' && data.volumeName === undefined) return false;
+      const { method, volume } = saved;
+      const isRestored =
+        method === 'native-snapshot' || (method === 'none' && volume?.spec.persistentVolumeReclaimPolicy !== 'Delete');
+      const isInUse = data.volumeName === savedVolumeName && data.handle !== undefined;
+      const isBound = isInUse || this.#live.get(savedVolumeName)?.status?.phase === 'Bound';
+      return volume !== undefined && isRestored && (isCopy || !isBound);
+    });
+  }
+
+  #planVolume({ claim, saved, data, savedVolumeName, settings }: PlannedClaim): SnapshotVolume | undefined {
+    const { snapshots, storageClasses } = this.#sources;
+    const [namespace = ''] = claim.split('/');
+    const objects = [
+      { resource: claims, namespace, name: saved.claim.metadata.name, object: saved.claim },
+      ...(saved.volume ? [{ resource: volumes, namespace: null, name: savedVolumeName, object: saved.volume }] : []),
+    ];
+    const [found] = snapshotVolumes(objects, snapshots, storageClasses);
+    if (found === undefined) return undefined;
+    const { metadata } = found.volume;
+    const annotations = { ...metadata.annotations, [originalNameAnnotation]: savedVolumeName };
+    return {
+      ...found,
+      ...settings,
+      zone: ownValue(this.#input.zones, found.zone) ?? found.zone,
+      volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
+      claim: { ...found.claim, metadata: { namespace, name: found.claim.metadata.name } },
+    };
+  }
+
+  #planReplacement(planned: PlannedClaim): ClaimReplacement | undefined {
+    const { replacesUid: uid, volumeName } = planned.data;
+    if (uid === undefined || volumeName === undefined) return undefined;
+    const [namespace = '', name = ''] = planned.claim.split('/');
+    const volume = this.#live.get(volumeName) ?? this.#planVolume(planned)?.volume;
+    const { storageClassName = '', capacity } = volume?.spec ?? {};
+    return { namespace, name, uid, volumeName, storageClassName, capacity: capacity?.storage ?? null };
+  }
+}
+
+type PlannedEntry = readonly [savedPath: string, PlannedClaim];
+
+/**
+ * Adds the requested type and performance to each PVC that gets a volume from a snapshot. If Velero would create one of these volumes wrongly, all of
+ * them get a reserved PV, because Velero can skip only all PVs. Where that is not possible the plan warns, and the verification compares the volumes.
+ */
+async function planVolumeSettings(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  sources: ClaimSources,
+  planned: readonly PlannedEntry[],
+  storage: LiveStorage,
+): Promise<readonly PlannedEntry[]> {
+  const restored = planned.flatMap(([, one]) => {
+    const snapshot = one.data.source === 'snapshot' ? sources.snapshots.get(one.savedVolumeName) : undefined;
+    return snapshot === undefined ? [] : { one, snapshot };
+  });
+  if (restored.length === 0) return planned;
+  const port = deps.clusters.cluster(input.cluster);
+  const savedClaims = restored.map(({ one }) => one.saved);
+  const classes = await readVolumeClasses(
+    { port, live: sources.live, signal: deps.pace.signal() },
+    sources.saved,
+    savedClaims,
+  );
+  const tags = await storage.ebs.listSnapshotTags(restored.map(({ snapshot }) => snapshot.snapshotId));
+  const eksName = deps.awsClusterName?.(input.cluster);
+  const assessed = restored.map(({ one, snapshot }) => {
+    const attributes = findRestoredAttributes(one.saved, snapshot, classes, sources.storageClasses);
+    const inherited = tags.get(snapshot.snapshotId) ?? {};
+    const awsClusterName = eksName ?? (sources.isOwnBackup ? findTaggedName(inherited) : undefined);
+    const isMoved = (ownValue(input.zones, snapshot.zone ?? '') ?? snapshot.zone) !== snapshot.zone;
+    const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
+    const defects = [
+      ...listPluginShortfalls(one.saved, snapshot, attributes),
+      ...(input.isOtherAccount && Object.keys(inherited).length === 0
+        ? ["none of the tags that the EBS driver's IAM policy requires"]
+        : []),
+      ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
+    ];
+    const settings = { ...(attributes && { attributes }), ...(awsClusterName && { awsClusterName }) };
+    return { one, snapshot, settings, defects: isByVelero ? defects : [] };
+  });
+  const hasDefects = assessed.some(({ defects }) => defects.length > 0);
+  const obstacle = hasDefects ? await findReservationObstacle(port, input, savedClaims) : undefined;
+  const completed = new Map<PlannedClaim, PlannedClaim>();
+  for (const { one, snapshot, settings, defects } of assessed) {
+    const { attributes } = settings;
+    const isReserved = hasDefects && obstacle === undefined && one.data.volumeName === undefined;
+    const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
+    const defect = `Velero would create its volume with ${defects.join(', ')}`;
+    const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;
+    completed.set(one, {
+      ...one,
+      description,
+      settings,
+      data: { ...data, ...(attributes !== undefined && { attributes }) },
+      warnings: [
+        ...(one.warnings ?? []),
+        ...(defects.length === 0 ? [] : [`${defect}, ${remedy}`]),
+        ...(attributes?.problems ?? []).map((problem) => `${problem}, so its volume may be slower than it requests`),
+      ],
+    });
+  }
+  return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
+}
+
+async function findReservationObstacle(port: KubernetesPort, { engine }: SurveyInput, saved: readonly SavedClaim[]) {
+  if (engine === undefined || engine === 'velero') return '`engine` is velero';
+  if (saved.some(({ volume }) => volume === undefined)) return 'the selection does not include the PVs';
+  if (saved.length > maxListed) return `more than ${maxListed} volumes are restored; name fewer namespaces`;
+  const [missing] = await listMissingPermissions(port, [{ verb: 'create', group: '', resource: volumes }]);
+  return missing;
+}
+
+/** Whether an engine must not write the backup's data to the PVC. */
+function isSpared({ data }: PlannedClaim): boolean {
+  return data.source === 'other' || data.volumeName !== undefined;
+}
+
+function prefix(planned: readonly PlannedClaim[], pick: (one: PlannedClaim) => string | readonly string[]): string[] {
+  return planned.flatMap((one) => [pick(one)].flat().map((text) => `PVC ${one.claim}: ${text}`)).slice(0, maxListed);
+}
+
+/** PVCs that keep their volume come last. Empty and mismatched ones have warnings of their own. */
+function describeSources(planned: readonly PlannedClaim[]): string[] {
+  const rank = ({ data }: PlannedClaim) => (data.volumeName !== undefined ? 0 : data.source === 'existing' ? 2 : 1);
+  const shown = planned
+    .filter(({ data }) => data.source !== 'empty' && data.source !== 'other')
+    .sort((left, right) => rank(left) - rank(right));
+  const lines = shown.slice(0, maxListed).map(({ claim, description }) => `PVC ${claim} ${description}`);
+  const rest = shown.length - lines.length;
+  return rest === 0 ? lines : [...lines, `The stored list of objects has the data source of ${rest} more PVCs`];
+}
+
+async function listMissingPermissions(cluster: KubernetesPort, further: readonly Right[] = []): Promise<string[]> {
+  const missing = await missingRights(cluster, [
+    ...further,
+    { verb: 'create', group: '', resource: 'namespaces' },
+    { verb: 'create', group: '', resource: claims },
+    { verb: 'patch', group: '', resource: volumes },
+  ]);
+  return missing.length === 0
+    ? []
+    : [`the worker may not ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml`];
+}
+
+/** Leaves out PVCs that had no volume, those of generic ephemeral volumes, and those that are being deleted. */
+async function listWantedClaims(input: SurveyInput, sources: ClaimSources): Promise<WantedClaim[]> {
+  const { selected, live, methods, snapshots, isOwnBackup } = sources;
+  const savedVolumes = new Map(selected.filter(({ resource }) => resource === volumes).map((one) => [one.name, one]));
+  const wanted: WantedClaim[] = [];
+  for (const one of selected) {
+    if (one.resource !== claims || one.namespace === null) continue;
+    const claim = one.object as PersistentVolumeClaim;
+    const volumeName = claim.spec?.volumeName;
+    if (!volumeName || claim.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod')) continue;
+    const namespace = ownValue(input.namespaceMapping, one.namespace) ?? one.namespace;
+    const current = (await live.find(claims, namespace, one.name)) as PersistentVolumeClaim | null;
+    if (live.silence(claims) !== null || current?.metadata.deletionTimestamp !== undefined) continue;
+    const volume = savedVolumes.get(volumeName)?.object as PersistentVolume | undefined;
+    const path = `${namespace}/${one.name}`;
+    wanted.push({
+      claim: path,
+      saved: {
+        claim,
+        volume: volume?.spec === undefined ? undefined : volume,
+        method: methods.get(volumeName) ?? 'none',
+        snapshotId: snapshots.get(volumeName)?.snapshotId,
+      },
+      current,
+      isCopy: namespace !== one.namespace,
+      isInPlace: isOwnBackup && namespace === one.namespace,
+      wantsBackup: input.volumeSource === 'backup',
+      mayReplace: input.replaceVolumes?.includes(path) ?? false,
+    });
+  }
+  return wanted;
+}
+
+async function readStorage(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  savedAt: string | null,
+): Promise<LiveStorage> {
+  const cluster = deps.clusters.cluster(input.cluster);
+  const signal = deps.pace.signal();
+  const { region } = input.lists;
+  const all = await cluster.list<PersistentVolume>(kinds.volume, {}, signal);
+  return {
+    volumes: new Map(all.map((volume) => [volume.metadata.name, volume])),
+    volumesByClaim: grouped(all, ({ spec }) => `${spec.claimRef?.namespace}/${spec.claimRef?.name}`),
+    volumesByHandle: grouped(all, getHandle),
+    nodes: await cluster.list<Node>(kinds.node, {}, signal),
+    ebs: new EbsVolumes(deps.ec2?.region(region), signal),
+    region,
+    savedAt,
+  };
+}

@@ -1,0 +1,100 @@
+/** Finds the PV that outlived a PVC and still holds its data. */
+import { fieldsOf } from '../../../lib/objects.ts';
+import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
+import { zoneOfVolume } from '../plan/claim-findings.ts';
+import { descendsFrom, type EbsVolumes, getHandle, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
+
+/** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */
+export const reservedAnnotation = 'rekindle.io/reserved-by';
+
+const hostLabel = 'kubernetes.io/hostname';
+
+export interface LiveStorage {
+  readonly volumes: ReadonlyMap<string, PersistentVolume>;
+  /** By the `namespace/name` in their claimRef. */
+  readonly volumesByClaim: ReadonlyMap<string, readonly PersistentVolume[]>;
+  readonly volumesByHandle: ReadonlyMap<string, readonly PersistentVolume[]>;
+  readonly nodes: readonly Node[];
+  readonly ebs: EbsVolumes;
+  readonly region: string;
+  /** When the backup started. */
+  readonly savedAt: string | null;
+}
+
+export interface RetainedSearch {
+  readonly volume: PersistentVolume | null;
+  /** Why an operator must confirm the choice. */
+  readonly doubts: readonly string[];
+  /** PVs of this PVC that are not used, each with the reason. */
+  readonly rejected: readonly string[];
+}
+
+export async function findRetainedVolume(claim: string, saved: SavedClaim, live: LiveStorage): Promise<RetainedSearch> {
+  const named = live.volumes.get(saved.claim.spec.volumeName ?? '');
+  const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];
+  const candidates = [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed]
+    .filter((volume) => hasOutlivedClaim(volume, saved))
+    .sort((left, right) => getReleaseTime(right).localeCompare(getReleaseTime(left)));
+  const usable: PersistentVolume[] = [];
+  const rejected: string[] = [];
+  for (const volume of candidates) {
+    const reason = await findObstacle(volume, saved, live);
+    if (reason === null) usable.push(volume);
+    else rejected.push(`retained PV ${volume.metadata.name} is not used: ${reason}`);
+  }
+  const [volume = null, ...older] = usable;
+  if (volume === null) return { volume, doubts: [], rejected };
+  const { name } = volume.metadata;
+  const ebs = await live.ebs.get(volume);
+  const instances = ebs === null || typeof ebs === 'string' ? [] : ebs.attachments.map(({ instanceId }) => instanceId);
+  const foreign = instances.filter(
+    (id) => !live.nodes.some(({ spec }) => String(fieldsOf(spec).providerID).endsWith(id)),
+  );
+  const doubts = [
+    ...older.map(({ metadata }) => `PV ${metadata.name} also holds its data, but was released before PV ${name}`),
+    ...(ebs === 'unknown' || ebs === 'missing' ? [`EC2 did not confirm that ${getHandle(volume)} still exists`] : []),
+    ...foreign.map((id) => `${getHandle(volume)} is attached to ${id}, which is not a node of this cluster`),
+  ];
+  return { volume, doubts, rejected };
+}
+
+/** Why the volume behind a PV no longer exists; null if it does or may. */
+export async function findLoss(volume: PersistentVolume, { ebs, nodes, region }: LiveStorage): Promise<string | null> {
+  const found = await ebs.get(volume);
+  const handle = getHandle(volume);
+  if (found === 'missing') return (zoneOfVolume(volume) ?? region).startsWith(region) ? `${handle} was deleted` : null;
+  if (found === 'unknown') return null;
+  if (found !== null)
+    return /^(deleted|deleting|error)$/.test(found.state) ? `${handle} is in state ${found.state}` : null;
+  const hosts = (volume.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [])
+    .flatMap(({ matchExpressions = [] }) => matchExpressions)
+    .flatMap(({ key, operator, values = [] }) => (key === hostLabel && operator === 'In' ? values : []));
+  const hasNode = nodes.some(({ metadata }) => hosts.includes(metadata.labels?.[hostLabel] ?? metadata.name));
+  return hosts.length === 0 || hasNode ? null : `its node ${hosts.join(', ')} no longer exists`;
+}
+
+/** An Available PV may be the unused result of an earlier restore, which is older than the backup. */
+function hasOutlivedClaim(volume: PersistentVolume, saved: SavedClaim): boolean {
+  const { metadata, status } = volume;
+  if (!isRetained(volume) || metadata.deletionTimestamp !== undefined) return false;
+  if (status?.phase === 'Released') return true;
+  const wasUsed = isSameVolume(volume, saved) || metadata.annotations?.[reservedAnnotation] !== undefined;
+  return status?.phase === 'Available' && wasUsed;
+}
+
+async function findObstacle(volume: PersistentVolume, saved: SavedClaim, live: LiveStorage): Promise<string | null> {
+  if (!(await descendsFrom(volume, saved, live.ebs))) return 'it was released by another PVC of the same name';
+  const isStale = Date.parse(getReleaseTime(volume)) < Date.parse(live.savedAt ?? '');
+  if (isStale && !isSameVolume(volume, saved)) return 'it was released before the backup was taken';
+  const loss = await findLoss(volume, live);
+  if (loss !== null) return loss;
+  const handle = getHandle(volume);
+  const user = live.volumesByHandle.get(handle)?.find((other) => other !== volume && other.status?.phase === 'Bound');
+  // Several PVs of one file share are normal.
+  const isExclusive = (await live.ebs.get(volume)) !== null;
+  return user !== undefined && isExclusive ? `PV ${user.metadata.name} uses ${handle} now` : null;
+}
+
+function getReleaseTime({ status }: PersistentVolume): string {
+  return String(fieldsOf(status).lastPhaseTransitionTime ?? '');
+}

@@ -1,0 +1,112 @@
+/**
+ * The type, performance and tags that restored EBS volumes need. Velero's AWS plugin restores only the type, and the IOPS of io1 and io2. It copies
+ * the cluster tags that the drivers' IAM policies check from the snapshot, even with `AWS_CLUSTER_NAME`.
+ */
+import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { autoModeClusterTag, driverClusterTag } from '../../../contracts/ebs-driver.ts';
+import {
+  type AttributesClasses,
+  findVolumeAttributes,
+  getAttributesClassName,
+  getClassParameters,
+  getDefaultPerformance,
+  listShortfalls,
+  mergeAttributes,
+  parseAttributes,
+  requiresIops,
+  type VolumeAttributes,
+} from '../../../contracts/ebs-volume-types.ts';
+import { gibibytes, quantityBytes } from '../../../contracts/quantity.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { indexParameters, listAttributesClasses } from '../../kubernetes/volumes/volume-state.ts';
+import type { NativeSnapshot } from '../archive/volume-infos.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import type { SavedClaim } from './lineage.ts';
+
+/** A class of the cluster overrides the saved one of the same name, because the restored PVC refers to it. */
+export interface VolumeClasses {
+  readonly attributes: AttributesClasses;
+  readonly storage: AttributesClasses;
+}
+
+export async function readVolumeClasses(
+  { port, live, signal }: { readonly port: KubernetesPort; readonly live: LiveKinds; readonly signal: AbortSignal },
+  saved: readonly SavedObject[],
+  claims: readonly SavedClaim[],
+): Promise<VolumeClasses> {
+  const getSaved = (plural: string) =>
+    indexParameters(
+      saved.filter(({ resource }) => resource === `${plural}.storage.k8s.io`).map(({ object }) => object),
+    );
+  const hasClass = claims.some(({ claim, volume }) => getAttributesClassName(claim) ?? getAttributesClassName(volume));
+  const attributes = hasClass ? await listAttributesClasses(port, signal) : { parameters: {} };
+  const storage = indexParameters(claims.length === 0 ? [] : await live.list(kinds.storageClass, {}));
+  return {
+    attributes: { ...attributes, parameters: { ...getSaved('volumeattributesclasses'), ...attributes.parameters } },
+    storage: { parameters: { ...getSaved('storageclasses'), ...storage } },
+  };
+}
+
+/** What a saved PVC requests beyond the type and IOPS that the backup records. Undefined if that is nothing. Pure. */
+export function findRestoredAttributes(
+  { claim, volume }: Pick<SavedClaim, 'claim' | 'volume'>,
+  { type, iops }: Pick<NativeSnapshot, 'type' | 'iops'>,
+  classes: VolumeClasses,
+  classMapping: Readonly<Record<string, string>>,
+): VolumeAttributes | undefined {
+  const savedName = claim.spec.storageClassName ?? '';
+  const ofClass = [ownValue(classMapping, savedName), savedName]
+    .flatMap((name) => {
+      const parameters = getClassParameters(classes.storage, name);
+      return parameters === undefined ? [] : parseAttributes(`StorageClass ${name}`, parameters);
+    })
+    // The values of a class are for its own type, and the volume may have been modified since.
+    .find((one) => (one.type ?? 'gp3') === type);
+  const addsValues =
+    ofClass !== undefined &&
+    iops === null &&
+    listShortfalls(ofClass, { ...getDefaultPerformance(type), sizeGiB: getSizeGiB(volume) }).length > 0;
+  const merged = mergeAttributes([
+    addsValues ? ofClass : undefined,
+    findVolumeAttributes(claim, volume ?? null, classes.attributes),
+  ]);
+  if (!requiresIops(merged?.type ?? type) || (iops ?? merged?.iops ?? merged?.iopsPerGiB) !== undefined) return merged;
+  return mergeAttributes([
+    merged,
+    { sources: [], problems: [`the backup does not record the IOPS of the ${type} volume`] },
+  ]);
+}
+
+/** Where the volume that Velero's plugin would create has less than the PVC requests. Pure. */
+export function listPluginShortfalls(
+  { volume }: Pick<SavedClaim, 'volume'>,
+  { type, iops }: Pick<NativeSnapshot, 'type' | 'iops'>,
+  attributes: VolumeAttributes | undefined,
+): string[] {
+  if (requiresIops(type) && iops === null) return [`no IOPS, which EC2 requires for ${type}`];
+  const created = { ...getDefaultPerformance(type), ...(iops !== null && { iops }), sizeGiB: getSizeGiB(volume) };
+  return attributes === undefined ? [] : listShortfalls(attributes, created);
+}
+
+type Tags = Readonly<Record<string, string>>;
+const policyTags = [driverClusterTag, autoModeClusterTag];
+
+/** The tags of a snapshot that would keep the driver of the cluster from attaching its volume. None if the cluster's name is not known. Pure. */
+export function listForeignTags(tags: Tags, clusterName: string | undefined): string[] {
+  return policyTags
+    .filter((key) => clusterName !== undefined && (tags[key] ?? clusterName) !== clusterName)
+    .map((key) => `the tag ${key}=${tags[key]} of another cluster`);
+}
+
+/** The cluster name that a driver wrote on the saved volume, unless other tags contradict it. Pure. */
+export function findTaggedName(tags: Tags): string | undefined {
+  const [name, ...others] = clustersOf(tags);
+  return others.length === 0 && policyTags.some((key) => key in tags) ? name : undefined;
+}
+
+function getSizeGiB(volume: SavedClaim['volume']): number {
+  return Math.max(1, gibibytes(quantityBytes(volume?.spec.capacity?.storage) ?? 0));
+}

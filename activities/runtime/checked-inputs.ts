@@ -1,0 +1,91 @@
+/**
+ * The border of every activity. Its input comes from Temporal's store, not from our own workflow: whoever can write there can name any
+ * activity with any argument. So an activity runs only on what its schema lets through, and one without a schema cannot be registered.
+ */
+import { z } from 'zod';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+
+type InputOf<Activity> = Activity extends (input: infer Input) => unknown ? Input : never;
+
+/** A schema for each activity of a system. */
+export type InputSchemas<System extends object> = { readonly [Name in keyof System]: z.ZodType<InputOf<System[Name]>> };
+
+/** `never` for a schema that leaves out a field of the input, which the compiler would let pass where the field is optional. */
+type Complete<System extends object, Schemas extends InputSchemas<System>> = {
+  readonly [Name in keyof System]: Exclude<keyof InputOf<System[Name]>, keyof z.output<Schemas[Name]>> extends never
+    ? Schemas[Name]
+    : never;
+};
+
+/** The schemas of a system's activities, by its own types: `inputsOf<System>()({ ... })`. */
+export function inputsOf<System extends object>() {
+  return <Schemas extends InputSchemas<System>>(schemas: Schemas & Complete<System, Schemas>): InputSchemas<System> =>
+    schemas;
+}
+
+type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
+
+/** The input type of an activity, derived from its schema. */
+export type Input<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
+
+/** For an activity that takes no input. */
+export const noInput = z.undefined('takes no input');
+
+/** Longest refusal; what is wrong is named, never quoted at length. */
+const longestReason = 300;
+
+/**
+ * The same activities, each behind its schema. Throws at once where one has none, or a schema has no activity.
+ * What a schema refuses is `invalid-input`, before anything was read or changed.
+ */
+export function withCheckedInputs<System extends object>(system: System, schemas: InputSchemas<System>): System {
+  const known = new Map<string, z.ZodType>(Object.entries(schemas));
+  const checked = Object.entries(system).map(([name, activity]: [string, (input: unknown) => unknown]) => {
+    const schema = known.get(name);
+    if (schema === undefined) throw new Error(`the activity ${name} has no schema for its input`);
+    known.delete(name);
+    return [name, async (...given: unknown[]) => activity(accepted(name, schema, given))];
+  });
+  const [left] = known.keys();
+  if (left !== undefined) throw new Error(`there is a schema for ${left}, and no such activity`);
+  return Object.fromEntries(checked) as System;
+}
+
+function accepted(name: string, schema: z.ZodType, given: readonly unknown[]): unknown {
+  if (given.length > 1) throw new RekindleError('invalid-input', `${name}: takes one input, not ${given.length}`);
+  const plain = plainInput.safeParse(given[0]);
+  const outcome = plain.success ? schema.safeParse(given[0]) : plain;
+  if (outcome.success) return outcome.data;
+  const [issue] = outcome.error.issues;
+  const place = issue === undefined || issue.path.length === 0 ? 'the input' : issue.path.join('.');
+  const reason = `${place}: ${issue?.message ?? 'not accepted'}`.replaceAll(/\p{C}/gu, ' ').slice(0, longestReason);
+  throw new RekindleError('invalid-input', `${name}: ${reason}`);
+}
+
+// What must hold for every input before its schema looks at it: parts of many inputs are objects of Kubernetes and specifications of Velero, whose
+// fields no schema of ours lists.
+
+/** Deeper than any object of Kubernetes. */
+const deepest = 100;
+
+interface Problem {
+  readonly path: readonly string[];
+  readonly message: string;
+}
+
+export const plainInput = z.unknown().superRefine((input, context) => {
+  const problem = problemIn(input, []);
+  if (problem !== null) context.addIssue({ code: 'custom', path: [...problem.path], message: problem.message });
+});
+
+function problemIn(value: unknown, path: readonly string[]): Problem | null {
+  if (typeof value !== 'object' || value === null) return null;
+  if (path.length > deepest) return { path: [], message: `is nested deeper than ${deepest} levels` };
+  for (const [name, child] of Object.entries(value)) {
+    // Whoever copies the object would change what all objects inherit.
+    if (name === '__proto__') return { path: [...path, name], message: 'is no field of anything' };
+    const found = problemIn(child, [...path, name]);
+    if (found !== null) return found;
+  }
+  return null;
+}

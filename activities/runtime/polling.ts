@@ -1,0 +1,56 @@
+import type { Code } from '../../errors/codes.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { type ActivityRuntime, endOfWait } from './activity-runtime.ts';
+
+/** What a look at an awaited state gives: the state, or what is still missing. */
+export type Look<T> = { readonly done: T } | { readonly missing: string };
+
+/** How long to rest between two looks. */
+export interface Pauses {
+  readonly firstMs: number;
+  readonly longestMs: number;
+  /** After a costly look so many times as long as it took, so that a wait in a large cluster is no burden to it. */
+  readonly perLook: number;
+}
+
+const ofCluster: Pauses = { firstMs: 200, longestMs: 1_000, perLook: 4 };
+const longestPauseAfterLookMs = 5_000;
+
+/**
+ * Looks until the state is there. Reports what is missing, and throws it as `code` at the limit, in seconds since `began`, or before Temporal ends
+ * the attempt. Looks once
+ * at least, however late it is. An API server that does not answer for a while is waited out as well.
+ */
+export async function poll<T>(
+  pace: ActivityRuntime,
+  limitSeconds: number,
+  code: Code,
+  look: () => Promise<Look<T>>,
+  began = pace.now(),
+  { firstMs, longestMs, perLook }: Pauses = ofCluster,
+): Promise<T> {
+  const deadline = endOfWait(pace, began, limitSeconds);
+  let pause = firstMs;
+  for (;;) {
+    const asked = pace.now();
+    const seen = await patient(look);
+    const rest = Math.min(longestPauseAfterLookMs, (pace.now() - asked) * perLook);
+    if ('done' in seen) return seen.done;
+    if (pace.now() >= deadline)
+      throw new RekindleError(code, `${seen.missing} (waited ${Math.round((pace.now() - began) / 1000)} s)`);
+    pace.report(seen.missing);
+    await pace.sleep(Math.min(Math.max(pause, rest), Math.max(0, deadline - pace.now())));
+    pause = Math.min(longestMs, pause * 1.4);
+  }
+}
+
+async function patient<T>(look: () => Promise<Look<T>>): Promise<Look<T>> {
+  try {
+    return await look();
+  } catch (error) {
+    if (error instanceof RekindleError && (error.code === 'unavailable' || error.code === 'throttled')) {
+      return { missing: error.message };
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,162 @@
+import type { KeyRing } from '../../../config/keys/key-ring.ts';
+import { signedRecord } from '../../../config/keys/signed-record.ts';
+import { describeRetention } from '../../../contracts/etcd-snapshots.ts';
+import { formatMetadata, isUnsupportedFormat } from '../../../errors/formats.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { archiveText, type ConfigObject } from './clean-yaml.ts';
+import { collectConfiguration } from './collect.ts';
+import type { ArchiveSummary, CheckedArchive, ConfigPlace, SaveConfigInput, SavedConfig } from './contract.ts';
+import type { ConfigDependencies } from './port.ts';
+import {
+  archiveKeys,
+  type ConfigRecord,
+  configPrefix,
+  diffOf,
+  digestOf,
+  entriesOf,
+  type JudgedRecord,
+  openArchive,
+  readArchive,
+  readRecord,
+  readRecords,
+  recordSuffix,
+  sha256Of,
+  summaryOf,
+} from './stored-archives.ts';
+
+export function archiveSummary({ record, authenticity }: JudgedRecord): ArchiveSummary {
+  const { key, takenAt, digest, keyId, bytes, counts, skipped } = record;
+  return { key, takenAt, digest, keyId, bytes, counts, skipped, authenticity };
+}
+
+/** Collects, encrypts and stores; the record last, so that its presence means that both are there. */
+export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInput): Promise<SavedConfig> {
+  const { cluster, region, bucket, recoveryId, part } = input;
+  const keys = deps.keys();
+  if (keys === null)
+    throw new RekindleError('precondition-unmet', 'without a codec key any recorded digest would reveal something', {
+      advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
+    });
+  const { records } = await readRecords(deps, input);
+  // An unsigned one may be anybody's, planted so that nothing is saved.
+  const own = records.find(
+    ({ record, authenticity }) =>
+      authenticity === 'authentic' && record.recoveryId === recoveryId && record.part === part,
+  );
+  if (own !== undefined) return savedOf(own);
+  const key = keys.current;
+  const store = deps.stores.region(region);
+  const { objects, counts, skipped } = await collectConfiguration(deps.clusters.cluster(cluster), deps.pace.signal());
+  const text = archiveText(objects);
+  const encrypted = await deps.age.encrypt(text, deps.recipients(cluster));
+  const takenAt = new Date(deps.pace.now()).toISOString();
+  const archive = `${configPrefix(cluster)}${takenAt.replaceAll(/[:.]/g, '-')}-${recoveryId}-${part}.yaml.age`;
+  const last = records[0]?.record;
+  const record = signedRecord(keys, archive, {
+    version: 2,
+    cluster,
+    recoveryId,
+    part,
+    key: archive,
+    takenAt,
+    digest: digestOf(key, 2, text),
+    keyId: key.id,
+    bytes: Buffer.byteLength(encrypted),
+    sha256: sha256Of(encrypted),
+    counts: { ...counts },
+    skipped: [...skipped],
+    entries: entriesOf(objects, key),
+    diff: last === undefined ? null : copyOf(diffOf(last.entries, entriesAs(last, objects, keys))),
+  } satisfies ConfigRecord);
+  await store.put({
+    bucket,
+    key: archive,
+    body: encrypted,
+    contentType: 'text/plain',
+    metadata: formatMetadata('config-archive'),
+  });
+  await store.put({
+    bucket,
+    key: archive + recordSuffix,
+    body: JSON.stringify(record),
+    contentType: 'application/json',
+    metadata: {},
+  });
+  return savedOf({ record, authenticity: 'authentic' });
+}
+
+/** The objects of today, digested as the earlier record has its own. */
+function entriesAs({ keyId, version }: ConfigRecord, objects: readonly ConfigObject[], keys: KeyRing) {
+  const key = keys.get(keyId);
+  if (key === null)
+    throw new RekindleError(
+      'codec-key-missing',
+      `the last archive was recorded with the key ${JSON.stringify(keyId.slice(0, 80))}, which the key file lacks`,
+    );
+  return entriesOf(objects, key, version);
+}
+
+function copyOf({ added, removed, changed }: ReturnType<typeof diffOf>) {
+  return { added: [...added], removed: [...removed], changed: [...changed] };
+}
+
+function savedOf(judged: JudgedRecord): SavedConfig {
+  const { diff } = judged.record;
+  return { ...archiveSummary(judged), diff: diff === null ? null : summaryOf(diff) };
+}
+
+/** Whether what is stored is what was recorded, and opens to the recorded content. */
+export async function checkArchive(
+  deps: ConfigDependencies,
+  input: ConfigPlace & { readonly archive: string },
+): Promise<CheckedArchive> {
+  const { archive, cluster } = input;
+  const [stored, judged] = await Promise.all([readArchive(deps, input, archive), readRecord(deps, input, archive)]);
+  if (stored === null || judged === null)
+    return { stored: false, content: null, detail: 'the archive or its record is not there' };
+  if (judged === 'distrusted')
+    return { stored: false, content: null, detail: 'the record was changed, or made for another place' };
+  const { record, authenticity } = judged;
+  const same = sha256Of(stored) === record.sha256 && authenticity === 'authentic';
+  const facts = `${record.bytes} bytes, sha256 ${record.sha256.slice(0, 16)}, digest ${record.digest.slice(0, 16)}`;
+  const key = deps.keys()?.get(record.keyId) ?? null;
+  if (!same || deps.identities(cluster) === null || key === null)
+    return { stored: same, content: null, detail: `${facts}; not opened${same ? ': no identity here' : ''}` };
+  const opened = await openArchive(deps, input, archive, record.sha256);
+  const content =
+    digestOf(key, record.version, opened.text) === record.digest && archiveText(opened.objects) === opened.text;
+  return { stored: same, content, detail: `${facts}; opened: ${opened.objects.length} objects` };
+}
+
+/** Removes what is older than the newest `keepCount` authentic archives: planted ones push out none of ours. Keeps newer formats. */
+export async function pruneArchives(deps: ConfigDependencies, input: ConfigPlace): Promise<string> {
+  const store = deps.stores.region(input.region);
+  const keepCount = deps.keepCount(input.cluster);
+  const keys = await archiveKeys(deps, input);
+  let authentic = 0;
+  let removed = 0;
+  const unsupported: string[] = [];
+  for (const archive of keys) {
+    const isExpired = authentic >= keepCount;
+    try {
+      const judged = await readRecord(deps, input, archive);
+      if (!isExpired) {
+        if (judged !== null && judged !== 'distrusted' && judged.authenticity === 'authentic') authentic += 1;
+        continue;
+      }
+      await readArchive(deps, input, archive);
+    } catch (error) {
+      if (isUnsupportedFormat(error)) {
+        if (isExpired) unsupported.push(error.message);
+        continue;
+      }
+      // An oversized object is no archive of any release, and expires like a damaged one.
+      if (!isExpired || !(error instanceof RekindleError) || error.code !== 'object-too-large') throw error;
+    }
+    // The record first: an archive without one is not taken for whole.
+    await store.remove(input.bucket, archive + recordSuffix);
+    await store.remove(input.bucket, archive);
+    removed += 1;
+  }
+  return describeRetention(removed, keys.length - removed, unsupported);
+}

@@ -1,0 +1,25 @@
+import type { KeyRing } from '../../../config/keys/key-ring.ts';
+import type { S3Regions } from '../../aws/s3/port.ts';
+import type { KubernetesClusters } from '../../kubernetes/api/port.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+/** Encryption that anybody can open with the standard `age` tool and the right identity. */
+export interface AgeFiles {
+  /** Armored: text of ASCII characters. */
+  encrypt(text: string, recipients: readonly string[]): Promise<string>;
+  /** Rejects when no identity fits. */
+  decrypt(armored: string, identities: readonly string[]): Promise<string>;
+}
+
+export interface ConfigDependencies {
+  readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+  readonly stores: S3Regions;
+  readonly age: AgeFiles;
+  /** Recipients by cluster; empty: none is configured. */
+  readonly recipients: (cluster: string) => readonly string[];
+  /** Identities that open the cluster's archives; null: the worker has none. */
+  readonly identities: (cluster: string) => readonly string[] | null;
+  readonly keepCount: (cluster: string) => number;
+  /** Keys of the codec, from which those of records and digests are derived; null: there are none. */
+  readonly keys: () => KeyRing | null;
+  readonly pace: ActivityRuntime;
+}

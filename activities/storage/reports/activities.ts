@@ -1,0 +1,194 @@
+import type { KeyObject } from 'node:crypto';
+import type { KeyRing } from '../../../config/keys/key-ring.ts';
+import { withReportCode } from '../../../config/keys/report-code.ts';
+import { withSignature } from '../../../config/keys/report-signature.ts';
+import {
+  checkFormatVersion,
+  formatMetadata,
+  isUnsupportedFormat,
+  versionMetadataKey,
+} from '../../../errors/formats.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { readableMembers } from '../../../lib/readable-members.ts';
+import { definitionsKey, definitionsPrefix, newestFirst, reportKeys, s3Uri } from '../../aws/s3/keys.ts';
+import type { ObjectInfo, S3Regions, StoredObject } from '../../aws/s3/port.ts';
+import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import type {
+  FoundDefinitions,
+  ReadDefinitionsInput,
+  ReadDefinitionsResult,
+  S3Activities,
+  SavedDefinitions,
+} from './contract.ts';
+import {
+  authenticityOfMetadata,
+  definitionsYaml,
+  parseDefinitions,
+  sha256Of,
+  signedMetadata,
+} from './definitions-document.ts';
+
+export type { S3Activities } from './contract.ts';
+
+export interface S3Dependencies {
+  readonly regions: S3Regions;
+  /** Keys of the codec, by which what is saved can be distinguished from what others put there; null: there are none. */
+  readonly keys?: () => KeyRing | null;
+  /** Signs reports; null: they have their code alone. */
+  readonly signingKey?: KeyObject | null;
+  readonly pace?: ActivityRuntime;
+}
+
+export function createS3Activities({
+  regions,
+  keys = () => null,
+  signingKey = null,
+  pace = activityRuntime,
+}: S3Dependencies): S3Activities {
+  return {
+    /** Safe to retry: reads only. */
+    readBucketProtection: ({ region, bucket }) => regions.region(region).protection(bucket, pace.signal()),
+
+    /**
+     * Safe to retry: the key is made from the recovery and the content, and is written only where nothing is.
+     * @throws RekindleError `secret-refused` for a Secret
+     */
+    async saveDefinitions(input) {
+      const body = definitionsYaml(input.objects);
+      const sha256 = sha256Of(body);
+      const key = definitionsKey(input, input.recoveryId, sha256);
+      const savedAt = new Date(pace.now()).toISOString();
+      const bucket = regions.region(input.region);
+      const outcome = await bucket.putIfAbsent({
+        bucket: input.bucket,
+        key,
+        body,
+        contentType: 'application/yaml',
+        metadata: signedMetadata(keys(), key, {
+          ...formatMetadata('definitions'),
+          sha256,
+          'saved-at': savedAt,
+          objects: String(input.objects.length),
+          'recovery-id': input.recoveryId,
+          'workflow-id': encodeURIComponent(input.workflowId),
+        }),
+      });
+      const stored = outcome === 'stored' ? null : await bucket.get(input.bucket, key, pace.signal());
+      checkFormatVersion('definitions', s3Uri(input.bucket, key), stored?.metadata[versionMetadataKey]);
+      if (stored !== null && sha256Of(stored.body) !== sha256) throw damaged(s3Uri(input.bucket, key));
+      return {
+        uri: s3Uri(input.bucket, key),
+        sha256,
+        bytes: Buffer.byteLength(body, 'utf8'),
+        objects: input.objects.length,
+        savedAt: stored?.metadata['saved-at'] ?? savedAt,
+        recoveryId: input.recoveryId,
+      };
+    },
+
+    /**
+     * Safe to retry: reads only. What is damaged, was changed, or belongs to another claim is left out by name: an older or a shorter save
+     * may be there, and a recovery can often do without any.
+     * @throws RekindleError `format-unsupported` when no save is usable and a newer release wrote one
+     */
+    readDefinitions: async (input) => findDefinitions(regions, keys(), input, pace),
+
+    /** Safe to retry: the same report goes to the same two keys; the Markdown last, so that its presence means both are there. */
+    async saveReport(input) {
+      const bucket = regions.region(input.region);
+      const names = reportKeys(input.prefix);
+      const parts = [
+        {
+          key: names.json,
+          body: withReportCode(keys(), withSignature(signingKey, input.json)),
+          contentType: 'application/json',
+        },
+        { key: names.markdown, body: input.markdown, contentType: 'text/markdown; charset=utf-8' },
+      ];
+      for (const part of parts) {
+        const metadata = signedMetadata(keys(), part.key, { sha256: sha256Of(part.body) });
+        await bucket.put({ bucket: input.bucket, ...part, metadata });
+      }
+      return { jsonUri: s3Uri(input.bucket, names.json), markdownUri: s3Uri(input.bucket, names.markdown) };
+    },
+  };
+}
+
+/** More than a claim ever has; whoever may write to the bucket must not make us read without end. */
+const mostRead = 200;
+
+/** The newest that is ours and has all kinds that are looked for; then the newest that has them; then the newest. */
+async function findDefinitions(
+  regions: S3Regions,
+  keys: KeyRing | null,
+  input: ReadDefinitionsInput,
+  pace: ActivityRuntime,
+): Promise<ReadDefinitionsResult> {
+  const bucket = regions.region(input.region);
+  const saved = await bucket.list(input.bucket, definitionsPrefix(input, input.recoveryId), pace.signal());
+  const skipped: string[] = [];
+  const result = (found: FoundDefinitions | null) => ({ found, ...(skipped.length > 0 && { skipped }) });
+  const usable: { readonly whole: boolean; readonly found: FoundDefinitions }[] = [];
+  let unsupported: RekindleError | undefined;
+  for (const info of [...saved].sort(newestFirst).slice(0, mostRead)) {
+    const stored = await bucket.get(input.bucket, info.key, pace.signal());
+    if (stored === null) continue;
+    const uri = s3Uri(input.bucket, info.key);
+    try {
+      checkFormatVersion('definitions', uri, stored.metadata[versionMetadataKey]);
+    } catch (error) {
+      if (!isUnsupportedFormat(error)) throw error;
+      unsupported ??= error;
+      skipped.push(error.message);
+      continue;
+    }
+    const read = readableMembers(
+      [stored],
+      () => foundDefinitions(uri, info, stored, keys),
+      () => 'saved definitions',
+    );
+    skipped.push(...read.skipped);
+    const [found] = read.values;
+    if (found === undefined) continue;
+    const kinds = new Set(found.definitions.map((definition) => definition.kind));
+    const whole = (input.preferKinds ?? []).every((kind) => kinds.has(kind));
+    if (whole && found.authenticity === 'authentic') return result(found);
+    usable.push({ whole, found });
+  }
+  if (usable.length === 0 && unsupported !== undefined) throw unsupported;
+  const best = usable.find(({ whole }) => whole) ?? usable.find(({ found }) => found.authenticity === 'authentic');
+  return result((best ?? usable[0])?.found ?? null);
+}
+
+function foundDefinitions(uri: string, info: ObjectInfo, stored: StoredObject, keys: KeyRing | null): FoundDefinitions {
+  const facts = savedFacts(uri, info, stored);
+  const authenticity = authenticityOfMetadata(keys, info.key, stored.metadata);
+  if (authenticity === 'forged') {
+    throw new RekindleError('artefact-forged', `${uri} was changed, or made for another claim or cluster`);
+  }
+  return { ...facts, authenticity, definitions: parseDefinitions(stored.body, uri) };
+}
+
+function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedDefinitions {
+  const sha256 = sha256Of(stored.body);
+  if (stored.metadata.sha256 !== sha256) throw damaged(uri);
+  const folders = info.key.split('/');
+  return {
+    uri,
+    sha256,
+    bytes: Buffer.byteLength(stored.body, 'utf8'),
+    objects: Number(stored.metadata.objects ?? 0),
+    savedAt: stored.metadata['saved-at'] ?? stored.storedAt,
+    recoveryId: stored.metadata['recovery-id'] ?? decodeURIComponent(folders.at(-2) ?? ''),
+  };
+}
+
+function damaged(uri: string): RekindleError {
+  return new RekindleError(
+    'definitions-damaged',
+    `The bytes of ${uri} differ from the digest that was stored with them`,
+    {
+      details: { uri },
+    },
+  );
+}

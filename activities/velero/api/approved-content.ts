@@ -1,0 +1,61 @@
+import { createHash } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
+import { parse } from 'yaml';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { CreateRestoreInput } from './contract.ts';
+import { type DownloadSources, openKnown } from './download.ts';
+
+/** Names the content of a backup, as its plan and its restore compare it: SHA-256 of the tarball. */
+async function digestOf(tarball: Readable): Promise<string> {
+  const digest = createHash('sha256');
+  for await (const part of tarball) digest.update(part as Buffer);
+  return digest.digest('hex');
+}
+
+/** @throws RekindleError `artefact-changed` for another tarball than the one that a plan was made from */
+export function demandContent(content: string, backup: string, approved: string): void {
+  if (content === approved) return;
+  throw new RekindleError('artefact-changed', `the content of backup ${backup} is not the one that was approved`, {
+    details: { backup, approved },
+  });
+}
+
+/**
+ * Whether Velero would apply what was approved, and nothing else: the backup's tarball, and the rules that change objects on the way. Both lie
+ * where others may write.
+ */
+export async function confirmApproved(
+  sources: DownloadSources,
+  { veleroNamespace, spec, approved, ...holder }: CreateRestoreInput,
+): Promise<void> {
+  if (approved === undefined) return;
+  const { backup, content, modifiers } = approved;
+  const target = { veleroNamespace, kind: 'BackupContents', name: backup, holder } as const;
+  demandContent(await digestOf(await openKnown(sources, target)), backup, content);
+  const { name } = (spec.resourceModifier ?? {}) as { readonly name?: string };
+  if (name === undefined) return;
+  const signal = sources.pace.signal();
+  const found = await sources.cluster.read<KubernetesObject>(
+    kinds.configMap,
+    { namespace: veleroNamespace, name },
+    signal,
+  );
+  const data = (found?.data ?? {}) as Readonly<Record<string, string>>;
+  // Velero reads the one entry, whatever it is called.
+  const [text = '', ...more] = Object.values(data);
+  if (more.length === 0 && isDeepStrictEqual(rulesIn(text), modifiers)) return;
+  throw new RekindleError('artefact-changed', `ConfigMap ${name} does not hold the modifiers that were approved`, {
+    details: { configMap: name },
+  });
+}
+
+function rulesIn(text: string): unknown {
+  try {
+    return (parse(text) as { readonly resourceModifierRules?: unknown } | null)?.resourceModifierRules;
+  } catch {
+    return undefined;
+  }
+}

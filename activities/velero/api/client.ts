@@ -1,0 +1,62 @@
+import { Readable } from 'node:stream';
+import type { ReadableStream } from 'node:stream/web';
+import { Agent, fetch as fetchWith } from 'undici';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { isLinkLocal } from '../../../lib/outgoing-address.ts';
+import { receivedParts } from '../../../lib/streams.ts';
+import type { SignedFiles } from './download.ts';
+
+/** Milliseconds until the store begins to answer; how long the bytes take is a matter of their number. */
+const limitMs = 50_000;
+
+/** Over HTTP. The address carries a signature: it is kept out of every message. */
+export function httpSignedFiles(): SignedFiles {
+  return {
+    async open(url, signal, listCaBundles) {
+      const { host, hostname, pathname } = new URL(url);
+      const file = `${host}${pathname}`;
+      // The address comes from an object of the cluster, which others can write.
+      if (isLinkLocal(hostname)) throw new RekindleError('forbidden', `GET ${file}: no store of backups is there`);
+      const late = new AbortController();
+      const limit = setTimeout(() => late.abort(), limitMs);
+      try {
+        // A signed address is answered by the store itself; a redirect would lead the worker wherever somebody wants it.
+        const request = { redirect: 'error', signal: AbortSignal.any([signal, late.signal]) } as const;
+        const answer = await fetch(url, request).catch(async (error: unknown) => {
+          const ca = isUntrusted(error) ? await listCaBundles?.() : undefined;
+          if (!ca?.length) throw error;
+          return fetchWith(url, { ...request, dispatcher: new Agent({ connect: { ca: [...ca] } }) });
+        });
+        if (answer.ok) {
+          const body = Readable.fromWeb((answer.body ?? new Blob([]).stream()) as ReadableStream);
+          return receivedParts(body, (error) => (signal.aborted ? error : brokenOff(file)));
+        }
+        await answer.body?.cancel();
+        if (answer.status === 404) return null;
+        throw new RekindleError(
+          answer.status >= 500 ? 'unavailable' : 'forbidden',
+          `GET ${file}: the store of the backups answered ${answer.status}`,
+        );
+      } catch (error) {
+        if (signal.aborted || error instanceof RekindleError) throw error;
+        if (isUntrusted(error)) {
+          const advice =
+            'Set objectStorage.caCert in the BackupStorageLocation, or caCertRef to a Secret that the worker may get, or NODE_EXTRA_CA_CERTS for the worker';
+          throw new RekindleError('forbidden', `GET ${file}: the store's TLS certificate is not trusted. ${advice}`);
+        }
+        throw new RekindleError('unavailable', `GET ${file}: the store of the backups does not answer`);
+      } finally {
+        clearTimeout(limit);
+      }
+    },
+  };
+}
+
+function isUntrusted(error: unknown): boolean {
+  const { code } = ((error as Error).cause ?? {}) as { code?: unknown };
+  return /SELF_SIGNED_CERT|UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT)/.test(String(code));
+}
+
+function brokenOff(file: string): RekindleError {
+  return new RekindleError('unavailable', `GET ${file}: the store of the backups broke off`);
+}

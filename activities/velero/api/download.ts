@@ -1,0 +1,182 @@
+import { randomUUID } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { boundedBytes, longestUnpacked, unpack } from '../../../lib/streams.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { findObject } from '../../kubernetes/api/find-object.ts';
+import { kind, kinds } from '../../kubernetes/api/kinds.ts';
+import { recoveryMarks } from '../../kubernetes/api/marks.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { DownloadRequestObject, SecretObject, StorageLocationObject } from './objects.ts';
+import { veleroKinds } from './objects.ts';
+
+/** Reads files by the addresses that Velero signs. */
+export interface SignedFiles {
+  /**
+   * The bytes as they come, or null when nothing is stored there. Throws RekindleError, or an AbortError of the signal.
+   * `listCaBundles` returns PEM bundles, and is called only if the worker does not trust the store's certificate.
+   */
+  open(url: string, signal: AbortSignal, listCaBundles?: () => Promise<readonly string[]>): Promise<Readable | null>;
+}
+
+export type FileKind =
+  | 'BackupContents'
+  | 'BackupResourceList'
+  | 'BackupResults'
+  | 'BackupVolumeInfos'
+  | 'BackupVolumeSnapshots'
+  | 'RestoreResults';
+
+/** Seconds in which a server that runs signs an address. */
+const signingSeconds = 20;
+
+const secretKind = kind('v1', 'Secret', 'secrets');
+
+export interface DownloadSources {
+  readonly cluster: KubernetesPort;
+  readonly files: SignedFiles;
+  readonly pace: ActivityRuntime;
+}
+
+/**
+ * Opens one file of a backup or restore as it is stored, or null when the store holds none: `Processed` says that the address was signed,
+ * not that anything is there. Each call asks under a name of its own, because an address lives for ten minutes, and takes its
+ * request away again; what a killed worker leaves behind, Velero deletes when it expires.
+ */
+export async function openFile(
+  { cluster, files, pace }: DownloadSources,
+  { veleroNamespace, kind, name, holder }: DownloadTarget,
+): Promise<Readable | null> {
+  const ref = { namespace: veleroNamespace, name: `rekindle-${randomUUID()}` };
+  try {
+    await cluster.create(veleroKinds.downloadRequest, {
+      metadata: { ...ref, annotations: recoveryMarks(holder) },
+      spec: { target: { kind, name } },
+    });
+  } catch (error) {
+    // Velero 1.12 does not write this file, and its CRD does not allow the kind.
+    if (kind === 'BackupVolumeInfos' && error instanceof RekindleError && /Unsupported value/.test(error.message))
+      return null;
+    throw error;
+  }
+  try {
+    const url = await poll(pace, signingSeconds, 'velero-silent', async () => {
+      const seen = await cluster.read<DownloadRequestObject>(veleroKinds.downloadRequest, ref, pace.signal());
+      const { phase, downloadURL } = seen?.status ?? {};
+      if (phase === 'Processed' && downloadURL) return { done: downloadURL };
+      return { missing: `Velero has not signed the address of ${kind} of ${name} yet` };
+    });
+    return await files.open(url, pace.signal(), () => listCaBundles(cluster, veleroNamespace, pace.signal()));
+  } finally {
+    await cluster.remove(veleroKinds.downloadRequest, ref).catch(() => false);
+  }
+}
+
+/** The CA bundles of all storage locations. A Secret that cannot be read is an error only if no location has another bundle. */
+async function listCaBundles(cluster: KubernetesPort, namespace: string, signal: AbortSignal): Promise<string[]> {
+  const locations = await cluster.list<StorageLocationObject>(veleroKinds.storageLocation, { namespace }, signal);
+  const results = await Promise.allSettled(
+    locations.map((location) => readCaBundle(cluster, namespace, location, signal)),
+  );
+  const encoded = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []));
+  const failure = results.find((result) => result.status === 'rejected');
+  if (encoded.length === 0 && failure !== undefined) throw failure.reason;
+  return encoded.map((bundle) => Buffer.from(bundle, 'base64').toString('utf8'));
+}
+
+/** In base64. As in Velero, `caCertRef` takes precedence over `caCert`. */
+async function readCaBundle(
+  cluster: KubernetesPort,
+  namespace: string,
+  { metadata, spec }: StorageLocationObject,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { caCert, caCertRef } = spec.objectStorage ?? {};
+  if (caCertRef === undefined) return caCert;
+  const { name, key } = caCertRef;
+  const unreadable = (code: 'forbidden' | 'not-found', reason: string, advice: string) =>
+    new RekindleError(code, `the caCertRef of BackupStorageLocation ${metadata.name} cannot be read: ${reason}`, {
+      advice,
+    });
+  const secret = await cluster.read<SecretObject>(secretKind, { namespace, name }, signal).catch((error: unknown) => {
+    if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
+    const advice = 'Grant the worker `get` on that Secret, or add the CA to NODE_EXTRA_CA_CERTS of the worker.';
+    throw unreadable('forbidden', `the worker may not get Secret ${namespace}/${name}`, advice);
+  });
+  const bundle = ownValue(secret?.data ?? {}, key);
+  if (bundle !== undefined) return bundle;
+  const reason = `Secret ${namespace}/${name} ${secret === null ? 'does not exist' : `has no key ${key}`}`;
+  throw unreadable('not-found', reason, 'Store the CA bundle in that Secret, or correct caCertRef.');
+}
+
+export interface DownloadTarget {
+  readonly veleroNamespace: string;
+  readonly kind: FileKind;
+  /** Name of the backup or restore. */
+  readonly name: string;
+  readonly holder: RecoveryIdentity;
+}
+
+/** Bytes of a list or of results as they are stored. */
+const longestPacked = 64 * 1024 * 1024;
+
+/** The text of a small file that is stored as gzip. @throws RekindleError `velero-file-damaged` */
+export async function unpackedText(packed: Readable, file: string): Promise<string> {
+  const damaged = (what: string, cause?: unknown) =>
+    new RekindleError('velero-file-damaged', `${file} cannot be read: ${what}`, { cause, details: { file } });
+  const bytes = await boundedBytes(packed, longestPacked);
+  if (bytes === null) throw damaged(`it is longer than ${longestPacked} bytes`);
+  try {
+    return unpack(bytes, longestUnpacked.list).toString('utf8');
+  } catch (cause) {
+    throw damaged(vendorMessage((cause as Error).message), cause);
+  }
+}
+
+/** The file as it is stored. @throws RekindleError `velero-file-missing` where nothing can be said without it */
+export async function openKnown(sources: DownloadSources, target: DownloadTarget): Promise<Readable> {
+  const file = await openFile(sources, target);
+  if (file !== null) return file;
+  throw new RekindleError('velero-file-missing', `the store holds no ${target.kind} of ${target.name}`, {
+    details: { kind: target.kind, name: target.name },
+  });
+}
+
+/** The text of a file that is stored as gzip. */
+export async function downloadKnown(sources: DownloadSources, target: DownloadTarget): Promise<string> {
+  return unpackedText(await openKnown(sources, target), `${target.kind} of ${target.name}`);
+}
+
+/** As `downloadKnown`, for files that older servers do not write: null when there is none. */
+export async function downloadIfThere(sources: DownloadSources, target: DownloadTarget): Promise<string | null> {
+  const file = await openFile(sources, target);
+  return file === null ? null : unpackedText(file, `${target.kind} of ${target.name}`);
+}
+
+const isForbidden = (error: unknown) => error instanceof RekindleError && error.code === 'forbidden';
+
+/**
+ * What is missing of Velero, where that is why a call in its namespace was forbidden; else null. The API server judges rights first, and a worker
+ * has none in a namespace that is gone, or in which Velero was never installed.
+ */
+export async function absenceBehind(
+  cluster: KubernetesPort,
+  name: string,
+  error: unknown,
+  signal: AbortSignal,
+): Promise<string | null> {
+  if (!isForbidden(error)) return null;
+  const found = await findObject(cluster, kinds.namespace, { name }, signal);
+  if (found === null || found.metadata.deletionTimestamp !== undefined) return `it has no namespace ${name}`;
+  const { backup } = veleroKinds;
+  try {
+    return (await cluster.serves(backup, signal)) ? null : `it serves no ${backup.kind} of ${backup.apiVersion}`;
+  } catch (other) {
+    if (isForbidden(other)) return null;
+    throw other;
+  }
+}

@@ -1,0 +1,86 @@
+import { type Kind, kind } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+
+/** Velero's objects, in the fields that are read here. */
+export interface RunStatus {
+  readonly phase?: string;
+  readonly failureReason?: string;
+  readonly validationErrors?: readonly string[];
+  readonly startTimestamp?: string;
+  readonly completionTimestamp?: string;
+  readonly errors?: number;
+  readonly warnings?: number;
+  readonly hookStatus?: { readonly hooksAttempted?: number; readonly hooksFailed?: number };
+}
+
+export interface BackupObject extends KubernetesObject {
+  readonly spec: Readonly<Record<string, unknown>> & { readonly storageLocation?: string };
+  readonly status?: RunStatus & {
+    readonly expiration?: string;
+    readonly progress?: { readonly totalItems?: number; readonly itemsBackedUp?: number };
+    readonly volumeSnapshotsAttempted?: number;
+    readonly volumeSnapshotsCompleted?: number;
+  };
+}
+
+export interface RestoreObject extends KubernetesObject {
+  readonly spec: Readonly<Record<string, unknown>> & { readonly backupName?: string };
+  readonly status?: RunStatus & {
+    readonly progress?: { readonly totalItems?: number; readonly itemsRestored?: number };
+  };
+}
+
+export interface StorageLocationObject extends KubernetesObject {
+  readonly spec: {
+    readonly provider: string;
+    readonly default?: boolean;
+    readonly accessMode?: string;
+    /** Go duration; absent: Velero's default, one minute. */
+    readonly validationFrequency?: string;
+    readonly objectStorage?: {
+      readonly bucket: string;
+      readonly prefix?: string;
+      /** Base64 of a PEM bundle. */
+      readonly caCert?: string;
+      readonly caCertRef?: { readonly name: string; readonly key: string };
+    };
+    readonly config?: { readonly region?: string };
+  };
+  readonly status?: {
+    readonly phase?: string;
+    readonly lastValidationTime?: string;
+    readonly lastSyncedTime?: string;
+    readonly message?: string;
+  };
+}
+
+export interface ServerStatusObject extends KubernetesObject {
+  readonly status?: {
+    readonly phase?: string;
+    readonly serverVersion?: string;
+    readonly plugins?: readonly { readonly name: string; readonly kind: string }[];
+  };
+}
+
+export interface DownloadRequestObject extends KubernetesObject {
+  readonly status?: { readonly phase?: string; readonly downloadURL?: string };
+}
+
+/** The Secret that `caCertRef` names. */
+export interface SecretObject extends KubernetesObject {
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+/** One of Velero's API; all of them live in Velero's own namespace. */
+export function ofVelero(name: string, plural: string): Kind {
+  return kind('velero.io/v1', name, plural);
+}
+
+/** The kinds of Velero's API that are read or made here. */
+export const veleroKinds = {
+  backup: ofVelero('Backup', 'backups'),
+  restore: ofVelero('Restore', 'restores'),
+  storageLocation: ofVelero('BackupStorageLocation', 'backupstoragelocations'),
+  downloadRequest: ofVelero('DownloadRequest', 'downloadrequests'),
+  serverStatusRequest: ofVelero('ServerStatusRequest', 'serverstatusrequests'),
+} as const satisfies Record<string, Kind>;

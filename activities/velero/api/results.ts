@@ -1,0 +1,70 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, textsOf } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import type { BackedUpItem } from './contract.ts';
+
+/** One error or warning of a backup or restore, with the namespace that it is about where it has one. */
+export interface RunMessage {
+  readonly scope: 'velero' | 'cluster' | 'namespace';
+  readonly namespace: string | null;
+  readonly text: string;
+  /** The object that it is about, `Deployment production/web`: only where this recovery itself restored it. */
+  readonly object?: string;
+  /** Whether that object is there, and lacks what the text says. */
+  readonly incomplete?: boolean;
+}
+
+export interface RunResults {
+  readonly errors: readonly RunMessage[];
+  readonly warnings: readonly RunMessage[];
+}
+
+/** The file of results: `{"errors": {"velero": [], "cluster": [], "namespaces": {"a": []}}, "warnings": {...}}`. Pure. */
+export function parseResults(text: string, file: string): RunResults {
+  const parsed = parseRecord(text, file);
+  return { errors: messages(parsed.errors), warnings: messages(parsed.warnings) };
+}
+
+function messages(group: unknown): RunMessage[] {
+  const { velero, cluster, namespaces } = fieldsOf(group);
+  return [
+    ...textsOf(velero).map((text): RunMessage => ({ scope: 'velero', namespace: null, text })),
+    ...textsOf(cluster).map((text): RunMessage => ({ scope: 'cluster', namespace: null, text })),
+    ...Object.entries(fieldsOf(namespaces)).flatMap(([namespace, list]) =>
+      textsOf(list).map((text): RunMessage => ({ scope: 'namespace', namespace, text })),
+    ),
+  ];
+}
+
+/** A backup's resource list: `{"apps/v1/Deployment": ["production/web"], "v1/Namespace": ["production"]}`. Pure. */
+export function parseBackupList(text: string, file: string): BackedUpItem[] {
+  return entriesOf(text, file).map(([type, entry]) => itemOf(type, entry));
+}
+
+function entriesOf(text: string, file: string): [type: string, entry: string][] {
+  return Object.entries(parseRecord(text, file)).flatMap(([type, list]) =>
+    textsOf(list).map((entry): [string, string] => [type, entry]),
+  );
+}
+
+function itemOf(type: string, reference: string): BackedUpItem {
+  const slash = reference.indexOf('/');
+  return slash < 0
+    ? { type, namespace: null, name: reference }
+    : { type, namespace: reference.slice(0, slash), name: reference.slice(slash + 1) };
+}
+
+function parseRecord(text: string, file: string): Record<string, unknown> {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch (cause) {
+    throw damaged(file, vendorMessage((cause as Error).message));
+  }
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw damaged(file, 'no JSON object');
+  return parsed as Record<string, unknown>;
+}
+
+function damaged(file: string, what: string): RekindleError {
+  return new RekindleError('velero-file-damaged', `${file} cannot be read: ${what}`, { details: { file } });
+}

@@ -1,0 +1,100 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { folderOf } from '../../aws/s3/keys.ts';
+import type { LargeStoredObject, S3Regions } from '../../aws/s3/port.ts';
+import type { BackupStore } from './contract.ts';
+import type { FileKind } from './download.ts';
+import type { BackupObject } from './objects.ts';
+
+/** Velero's layout of a bucket: `backups/<name>/velero-backup.json` below the prefix of the location, and the other files beside it. */
+const record = 'velero-backup.json';
+const suffixes: Readonly<Record<Exclude<FileKind, 'RestoreResults'> | 'PodVolumeBackups', string>> = {
+  BackupContents: '.tar.gz',
+  BackupResourceList: '-resource-list.json.gz',
+  BackupResults: '-results.gz',
+  BackupVolumeInfos: '-volumeinfo.json.gz',
+  BackupVolumeSnapshots: '-volumesnapshots.json.gz',
+  PodVolumeBackups: '-podvolumebackups.json.gz',
+};
+
+/** Records that are read at once. */
+const atOnce = 8;
+
+/** Where the bucket really is, which a plan may not know. */
+export function findStoreRegion(stores: S3Regions, place: BackupStore, signal: AbortSignal): Promise<string> {
+  return stores.region(place.region).findRegion(place.bucket, folderOf(place, 'backups'), signal);
+}
+
+/** The backups of a bucket as their records have them. A folder without a record is a backup under way, or one that never ended. */
+export async function storedBackups(
+  stores: S3Regions,
+  place: BackupStore,
+  signal: AbortSignal,
+): Promise<BackupObject[]> {
+  const folder = folderOf(place, 'backups');
+  const found = await stores.region(place.region).list(place.bucket, folder, signal);
+  const names = found.flatMap(({ key }) => {
+    const [name = '', file, ...deeper] = key.slice(folder.length).split('/');
+    return file === record && deeper.length === 0 ? name : [];
+  });
+  const backups: BackupObject[] = [];
+  for (let start = 0; start < names.length; start += atOnce) {
+    const some = names.slice(start, start + atOnce);
+    const read = await Promise.all(some.map((name) => storedBackup(stores, place, name, signal)));
+    backups.push(...read.flatMap((one) => one ?? []));
+  }
+  return backups;
+}
+
+/** The backup of that name, or null. */
+export async function storedBackup(
+  stores: S3Regions,
+  place: BackupStore,
+  name: string,
+  signal: AbortSignal,
+): Promise<BackupObject | null> {
+  const key = `${folderOf(place, 'backups')}${name}/${record}`;
+  const text = await stores.region(place.region).getText(place.bucket, key, signal);
+  return text === null ? null : parsed(text, name, key);
+}
+
+/** A record that is damaged hides none of the others: it stands for a backup that is never taken, and is named with the reason. */
+function parsed(text: string, name: string, key: string): BackupObject {
+  try {
+    const { metadata, spec, status } = JSON.parse(text) as BackupObject;
+    if (metadata.name === name && typeof spec === 'object')
+      return { metadata, spec: spec ?? {}, ...(status && { status }) };
+  } catch {
+    // No JSON, or no object.
+  }
+  const status = { phase: 'Unreadable', failureReason: `${key} is no record of a backup` };
+  return { metadata: { name }, spec: {}, status };
+}
+
+/** Opens a file of a backup; null when there is none. */
+export function openStored(
+  stores: S3Regions,
+  place: BackupStore,
+  backup: string,
+  kind: keyof typeof suffixes,
+  signal: AbortSignal,
+): Promise<LargeStoredObject | null> {
+  const key = `${folderOf(place, 'backups')}${backup}/${backup}${suffixes[kind]}`;
+  return stores.region(place.region).download(place.bucket, key, signal);
+}
+
+/** As people find it: `s3://acme-velero/prod`. */
+export function describeStore({ bucket, prefix = '' }: BackupStore): string {
+  return `s3://${bucket}${prefix === '' ? '' : `/${prefix}`}`;
+}
+
+/** @throws RekindleError `not-found` */
+export async function knownStoredBackup(
+  stores: S3Regions,
+  place: BackupStore,
+  name: string,
+  signal: AbortSignal,
+): Promise<BackupObject> {
+  const found = await storedBackup(stores, place, name, signal);
+  if (found !== null) return found;
+  throw new RekindleError('not-found', `${describeStore(place)} holds no backup ${name}`);
+}

@@ -1,0 +1,179 @@
+import type { KeyRing } from '../../../config/keys/key-ring.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesClusters } from '../../kubernetes/api/port.ts';
+import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import type { ReadFilesInput } from '../api/contract.ts';
+import type { SignedFiles } from '../api/download.ts';
+import { downloadIfThere, downloadKnown, type FileKind } from '../api/download.ts';
+import type { BackupObject } from '../api/objects.ts';
+import { veleroKinds } from '../api/objects.ts';
+import { parseBackupList, parseResults, type RunMessage } from '../api/results.ts';
+import { backupSummary } from '../api/translate.ts';
+import type { BackupActivities } from './contract.ts';
+import { ensureObject } from './ensure-object.ts';
+import type { PodVolumeBackupObject } from './objects.ts';
+
+import { backupKinds } from './objects.ts';
+import { readTests, recordTest } from './restore-tests.ts';
+import { fileCopies, parseSavedVolumes } from './saved-volumes.ts';
+import { keepLastCopies, readStanding } from './standing.ts';
+
+export type { BackupActivities } from './contract.ts';
+
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { VeleroInstallation } from './contract.ts';
+import type {
+  NodeAgentObject,
+  RepositoryObject,
+  ServerDeployment,
+  SnapshotClassObject,
+  VolumeLocationObject,
+} from './objects.ts';
+import { driversWithClass, hasCsiFeature } from './translate.ts';
+
+export interface BackupDependencies {
+  readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+  readonly files: SignedFiles;
+  readonly keys: () => KeyRing | null;
+  readonly pace?: ActivityRuntime;
+}
+
+/** Messages of each sort that go into the history; a broken backup of a large cluster has thousands. */
+const longestMessages = 50;
+const longestText = 400;
+
+export function createBackupActivities({
+  clusters,
+  files,
+  keys,
+  pace = activityRuntime,
+}: BackupDependencies): BackupActivities {
+  const sourcesOf = (cluster: string) => ({ cluster: clusters.cluster(cluster), files, pace });
+  const storeOf = (cluster: string) => ({ cluster: clusters.cluster(cluster), keys: keys() });
+
+  async function savedVolumes(input: ReadFilesInput) {
+    const kind: FileKind = 'BackupVolumeInfos';
+    const { veleroNamespace, name } = input;
+    const text = await downloadIfThere(sourcesOf(input.cluster), { veleroNamespace, name, kind, holder: input });
+    // A backup that failed before its first volume has no such file.
+    return text === null ? [] : parseSavedVolumes(text, `${kind} of ${name}`);
+  }
+
+  return {
+    /** Safe to retry: reads only. */
+    readVeleroInstallation: ({ cluster, veleroNamespace }) =>
+      readInstallation(clusters.cluster(cluster), veleroNamespace, pace.signal()),
+
+    /** Safe to retry: reads only. */
+    readBackupStanding: ({ cluster, veleroNamespace, withoutVelero = false }) =>
+      readStanding(clusters.cluster(cluster), withoutVelero ? null : veleroNamespace, pace.now(), pace.signal()),
+
+    /** Safe to retry: reads only. */
+    async listFileCopies({ cluster, veleroNamespace: namespace }) {
+      const kind = backupKinds.podVolumeBackup;
+      return fileCopies(
+        await clusters.cluster(cluster).list<PodVolumeBackupObject>(kind, { namespace }, pace.signal()),
+      );
+    },
+
+    /**
+     * How each claim was saved by a backup, by the backup's own account. Safe to retry: each call asks for its own address.
+     * @throws RekindleError `velero-silent`, `velero-file-damaged`
+     */
+    readSavedVolumes: ({ backup, ...place }) => savedVolumes({ ...place, name: backup }),
+
+    /** Safe to retry: writes the same time again. */
+    keepLastCopies: (input) =>
+      keepLastCopies(clusters.cluster(input.cluster), input, (name) => savedVolumes({ ...input, name })),
+
+    /** Safe to retry: reads only. */
+    readRestoreTests: ({ cluster, veleroNamespace }) => readTests(storeOf(cluster), veleroNamespace, pace.signal()),
+
+    /** Safe to retry: replaces the entry of the claim. */
+    recordRestoreTest: (input) => recordTest(storeOf(input.cluster), input),
+
+    /** Safe to retry: a ConfigMap that says what is wanted is left as it is. */
+    ensureVolumePolicy: async ({ text, veleroNamespace: namespace, cluster, name, policy, ...holder }) => {
+      const body = { data: { policy: text } };
+      const wanted = { kind: kinds.configMap, namespace, name, policy, holder, body };
+      return { outcome: await ensureObject(clusters.cluster(cluster), wanted, pace.signal()) };
+    },
+
+    /** Safe to retry: a Schedule that says what is wanted is left as it is; one that is gone is removed no more. */
+    ensureBackupSchedule: async ({ spec, veleroNamespace: namespace, cluster, name, policy, ...holder }) => {
+      const body = spec === null ? null : { spec };
+      const wanted = { kind: backupKinds.schedule, namespace, name, policy, holder, body };
+      return { outcome: await ensureObject(clusters.cluster(cluster), wanted, pace.signal()) };
+    },
+
+    /**
+     * What a backup that has ended holds, how its volumes were saved, and what Velero complains of.
+     * Safe to retry: each call asks for its own addresses.
+     * @throws RekindleError `velero-silent`, `velero-file-missing`, `velero-file-damaged`; `not-found` when the backup is gone
+     */
+    async readBackupOutcome(input) {
+      const { cluster, veleroNamespace: namespace, name } = input;
+      const backup = await clusters
+        .cluster(cluster)
+        .read<BackupObject>(veleroKinds.backup, { namespace, name }, pace.signal());
+      if (backup === null) throw new RekindleError('not-found', `Backup ${name} is not in cluster ${cluster}`);
+      const summary = backupSummary(backup);
+      if (summary.phase === 'Failed' || summary.phase === 'FailedValidation') {
+        return { backup: summary, items: 0, namespaces: [], errors: [], warnings: [], volumes: [] };
+      }
+      const target = { veleroNamespace: namespace, name, holder: input };
+      const list = await downloadKnown(sourcesOf(cluster), { ...target, kind: 'BackupResourceList' });
+      const results = await downloadKnown(sourcesOf(cluster), { ...target, kind: 'BackupResults' });
+      const items = parseBackupList(list, `BackupResourceList of ${name}`);
+      const { errors, warnings } = parseResults(results, `BackupResults of ${name}`);
+      return {
+        backup: summary,
+        items: items.length,
+        namespaces: [...new Set(items.flatMap((item) => item.namespace ?? []))].sort(),
+        errors: texts(errors),
+        warnings: texts(warnings),
+        volumes: await savedVolumes(input),
+      };
+    },
+  };
+}
+
+function texts(messages: readonly RunMessage[]): string[] {
+  return messages
+    .slice(0, longestMessages)
+    .map(({ namespace, text }) => `${namespace === null ? '' : `${namespace}: `}${text}`.slice(0, longestText));
+}
+
+/** Names that Velero's installer and its Helm chart give. */
+const server = 'velero';
+const nodeAgent = 'node-agent';
+
+async function readInstallation(
+  cluster: KubernetesPort,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<VeleroInstallation> {
+  const [locations, agent, repositories, classes, deployment] = await Promise.all([
+    cluster.list<VolumeLocationObject>(backupKinds.volumeLocation, { namespace }, signal),
+    cluster.read<NodeAgentObject>(kinds.daemonSet, { namespace, name: nodeAgent }, signal),
+    cluster.list<RepositoryObject>(backupKinds.repository, { namespace }, signal),
+    cluster.list<SnapshotClassObject>(kinds.volumeSnapshotClass, {}, signal),
+    cluster.read<ServerDeployment>(kinds.deployment, { namespace, name: server }, signal),
+  ]);
+  const { desiredNumberScheduled: wanted = 0, numberReady: ready = 0 } = agent?.status ?? {};
+  return {
+    volumeLocations: locations.map(({ metadata: { name }, spec: { provider } }) => ({ name, provider })),
+    nodeAgent: agent === null ? null : { wanted, ready },
+    brokenRepositories: repositories
+      .filter(({ status }) => status?.phase !== 'Ready')
+      .map(({ metadata: { name }, status }) => ({
+        name,
+        phase: status?.phase ?? 'New',
+        message: vendorMessage(status?.message ?? '', 200),
+      })),
+    snapshotDrivers: driversWithClass(classes),
+    csiFeature: hasCsiFeature(deployment),
+  };
+}

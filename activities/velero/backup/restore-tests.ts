@@ -1,0 +1,90 @@
+/** The last restore test of each claim, in a ConfigMap beside Velero: it outlasts the retention of Temporal. */
+
+import { z } from 'zod';
+import type { KeyRing } from '../../../config/keys/key-ring.ts';
+import { authenticityOf, signedRecord } from '../../../config/keys/signed-record.ts';
+import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import { recoveryMarks } from '../../kubernetes/api/marks.ts';
+import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import type { BackupActivities, RestoreTest, StoredRestoreTest } from './contract.ts';
+
+const name = 'rekindle-restore-tests';
+/** A ConfigMap holds 1 MiB. */
+const mostTests = 800;
+
+const words = z.string().transform((text) => vendorMessage(text, 320));
+export const restoreTest = z.object({
+  claim: words,
+  backup: words,
+  at: z.iso.datetime(),
+  outcome: z.enum(['proved', 'disproved', 'unknown']),
+  detail: words,
+});
+
+export interface TestStore {
+  readonly cluster: KubernetesPort;
+  readonly keys: KeyRing | null;
+}
+
+const placeOf = ({ cluster }: TestStore) => `restore-tests/${cluster.cluster}`;
+
+interface StoredTests {
+  readonly tests: RestoreTest[];
+  /** The distinct reasons why lines cannot be read. */
+  readonly problems: Set<string>;
+  /** The lines that a newer release wrote, unchanged. */
+  readonly newerLines: string[];
+}
+
+/** One line of JSON each, newest first. With codec keys, a line that they did not sign is no test. */
+function parseTests(store: TestStore, namespace: string, record: KubernetesObject | null): StoredTests {
+  const location = `ConfigMap ${namespace}/${name}`;
+  const found: StoredTests = { tests: [], problems: new Set(), newerLines: [] };
+  const lines = String(fieldsOf(record?.data).tests ?? '').split('\n', mostTests);
+  for (const line of lines.filter((one) => one.trim() !== '')) {
+    try {
+      const stored = JSON.parse(line);
+      checkFormat('restore-test', location, stored);
+      const trusted = store.keys === null || authenticityOf(store.keys, placeOf(store), stored) === 'authentic';
+      if (trusted) found.tests.push(restoreTest.parse(stored));
+    } catch (error) {
+      if (isUnsupportedFormat(error)) found.newerLines.push(line);
+      found.problems.add(isUnsupportedFormat(error) ? error.message : `${location} has a damaged line`);
+    }
+  }
+  return found;
+}
+
+export async function readTests(
+  store: TestStore,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<StoredRestoreTest[]> {
+  const record = await store.cluster.read(kinds.configMap, { namespace, name }, signal);
+  const { tests, problems } = parseTests(store, namespace, record);
+  return [...tests, ...[...problems].map((unreadable) => ({ unreadable }))];
+}
+
+/** Keeps the lines of a newer release, and drops damaged ones. */
+export async function recordTest(
+  store: TestStore,
+  input: Parameters<BackupActivities['recordRestoreTest']>[0],
+): Promise<void> {
+  const { cluster, keys } = store;
+  const { test, veleroNamespace: namespace } = input;
+  const metadata = { namespace, name, annotations: recoveryMarks(input) };
+  const record = await cluster.read(kinds.configMap, metadata);
+  const { tests: earlier, newerLines } = parseTests(store, namespace, record);
+  const tests = [test, ...earlier.filter(({ claim }) => claim !== test.claim)].slice(0, mostTests - newerLines.length);
+  const version = formats['restore-test'].current;
+  const lines = [
+    ...tests.map((one) => JSON.stringify(signedRecord(keys, placeOf(store), { version, ...one }))),
+    ...newerLines,
+  ];
+  const body = { metadata, data: { tests: lines.join('\n') } };
+  if (record === null) await cluster.create(kinds.configMap, body);
+  else await cluster.patch(kinds.configMap, metadata, body, { resourceVersion: record.metadata.resourceVersion ?? '' });
+}

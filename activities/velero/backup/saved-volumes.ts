@@ -1,0 +1,110 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { newestOfEach } from '../../../lib/newest-of-each.ts';
+import { objectsOf, ownValue } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import type { FileCopies, FileCopy, SavedVolume, SavingMethod } from './contract.ts';
+import type { PodVolumeBackupObject } from './objects.ts';
+
+/** One entry of Velero's file of volume information (`BackupVolumeInfos`), in the fields that are read here. */
+interface VolumeInfo {
+  readonly pvcName?: string;
+  readonly pvcNamespace?: string;
+  readonly pvName?: string;
+  readonly backupMethod?: string;
+  readonly skipped?: boolean;
+  readonly skippedReason?: string;
+  readonly snapshotDataMoved?: boolean;
+  readonly result?: string;
+  readonly csiSnapshotInfo?: { readonly snapshotHandle?: string };
+  readonly snapshotDataMovementInfo?: { readonly snapshotHandle?: string };
+  readonly nativeSnapshotInfo?: { readonly snapshotHandle?: string };
+  readonly pvbInfo?: { readonly snapshotHandle?: string; readonly podNamespace?: string };
+}
+
+const methods: Readonly<Record<string, SavingMethod>> = {
+  NativeSnapshot: 'native-snapshot',
+  CSISnapshot: 'csi-snapshot',
+  PodVolumeBackup: 'file-system',
+};
+
+/**
+ * How each claim's volume was saved, by the backup's own account. Volumes of pods that are no claim are left out. Pure.
+ * @throws RekindleError `velero-file-damaged`
+ */
+export function parseSavedVolumes(text: string, file: string): SavedVolume[] {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch (cause) {
+    throw new RekindleError(
+      'velero-file-damaged',
+      `${file} cannot be read: ${vendorMessage((cause as Error).message)}`,
+    );
+  }
+  // Velero writes `null` where a backup has no volume.
+  if (parsed !== null && !Array.isArray(parsed)) throw new RekindleError('velero-file-damaged', `${file} is no list`);
+  return (objectsOf(parsed) as readonly VolumeInfo[]).filter(({ pvcName }) => pvcName).map(savedVolume);
+}
+
+function savedVolume(info: VolumeInfo): SavedVolume {
+  const method = info.skipped ? 'none' : (ownValue(methods, String(info.backupMethod ?? '')) ?? 'none');
+  const handle = handleOf(info);
+  const succeeded = method !== 'none' && info.result === 'succeeded' && handle !== null;
+  return {
+    namespace: info.pvcNamespace ?? '',
+    claim: info.pvcName ?? '',
+    volume: info.pvName ?? '',
+    method,
+    ...(info.snapshotDataMoved === true && { moved: true }),
+    handle,
+    succeeded,
+    reason: succeeded ? null : whyNot(info),
+  };
+}
+
+function handleOf({ snapshotDataMoved, snapshotDataMovementInfo, ...info }: VolumeInfo) {
+  // Once its data has been moved, Velero deletes the snapshot itself, as a rule.
+  const kept = [info.nativeSnapshotInfo, info.csiSnapshotInfo, info.pvbInfo];
+  const handles = (snapshotDataMoved === true ? [snapshotDataMovementInfo] : kept).map((one) => one?.snapshotHandle);
+  return handles.find((handle) => handle !== undefined && handle !== '' && handle !== 'unknown') ?? null;
+}
+
+function whyNot({ skipped, skippedReason, result }: VolumeInfo): string {
+  if (skipped) return skippedReason || 'Velero left it out and does not say why';
+  return result ? `Velero says: ${result}` : 'Velero does not say how it ended';
+}
+
+/** Of each claim. */
+const mostOfClaim = 5;
+
+/** Written by Velero on a copy of a claim; other volumes of a pod have none. */
+const claimAnnotation = 'velero.io/pvc-name';
+
+/** The copies of claims that Velero's node agent made file by file, the newest of each claim. Pure. */
+export function fileCopies(objects: readonly PodVolumeBackupObject[]): FileCopies {
+  const { kept, omitted } = newestOfEach(objects.flatMap(fileCopy), {
+    groupOf: ({ namespace, claim }) => `${namespace}/${claim}`,
+    takenAt: ({ startedAt }) => startedAt,
+    isGood: ({ phase, handle }) => phase === 'Completed' && handle !== null,
+    most: mostOfClaim,
+  });
+  return { copies: kept, omitted };
+}
+
+function fileCopy({ metadata, spec, status = {} }: PodVolumeBackupObject): FileCopy[] {
+  const claim = metadata.annotations?.[claimAnnotation];
+  const namespace = spec?.pod?.namespace;
+  if (claim === undefined || namespace === undefined) return [];
+  return [
+    {
+      ...{ namespace, claim },
+      backup: spec?.tags?.backup ?? '',
+      phase: status.phase ?? 'New',
+      message: status.message === undefined ? null : vendorMessage(status.message, 200),
+      storageLocation: spec?.backupStorageLocation ?? '',
+      startedAt: status.startTimestamp ?? null,
+      sizeBytes: status.progress?.totalBytes ?? null,
+      handle: status.snapshotID || null,
+    },
+  ];
+}

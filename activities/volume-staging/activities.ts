@@ -1,0 +1,72 @@
+import { kinds } from '../kubernetes/api/kinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/api/objects.ts';
+import type { KubernetesClusters } from '../kubernetes/api/port.ts';
+import { missingRights } from '../kubernetes/api/rights.ts';
+import type { ClaimName } from '../kubernetes/volumes/contract.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
+import type { StagingActivities } from './contract.ts';
+import { findCopies } from './find-copies.ts';
+import { moveVolume, removeStaging } from './leave.ts';
+import { requestKinds, type Site } from './site.ts';
+import { startStaging } from './start.ts';
+import { watchStaging } from './watch.ts';
+
+export interface StagingDependencies {
+  readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+  readonly settings: (cluster: string) => Pick<Site, 'veleroNamespace' | 'image'>;
+  readonly pace?: ActivityRuntime;
+}
+
+export function createStagingActivities({
+  clusters,
+  settings,
+  pace = activityRuntime,
+}: StagingDependencies): StagingActivities {
+  const siteOf = ({ cluster }: { readonly cluster: string }): Site => ({
+    port: clusters.cluster(cluster),
+    pace,
+    ...settings(cluster),
+  });
+  return {
+    /** Safe to retry: reads only. */
+    findClaimCopies: (input) => findCopies(siteOf(input), input),
+    /** Safe to retry: reads only. */
+    readClaimShape: (input) => readClaimShape(siteOf(input), input),
+    /** Safe to retry: asks only. */
+    findMissingStagingRights(input) {
+      const { port, veleroNamespace: namespace } = siteOf(input);
+      const { apiVersion, plural: resource } = requestKinds[input.kind];
+      const [group = ''] = apiVersion.split('/');
+      const own = [kinds.namespace, kinds.pod].flatMap(({ plural }) =>
+        ['create', 'delete'].map((verb) => ({ verb, group: '', resource: plural })),
+      );
+      return missingRights(port, [
+        ...own,
+        { verb: 'create', group, resource, ...(group === 'velero.io' && { namespace }) },
+      ]);
+    },
+    /** Safe to retry: each object is looked for by its name first. */
+    startStaging: (input) => startStaging(siteOf(input), input),
+    /** Safe to retry: reads, and after K10 creates the pod where it is missing. */
+    watchStaging: (input) => watchStaging(siteOf(input), input),
+    /** Safe to retry: one guarded patch, unless the volume has been moved already. */
+    moveStagedVolume: (input) => moveVolume(siteOf(input), input),
+    /** Safe to retry: what is gone is done. */
+    removeStaging: (input) => removeStaging(siteOf(input), input),
+  };
+}
+
+export async function readClaimShape(
+  { port, pace }: Site,
+  { namespace, claim: name }: ClaimName,
+): ReturnType<StagingActivities['readClaimShape']> {
+  const claim = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name }, pace.signal());
+  const volumes = await port.list<PersistentVolume>(kinds.volume, {}, pace.signal());
+  const own = volumes.find(({ metadata }) => metadata.name === claim?.spec.volumeName);
+  const { csi, capacity, storageClassName, volumeMode, accessModes = [] } = own?.spec ?? {};
+  if (csi === undefined || !storageClassName || capacity?.storage === undefined || volumeMode === 'Block') return null;
+  // A scratch claim would take such a volume, whatever it holds, and have it overwritten or deleted.
+  if (volumes.some(({ spec }) => spec.storageClassName === storageClassName && spec.claimRef === undefined))
+    return null;
+  return { driver: csi.driver, volume: { storage: capacity.storage, accessModes, storageClassName } };
+}

@@ -1,0 +1,141 @@
+/** What Velero's repositories and Kasten K10 hold of one claim. */
+import { z } from 'zod';
+import { objectName } from '../../contracts/name-schemas.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { fieldsOf } from '../../lib/objects.ts';
+import { vendorMessage } from '../../lib/vendor-message.ts';
+import { type Artifact, claims } from '../kasten/artifacts.ts';
+import { choosePoint } from '../kasten/choose-point.ts';
+import { kastenKinds } from '../kasten/kinds.ts';
+import { brokenAlone } from '../kubernetes/api/discovery.ts';
+import type { KubernetesObject } from '../kubernetes/api/port.ts';
+import { missingMovers } from '../restore/velero/file-volumes.ts';
+import type { KopiaCopy } from '../velero/api/contract.ts';
+import type { BackupObject, StorageLocationObject } from '../velero/api/objects.ts';
+import { veleroKinds } from '../velero/api/objects.ts';
+import { backupSummary } from '../velero/api/translate.ts';
+import { backupKinds } from '../velero/backup/objects.ts';
+import type { ClaimCopies, ClaimCopy, FindCopiesInput, UnusableCopy } from './contract.ts';
+import type { Site } from './site.ts';
+
+type Found = ClaimCopy | UnusableCopy;
+
+/** Each is checked by a few calls. */
+const mostOfVelero = 5;
+
+export async function findCopies(site: Site, input: FindCopiesInput): Promise<ClaimCopies> {
+  const found: Found[] = [];
+  const unread: string[] = [];
+  for (const [tool, find] of [
+    ['Velero', ofVelero],
+    ['Kasten K10', ofKasten],
+  ] as const) {
+    try {
+      found.push(...(await find(site, input)));
+    } catch (error) {
+      if (!(error instanceof RekindleError)) throw error;
+      const down = find === ofKasten && brokenAlone(kastenKinds.restorePoint.apiVersion, error) !== null;
+      if (!down && error.code !== 'forbidden') throw error;
+      unread.push(`${tool} (${down ? 'its API does not answer' : 'not installed, or this worker may not read it'})`);
+    }
+  }
+  return { copies: found.filter((one) => 'from' in one), unusable: found.filter((one) => 'why' in one), unread };
+}
+
+async function ofKasten(
+  { port: cluster, pace }: Site,
+  { namespace, claim, backup }: FindCopiesInput,
+): Promise<Found[]> {
+  const signal = pace.signal();
+  if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) return [];
+  const select = (all: readonly Artifact[]) => {
+    if (all.some(({ resource, name }) => resource === claims && name === claim)) return [];
+    throw new RekindleError('nothing-selected', 'it does not hold the claim');
+  };
+  const input = { backup: backup ?? 'latest', profile: null, namespaceMapping: {} };
+  const { chosen, passedOver } = await choosePoint({ cluster, signal, input, select }, namespace);
+  const unusable = passedOver.filter(({ code }) => code !== 'nothing-selected');
+  if (chosen === null) return unusable;
+  const { name, takenAt, content, digest, profile } = chosen.point;
+  return [...unusable, { name, takenAt, claimUid: null, from: { kind: 'kasten', content, digest, profile } }];
+}
+
+/** A PodVolumeBackup or DataUpload that has completed. */
+const upload = z.object({
+  metadata: z.object({
+    labels: z.record(z.string(), z.string()),
+    ownerReferences: z.tuple([z.object({ name: objectName })]),
+  }),
+  spec: z.object({
+    backupStorageLocation: objectName,
+    uploaderType: z.string().optional(),
+    datamover: z.string().optional(),
+  }),
+  status: z.object({
+    phase: z.literal('Completed'),
+    snapshotID: z.string().regex(/^\w{1,128}$/),
+    startTimestamp: z.iso.datetime(),
+    progress: z.object({ totalBytes: z.int().min(0).optional() }).optional(),
+  }),
+});
+
+type Upload = z.output<typeof upload> & Pick<KopiaCopy, 'kind'>;
+
+async function ofVelero(site: Site, { namespace, claim, backup }: FindCopiesInput): Promise<Found[]> {
+  const { port, pace, veleroNamespace } = site;
+  const isOfClaim = ({ metadata, spec }: KubernetesObject) => {
+    const {
+      pod,
+      sourceNamespace = fieldsOf(pod).namespace,
+      sourcePVC = metadata.annotations?.['velero.io/pvc-name'],
+    } = fieldsOf(spec);
+    return sourceNamespace === namespace && sourcePVC === claim;
+  };
+  const uploads: Upload[] = [];
+  for (const [kind, of] of [
+    ['files', backupKinds.podVolumeBackup],
+    ['moved', backupKinds.dataUpload],
+  ] as const) {
+    for (const object of (await port.list(of, { namespace: veleroNamespace }, pace.signal())).filter(isOfClaim)) {
+      const { data } = upload.safeParse(object);
+      if (data && (backup === null || data.metadata.ownerReferences[0].name === backup))
+        uploads.push({ ...data, kind });
+    }
+  }
+  uploads.sort((one, other) => other.status.startTimestamp.localeCompare(one.status.startTimestamp));
+  return Promise.all(uploads.slice(0, mostOfVelero).map((one) => judged(site, namespace, one)));
+}
+
+async function judged(site: Site, from: string, { kind, metadata, spec, status }: Upload): Promise<Found> {
+  const { port, pace, veleroNamespace: namespace } = site;
+  const [{ name }] = metadata.ownerReferences;
+  const { backupStorageLocation: location } = spec;
+  const backup = await port.read<BackupObject>(veleroKinds.backup, { namespace, name }, pace.signal());
+  const store = await port.read<StorageLocationObject>(
+    veleroKinds.storageLocation,
+    { namespace, name: location },
+    pace.signal(),
+  );
+  const { phase = 'gone', startedAt = null } = backup === null ? {} : backupSummary(backup);
+  const uploader = spec.uploaderType || spec.datamover || 'kopia';
+  const [why] = [
+    // Other volumes of the backup may have failed: this one has completed.
+    ...(['Completed', 'PartiallyFailed'].includes(phase) ? [] : [`its Backup is ${phase}`]),
+    ...(['kopia', 'velero'].includes(uploader) ? [] : [`it was written by ${uploader}, and only kopia is supported`]),
+    ...(store?.status?.phase === 'Available' ? [] : [`its storage location ${location} is not Available`]),
+    ...(await missingMovers(port, [{ from, uploader: 'kopia' }], namespace, location)),
+  ];
+  // An upload may begin long after its snapshot was taken.
+  const takenAt = (kind === 'moved' ? startedAt : null) ?? status.startTimestamp;
+  if (why !== undefined) return { name, takenAt, why: vendorMessage(why) };
+  return {
+    ...{ name, takenAt, claimUid: metadata.labels['velero.io/pvc-uid'] ?? null },
+    from: {
+      kind,
+      namespace: from,
+      location,
+      snapshotId: status.snapshotID,
+      sizeBytes: status.progress?.totalBytes ?? 0,
+    },
+  };
+}

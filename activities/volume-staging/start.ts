@@ -1,0 +1,202 @@
+/** Creates the scratch namespace, a claim and a pod in it, and asks the tool for the data. */
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { claims, readHoldings } from '../kasten/artifacts.ts';
+import { kastenKinds } from '../kasten/kinds.ts';
+import { type Kind, kind, kinds, type ObjectRef } from '../kubernetes/api/kinds.ts';
+import { madeBy, recoveryMarks } from '../kubernetes/api/marks.ts';
+import type { PodSpec, Workload } from '../kubernetes/api/objects.ts';
+import type { KubernetesObject } from '../kubernetes/api/port.ts';
+import { importedPair } from '../kubernetes/csi-snapshots/objects.ts';
+import { holdMethodOf } from '../kubernetes/workloads/hold-methods.ts';
+import { templateOf } from '../kubernetes/workloads/workload-reference.ts';
+import type { KopiaCopy } from '../velero/api/contract.ts';
+import type { DriverCopy, KastenCopy, Staging, StagingInput } from './contract.ts';
+import { notBackedUp, requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
+
+const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');
+
+interface Scratch extends Site {
+  readonly input: StagingInput;
+  /** The scratch namespace: what lies outside of it and names it as its owner is collected with it. */
+  readonly owner: {
+    readonly apiVersion: 'v1';
+    readonly kind: 'Namespace';
+    readonly name: string;
+    readonly uid: string;
+  };
+}
+
+export async function startStaging(site: Site, input: StagingInput): Promise<void> {
+  const { from } = input;
+  const { namespace: name } = stagingRef(input);
+  const labels = { [notBackedUp]: 'true' };
+  const uid = await ensure({ ...site, input }, kinds.namespace, { metadata: { name, labels } });
+  if ((await site.port.read(serviceAccount, { namespace: name, name: 'default' }, site.pace.signal())) === null)
+    throw new RekindleError('not-yet', `namespace ${name} has no ServiceAccount for its pod yet`);
+  const scratch: Scratch = { ...site, input, owner: { apiVersion: 'v1', kind: 'Namespace', name, uid } };
+  if (from.kind === 'kasten') return byKasten(scratch, from);
+  return from.kind === 'snapshot' ? byDriver(scratch, from) : byVelero(scratch, from);
+}
+
+/** The request that a Restore would make for this volume. A Restore cannot be narrowed to one claim, and would start the application. */
+async function byVelero(scratch: Scratch, from: KopiaCopy): Promise<void> {
+  const { input, owner } = scratch;
+  // No provisioner serves a claim with a selector: it waits for the volume that the data mover fills.
+  const selector = { matchLabels: { 'velero.io/dynamic-pv-restore': owner.uid } };
+  await ensureClaim(scratch, from.kind === 'moved' ? { selector } : {});
+  const pod = { kind: 'Pod', ...stagingRef(input), uid: await ensurePod(scratch) };
+  await ensure(scratch, requestKinds[from.kind], {
+    metadata: {
+      ...veleroRequestRef(scratch, owner.uid),
+      ownerReferences: [owner],
+      labels: { 'velero.io/pod-uid': pod.uid },
+    },
+    spec: {
+      ...{ backupStorageLocation: from.location, sourceNamespace: from.namespace, snapshotID: from.snapshotId },
+      ...(from.kind === 'files'
+        ? { pod, volume: podVolume, uploaderType: 'kopia', repoIdentifier: '' }
+        : { targetVolume: { namespace: owner.name, pvc: input.claim, pv: '' }, operationTimeout: '10m0s' }),
+    },
+  });
+}
+
+async function byKasten(scratch: Scratch, { content, digest, profile }: KastenCopy): Promise<void> {
+  const { port, pace, input } = scratch;
+  if ((await readHoldings(port, content, pace.signal())).digest !== digest)
+    throw new RekindleError('drifted', `RestorePointContent ${content} is not the one that the plan was made from`);
+  const metadata = stagingRef(input);
+  const { restorePoint } = kastenKinds;
+  await ensure(scratch, restorePoint, { metadata, spec: { restorePointContentRef: { name: content } } });
+  await ensure(scratch, requestKinds.kasten, {
+    metadata,
+    spec: {
+      subject: { apiVersion: restorePoint.apiVersion, kind: restorePoint.kind, ...metadata },
+      targetNamespace: metadata.namespace,
+      filters: { includeResources: [{ resource: claims, name: input.claim }] },
+      ...(profile !== null && { profile }),
+    },
+  });
+}
+
+async function byDriver(scratch: Scratch, { driver, snapshotHandle }: DriverCopy): Promise<void> {
+  const { input, owner } = scratch;
+  const { content, snapshot } = importedPair(
+    { ...input, namespace: owner.name, driver, snapshotHandle, sourceVolumeMode: 'Filesystem' },
+    null,
+  );
+  await ensure(scratch, kinds.volumeSnapshotContent, {
+    ...content,
+    metadata: { ...content.metadata, ownerReferences: [owner] },
+  });
+  await ensure(scratch, kinds.volumeSnapshot, snapshot);
+  await ensureClaim(scratch, {
+    dataSource: { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: snapshot.metadata.name },
+  });
+  await ensurePod(scratch);
+}
+
+async function ensureClaim(scratch: Scratch, source: object): Promise<void> {
+  const { claim: name, volume } = scratch.input;
+  if (volume === null) return;
+  const { storage, ...rest } = volume;
+  const spec = { ...rest, ...source, resources: { requests: { storage } } };
+  await ensure(scratch, kinds.claim, { metadata: { namespace: scratch.owner.name, name }, spec });
+}
+
+/** Returns its uid. */
+export async function ensurePod(
+  scratch: Omit<Scratch, 'owner'> & { readonly owner: { readonly uid: string } },
+): Promise<string> {
+  const { input, image, owner, veleroNamespace: namespace } = scratch;
+  const { like, from } = input;
+  const workload = like === null ? null : await podSpecOf(scratch, holdMethodOf(like.kind).kind, like);
+  const agent =
+    from.kind === 'files' ? await podSpecOf(scratch, kinds.daemonSet, { namespace, name: 'node-agent' }) : null;
+  const spec = stagingPod(input, { image, workload, agent, ownerUid: owner.uid });
+  return ensure(scratch, kinds.pod, { metadata: stagingRef(input), spec });
+}
+
+async function podSpecOf({ port, pace }: Site, of: Kind, ref: ObjectRef): Promise<PodSpec> {
+  const found = await port.read<Workload>(of, ref, pace.signal());
+  const template = found === null ? null : templateOf(found);
+  if (template === null) throw new RekindleError('drifted', `${of.kind} ${ref.namespace}/${ref.name} is gone`);
+  return template.spec;
+}
+
+/** Returns its uid. */
+async function ensure(
+  { port, pace, input }: Omit<Scratch, 'owner'>,
+  of: Kind,
+  object: KubernetesObject,
+): Promise<string> {
+  const metadata = { ...object.metadata, annotations: recoveryMarks(input) };
+  const found = (await port.read(of, metadata, pace.signal())) ?? (await port.create(of, { ...object, metadata }));
+  // K10 keeps its objects by itself, and is not known to keep their annotations.
+  if (madeBy(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
+    throw new RekindleError('drifted', `${of.kind} ${metadata.name} was created by somebody else`);
+  if (found.metadata.deletionTimestamp !== undefined)
+    throw new RekindleError('not-yet', `${of.kind} ${metadata.name} is being deleted`);
+  return found.metadata.uid ?? '';
+}
+
+const podVolume = 'data';
+
+export interface PodParts {
+  readonly image: string;
+  /** Of the workload that is to use the volume. */
+  readonly workload: PodSpec | null;
+  /** Of Velero's node agent, where that writes the files through this pod. */
+  readonly agent: PodSpec | null;
+  /** Velero marks the end of its work with the uid of the owner of its request. */
+  readonly ownerUid: string;
+}
+
+/** Within the pod security level `restricted`. No `fsGroup`: that would change the owners of the restored files. */
+const securityContext = {
+  runAsNonRoot: true,
+  runAsUser: 65_534,
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ['ALL'] },
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+
+/** A pod that only mounts the volume, so that it is provisioned where the workload can run. Pure. */
+function stagingPod({ claim, from, volume, zones }: Staging, { image, workload, agent, ownerUid }: PodParts) {
+  // The scheduler then chooses a node with room for the files.
+  const room = volume === null && 'sizeBytes' in from ? { 'ephemeral-storage': `${from.sizeBytes}` } : {};
+  const container = {
+    securityContext,
+    resources: { requests: { cpu: '10m', memory: '32Mi', ...room }, limits: { memory: '128Mi' } },
+    volumeMounts: [{ name: podVolume, mountPath: `/restores/${podVolume}` }],
+  };
+  // The node agent writes only while an init container of this name runs.
+  const helper = {
+    name: 'restore-wait',
+    image: agent?.containers?.[0]?.image,
+    command: ['/velero-restore-helper'],
+    args: [ownerUid],
+  };
+  return {
+    automountServiceAccountToken: false,
+    terminationGracePeriodSeconds: 1,
+    nodeSelector: { ...agent?.nodeSelector, ...workload?.nodeSelector },
+    tolerations: workload?.tolerations ?? [],
+    affinity: affinityOf(workload, zones),
+    initContainers: agent === null ? [] : [{ ...container, ...helper }],
+    containers: [{ ...container, name: 'mount', image, command: ['sleep', '2147483647'] }],
+    volumes: [
+      { name: podVolume, ...(volume === null ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: claim } }) },
+    ],
+  };
+}
+
+function affinityOf(workload: PodSpec | null, zones: readonly string[]): PodSpec['affinity'] {
+  const own = workload?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  if (own === undefined && zones.length === 0) return {};
+  const inZones = zones.length === 0 ? [] : [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: zones }];
+  const nodeSelectorTerms = (own ?? [{}]).map((term) => ({
+    ...term,
+    matchExpressions: [...(term.matchExpressions ?? []), ...inZones],
+  }));
+  return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+}

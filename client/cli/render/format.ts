@@ -1,0 +1,98 @@
+import { shownLine, shownText } from '../../../lib/shown-text.ts';
+
+/** How words are emphasised. `plain` for pipes and for NO_COLOR. */
+export interface Style {
+  bold(text: string): string;
+  dim(text: string): string;
+  good(text: string): string;
+  bad(text: string): string;
+  warn(text: string): string;
+}
+
+const same = (text: string) => text;
+export const plain: Style = { bold: same, dim: same, good: same, bad: same, warn: same };
+
+const code = (open: number, close: number) => (text: string) => `\u001b[${open}m${text}\u001b[${close}m`;
+export const coloured: Style = {
+  bold: code(1, 22),
+  dim: code(2, 22),
+  good: code(32, 39),
+  bad: code(31, 39),
+  warn: code(33, 39),
+};
+
+/** Rows as aligned columns, two blanks between them; the last column is not padded. A row stays one line. */
+export function columns(given: readonly (readonly string[])[]): string[] {
+  const rows = given.map((row) => row.map((cell) => cell.replaceAll(/\s*\n\s*/g, ' ')));
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, cell.length);
+  return rows.map((row) =>
+    row
+      .map((cell, index) => (index === row.length - 1 ? cell : cell.padEnd(widths[index] ?? 0)))
+      .join('  ')
+      .trimEnd(),
+  );
+}
+
+/** `2026-01-01 04:30`, of a time in ISO 8601 and UTC. */
+export function minute(at: string): string {
+  return at.slice(0, 16).replace('T', ' ');
+}
+
+/**
+ * The same value with texts that a terminal may show: what a cluster or a person wrote must not move the cursor, colour the screen, or
+ * add or hide a line of a plan that is about to be approved. A text alone keeps its lines; those within a value are one line each.
+ */
+export function printable<T>(value: T): T {
+  return (typeof value === 'string' ? shownText(value) : cleaned(value)) as T;
+}
+
+function cleaned(value: unknown): unknown {
+  if (typeof value === 'string') return shownLine(value);
+  if (Array.isArray(value)) return value.map(cleaned);
+  if (value === null || typeof value !== 'object' || value instanceof Date) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, cleaned(inner)]));
+}
+
+export interface ScreenSize {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+const styling = /\p{Cc}\[[0-9;]*m/uy;
+const unstyled = '\u001b[0m';
+
+/**
+ * Lines that a terminal shows without wrapping or scrolling, so that they can be drawn over: each cut to its width, and of more
+ * lines than rows the first and the last ones.
+ */
+export function fitToScreen(lines: readonly string[], { columns, rows }: ScreenSize): string[] {
+  const shown = lines.flatMap((line) => line.split('\n')).map((line) => cut(line, columns));
+  const room = rows - 1;
+  if (shown.length <= room || room < 4) return shown.slice(0, Math.max(room, 1));
+  const last = room - 2;
+  return [...shown.slice(0, 1), `  … ${shown.length - 1 - last} more lines`, ...shown.slice(-last)];
+}
+
+/** Cut to so many visible characters; styling takes no room and is ended where the cut falls. */
+function cut(line: string, width: number): string {
+  let visible = 0;
+  let styled = false;
+  let kept = 0;
+  for (let at = 0; at < line.length; ) {
+    styling.lastIndex = at;
+    const style = styling.exec(line)?.[0];
+    if (style !== undefined) {
+      styled = true;
+      at += style.length;
+      continue;
+    }
+    const length = String.fromCodePoint(line.codePointAt(at) ?? 0).length;
+    visible += 1;
+    at += length;
+    if (visible === width - 1) kept = at;
+    if (visible > width) return `${line.slice(0, kept)}…${styled ? unstyled : ''}`;
+  }
+  return line;
+}

@@ -1,0 +1,101 @@
+import type { WorkflowExecutionInfo } from '@temporalio/client';
+import { type ListedMemo, memoLimits, recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
+import type { Unreadable } from '../../contracts/recovery/unreadable.ts';
+import { findUndecodable } from '../../temporal/codec/tolerant-client.ts';
+
+export interface StartedRecovery {
+  readonly workflowId: string;
+  readonly runId: string;
+}
+
+/** What Temporal knows of a recovery without asking a worker. Phase and result are null for a run that never wrote them. */
+export interface ListedRecovery extends StartedRecovery {
+  readonly scenario: string;
+  readonly cluster: string;
+  readonly target: string;
+  /** Of the workflow: `running`, `completed`, `failed`, `terminated`, `timed_out`... */
+  readonly status: string;
+  readonly phase: string | null;
+  readonly waitingFor: string | null;
+  readonly result: string | null;
+  readonly startedAt: Date;
+  readonly closedAt: Date | null;
+  /** Keys of the restore points that it proved; absent for none. */
+  readonly restoredFrom?: readonly string[];
+  /** Present if its data cannot be decrypted, or if it is running and workers cannot process it. */
+  readonly unreadable?: Unreadable;
+  /** For a run that is known only from the bucket: why its report cannot be verified or read. */
+  readonly unverified?: string;
+}
+
+export interface ListFilter {
+  readonly cluster?: string;
+  readonly scenario?: string;
+  readonly running?: boolean;
+  readonly limit: number;
+  /** Whether workers are asked to replay the running ones, which can take seconds. Default: true. */
+  readonly checkReplay?: boolean;
+}
+
+/** What somebody may see who may not see everything. */
+export interface BoundFilter extends ListFilter {
+  /** Only what is in one of these; null stands for any. */
+  readonly within?: readonly { readonly cluster: string | null; readonly scenario: string | null }[];
+}
+
+type Seen = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes' | 'memo'> & {
+  readonly status: { readonly name: string };
+  readonly closeTime?: Date | undefined;
+};
+
+/** The filter in the query language of Temporal's visibility. */
+export function visibilityQuery({ cluster, scenario, running, within }: Omit<BoundFilter, 'limit'>): string {
+  const { name } = recoveryAttributes.scenario;
+  return [
+    `${name} IS NOT NULL`,
+    ...where({ cluster, scenario }),
+    ...(running === true ? ['ExecutionStatus = "Running"'] : []),
+    ...(within === undefined ? [] : [`(${within.map((one) => `(${where(one).join(' AND ')})`).join(' OR ')})`]),
+  ].join(' AND ');
+}
+
+function where({ cluster, scenario }: { cluster?: string | null | undefined; scenario?: string | null | undefined }) {
+  const wanted = [
+    [recoveryAttributes.cluster.name, cluster],
+    [recoveryAttributes.scenario.name, scenario],
+  ] as const;
+  return wanted.flatMap(([name, value]) => (typeof value === 'string' ? [`${name} = ${quoted(value)}`] : []));
+}
+
+/** Of a listing or of a description. */
+export function listedRecovery(info: Seen): ListedRecovery {
+  const { typedSearchAttributes: attributes } = info;
+  // Whoever starts a workflow writes its memo.
+  const { target, restoredFrom }: { readonly [field in keyof ListedMemo]?: unknown } = info.memo ?? {};
+  const unreadable = findUndecodable(Object.values(info.memo ?? {}));
+  return {
+    workflowId: info.workflowId,
+    runId: info.runId,
+    scenario: attributes.get(recoveryAttributes.scenario) ?? '',
+    cluster: attributes.get(recoveryAttributes.cluster) ?? '',
+    target: isText(target, memoLimits.target) ? target : (attributes.get(recoveryAttributes.target) ?? ''),
+    status: info.status.name.toLowerCase(),
+    phase: attributes.get(recoveryAttributes.phase) ?? null,
+    waitingFor: attributes.get(recoveryAttributes.waitingFor) ?? null,
+    result: attributes.get(recoveryAttributes.result) ?? null,
+    startedAt: info.startTime,
+    closedAt: info.closeTime ?? null,
+    ...(Array.isArray(restoredFrom) && {
+      restoredFrom: restoredFrom.slice(0, memoLimits.points).filter((key) => isText(key, memoLimits.key)),
+    }),
+    ...(unreadable !== null && { unreadable }),
+  };
+}
+
+function isText(value: unknown, longest: number): value is string {
+  return typeof value === 'string' && value.length <= longest;
+}
+
+function quoted(text: string): string {
+  return `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
+}

@@ -1,0 +1,164 @@
+import { type Client, WorkflowIdConflictPolicy, WorkflowIdReusePolicy } from '@temporalio/client';
+import { ApplicationFailure } from '@temporalio/common';
+import { lookingAtName } from '../../contracts/looking-at.ts';
+import { queueOf } from '../../contracts/task-queues.ts';
+import { entryOf, isCode } from '../../errors/codes.ts';
+import { printAside } from '../cli/output.ts';
+import { printable } from '../cli/render/format.ts';
+import { ClientError, isUnreadable } from './client-error.ts';
+import type { Recoveries } from './recoveries.ts';
+import type { TemporalPlace } from './translate.ts';
+
+/** Some restore a snapshot on trial, or download a backup: minutes each. After this nobody waits for it. */
+const longestLook = '1 hour';
+/** A question for the result; in between people are told what is looked at. */
+const longestAskMs = 10_000;
+/** Whoever does not want to wait gets what is there already. */
+const shortestAskMs = 1_000;
+
+export interface AskOptions {
+  /** An answer that is no older is given again, milliseconds; 0: the cluster is looked at now. */
+  readonly maxAgeMs: number;
+  /** Gives up waiting, milliseconds since the epoch; the look goes on. Null: never. */
+  readonly deadline: number | null;
+  /** Called every few seconds with what is being read. */
+  readonly report?: (lookingAt: string) => void;
+}
+
+/** A workflow that looks and changes nothing. */
+export interface Look<Question> {
+  readonly workflowType: string;
+  /** The same for whoever asks the same. */
+  workflowId(question: Question): string;
+  /** What the workflow is given; called for a look that starts, not for one that is joined. */
+  inputOf(question: Question): Promise<{ readonly cluster: string }>;
+  /** `look at prod`, for errors. */
+  doing(question: Question): string;
+  /** One line for the Temporal UI. */
+  summary(question: Question): string;
+}
+
+/** Asks workers to look at clusters: this side has no access to them. */
+export class LookClient<Question, Found> {
+  readonly #client: Client;
+  readonly #place: TemporalPlace;
+  readonly #recoveries: Recoveries;
+  readonly #look: Look<Question>;
+
+  constructor(client: Client, place: TemporalPlace, recoveries: Recoveries, look: Look<Question>) {
+    this.#client = client;
+    this.#place = place;
+    this.#recoveries = recoveries;
+    this.#look = look;
+  }
+
+  /** Null: it is still looked at when the deadline is over. Throws ClientError `no-worker` where nobody looks. */
+  async ask(question: Question, options: AskOptions): Promise<Found | null> {
+    const id = this.#look.workflowId(question);
+    const recent = await this.#recent(id, options.maxAgeMs);
+    if (recent !== null) {
+      try {
+        return await this.#waitFor(question, recent, options);
+      } catch (error) {
+        if (!isUnreadable(error)) throw error;
+        await this.#terminateIfStuck(id, recent);
+      }
+    }
+    return this.#waitFor(question, await this.#start(id, question), options);
+  }
+
+  /** A check changes nothing, so one that workers cannot process is replaced. */
+  async #terminateIfStuck(workflowId: string, runId: string): Promise<void> {
+    const last = await this.#recoveries.describe(workflowId);
+    if (last.runId !== runId || last.status !== 'running') return;
+    if ((await this.#recoveries.check(workflowId)).state !== 'unreadable') return;
+    const record = { actor: 'rekindle', reason: 'unreadable; replaced by a new check' };
+    await this.#recoveries.terminate({ workflowId, runId }, record).catch((error: unknown) => {
+      // Another client replaced it first.
+      if (!(error instanceof ClientError && error.code === 'unknown-recovery')) throw error;
+    });
+  }
+
+  async #waitFor(question: Question, runId: string, { deadline, report }: AskOptions): Promise<Found | null> {
+    const id = this.#look.workflowId(question);
+    const doing = this.#look.doing(question);
+    for (;;) {
+      const found = await this.#resultSoon(id, runId, deadline);
+      if (found !== null) return found;
+      const lookingAt = await this.#recoveries.asking(doing, id, () =>
+        this.#recoveries.handle(id, runId).query<string>(lookingAtName),
+      );
+      report?.(lookingAt);
+      if (deadline !== null && Date.now() >= deadline) return null;
+    }
+  }
+
+  /** Whether somebody looks for the answer to this very question now. */
+  async isUnderWay(question: Question): Promise<boolean> {
+    return (await this.#recent(this.#look.workflowId(question), 0)) !== null;
+  }
+
+  /** A look that is under way, or ended well within that time. */
+  async #recent(id: string, maxAgeMs: number): Promise<string | null> {
+    try {
+      const { runId, status, closedAt } = await this.#recoveries.describe(id);
+      const age = Date.now() - (closedAt?.getTime() ?? 0);
+      return status === 'running' || (status === 'completed' && age < maxAgeMs) ? runId : null;
+    } catch (error) {
+      if (error instanceof ClientError && error.code === 'unknown-recovery') return null;
+      throw error;
+    }
+  }
+
+  async #start(id: string, question: Question): Promise<string> {
+    const input = await this.#look.inputOf(question);
+    return this.#recoveries.asking(`start to ${this.#look.doing(question)}`, id, async () => {
+      const handle = await this.#client.workflow.start(this.#look.workflowType, {
+        workflowId: id,
+        taskQueue: queueOf(this.#place, input.cluster),
+        args: [input],
+        workflowExecutionTimeout: longestLook,
+        // Somebody else may have asked at the same moment.
+        workflowIdConflictPolicy: WorkflowIdConflictPolicy.USE_EXISTING,
+        workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
+        staticSummary: this.#look.summary(question),
+      });
+      return handle.firstExecutionRunId;
+    });
+  }
+
+  /** Null where there is none yet. */
+  async #resultSoon(id: string, runId: string, deadline: number | null): Promise<Found | null> {
+    const patienceMs = deadline === null ? longestAskMs : deadline - Date.now();
+    try {
+      return await this.#recoveries.asking(
+        `read ${id}`,
+        id,
+        () => this.#recoveries.handle(id, runId).result() as Promise<Found>,
+        Math.min(longestAskMs, Math.max(shortestAskMs, patienceMs)),
+      );
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      if (error.code === 'no-worker') return null;
+      throw error.code === 'failed' ? brokenOff(id, error) : error;
+    }
+  }
+}
+
+/** A look has no report with more detail. */
+function brokenOff(id: string, failed: ClientError): ClientError {
+  const cause = failed.cause instanceof Error ? failed.cause.cause : undefined;
+  const type = cause instanceof ApplicationFailure ? cause.type : undefined;
+  const why = cause instanceof Error ? cause.message : 'it timed out or was terminated';
+  const next = isCode(type) ? entryOf(type).next : 'Ask again; `rekindle doctor` shows more.';
+  return new ClientError('failed', `${id} ended without an answer: ${why}. ${next}`, { cause: failed });
+}
+
+/** Tells people what a worker looks at in a cluster, again only once that is something else. */
+export function tellLookingAt(cluster: string): (lookingAt: string) => void {
+  let last = '';
+  return (lookingAt) => {
+    if (lookingAt !== last) printAside(printable(`${cluster}: looking at ${lookingAt}`));
+    last = lookingAt;
+  };
+}

@@ -1,0 +1,75 @@
+import { unknownCluster } from '../../config/settings.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
+import { label } from '../../contracts/names.ts';
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { parseWorkflowId } from '../../contracts/recovery/stored-report.ts';
+import type { Subject } from '../../server/auth/caller.ts';
+import type { ClusterBackupInput } from '../../workflows/scenarios/cluster-backup/contract.ts';
+import type { ClusterRecoveryInput } from '../../workflows/scenarios/cluster-recovery/contract.ts';
+import type { ConfigBackupInput } from '../../workflows/scenarios/config-backup/contract.ts';
+import type { ConsistencyCheckInput } from '../../workflows/scenarios/consistency-check/contract.ts';
+import type { CrossClusterRestoreInput } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import type { EtcdBackupInput } from '../../workflows/scenarios/etcd-backup/contract.ts';
+import type { EtcdRestoreInput } from '../../workflows/scenarios/etcd-restore/contract.ts';
+import type { NamespaceRestoreInput } from '../../workflows/scenarios/namespace-restore/contract.ts';
+import type { NodeReplacementInput } from '../../workflows/scenarios/node-replacement/contract.ts';
+import type { RecoveryDrillInput } from '../../workflows/scenarios/recovery-drill/contract.ts';
+import type { VolumeRebindInput } from '../../workflows/scenarios/volume-rebind/contract.ts';
+
+/** The input of each scenario with exact types: `{ ... } satisfies ScenarioInputs['volume-rebind']`. */
+export interface ScenarioInputs {
+  readonly 'cluster-backup': ClusterBackupInput;
+  readonly 'cluster-recovery': ClusterRecoveryInput;
+  readonly 'config-backup': ConfigBackupInput;
+  readonly 'consistency-check': ConsistencyCheckInput;
+  readonly 'cross-cluster-restore': CrossClusterRestoreInput;
+  readonly 'etcd-backup': EtcdBackupInput;
+  readonly 'etcd-restore': EtcdRestoreInput;
+  readonly 'namespace-restore': NamespaceRestoreInput;
+  readonly 'node-replacement': NodeReplacementInput;
+  readonly 'recovery-drill': RecoveryDrillInput;
+  readonly 'volume-rebind': VolumeRebindInput;
+}
+
+/**
+ * What `start` accepts. The compiler rejects an unknown field in an object literal. Values are checked at run time, so an input that is
+ * built dynamically, such as a `Record<string, unknown>`, also compiles.
+ */
+export type StartInputs = {
+  readonly [S in Slug]: RecoveryInput & { readonly [Field in keyof ScenarioInputs[S]]?: unknown };
+};
+
+/** Fields of any scenario that name a cluster of the inventory. */
+export const clusterFields: readonly string[] = ['cluster', 'fromCluster', 'toCluster', 'drillCluster'];
+
+export function unknownClusters(input: Record<string, unknown>, known: readonly string[] | undefined): string[] {
+  if (known === undefined) return [];
+  return clusterFields.flatMap((field) => {
+    const cluster = input[field];
+    if (typeof cluster !== 'string' || !label.accepts(cluster) || known.includes(cluster)) return [];
+    return [unknownCluster(cluster, known, field)];
+  });
+}
+
+/** Their ids name two clusters: `recovery-drill/prod/dr`. */
+const betweenClusters: readonly Slug[] = ['cross-cluster-restore', 'recovery-drill'];
+
+/**
+ * What a workflow id or the id of a schedule is about. One that is nobody's gives no cluster: only roles that are bound to nothing reach it.
+ * To look at it, its own cluster is enough (the one that lists show); to change it, `all` that it touches.
+ */
+export function subjectOf(id: string, reach: 'own' | 'all'): Subject {
+  const parsed = parseWorkflowId(id);
+  if (parsed === null) return { scenario: null, clusters: [] };
+  const { scenario, cluster, next: other } = parsed;
+  const both = reach === 'all' && other !== undefined && betweenClusters.includes(scenario);
+  return { scenario, clusters: both ? [cluster, other] : [cluster] };
+}
+
+/** What a start is about. */
+export function subjectOfInput(scenario: Slug, input: object): Subject {
+  const named = Object.entries(input).flatMap(([field, value]) =>
+    clusterFields.includes(field) && typeof value === 'string' ? [value] : [],
+  );
+  return { scenario, clusters: [...new Set(named)] };
+}

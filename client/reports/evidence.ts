@@ -1,0 +1,138 @@
+import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
+import type { Report } from '../../contracts/recovery/report.ts';
+import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
+
+/** A recovery of the period, with the file of its report if it could be read. */
+export interface CollectedRun {
+  readonly listed: ListedRecovery;
+  readonly report: (Pick<Report, 'dryRun' | 'requestedBy' | 'decisions'> & { plan: { hash: string } | null }) | null;
+  readonly file: { readonly name: string; readonly sha256: string; readonly source: ReportSource } | null;
+}
+
+/** Only a file from the bucket carries the HMAC and the signature that `report verify` checks. */
+export type ReportSource = 'bucket' | 'temporal';
+
+export interface EvidenceHead {
+  readonly madeAt: string;
+  readonly drillSchedule: string | null;
+  readonly hasCodecKeys: boolean;
+  /** Why runs or reports may be missing, or cannot be trusted. */
+  readonly problems: readonly string[];
+}
+
+export interface Period {
+  readonly cluster: string;
+  /** ISO 8601; `to` is not part of it. */
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface EvidenceRun {
+  readonly workflowId: string;
+  readonly runId: string;
+  readonly scenario: string;
+  readonly target: string;
+  readonly startedAt: string;
+  readonly endedAt: string | null;
+  /** `recovered`, `partial`, ...; of a run that broke off the status of its workflow. */
+  readonly result: string;
+  readonly requestedBy: string | null;
+  readonly planHash: string | null;
+  /** What people decided, approvals among it. */
+  readonly decisions: readonly { readonly at: string; readonly actor: string; readonly what: string }[];
+  /** Null when the report could not be read; `limits` says why. */
+  readonly report: { readonly file: string; readonly sha256: string; readonly source: ReportSource } | null;
+  /** Why the stored report cannot be verified or read. Such a run does not count as a recovered drill. */
+  readonly unverified?: string;
+}
+
+export interface DrillQuarter {
+  /** `2026-Q4` */
+  readonly quarter: string;
+  readonly drills: number;
+  readonly recovered: number;
+}
+
+/** What an auditor gets of a period, beside the reports themselves. */
+export interface Evidence extends Period {
+  readonly version: 1;
+  readonly madeAt: string;
+  /** When drills are due by the inventory; null: it names no schedule. */
+  readonly drillSchedule: string | null;
+  /** Every quarter that the period touches; one without a drill that recovered is a gap. */
+  readonly drillsByQuarter: readonly DrillQuarter[];
+  readonly runs: readonly EvidenceRun[];
+  /** False when a source or a report could not be read or verified. */
+  readonly complete: boolean;
+  /** What may be missing, in words. */
+  readonly limits: readonly string[];
+}
+
+/** Pure: the same runs give the same evidence. */
+export function evidenceOf(
+  period: Period,
+  runs: readonly CollectedRun[],
+  { madeAt, drillSchedule, hasCodecKeys, problems }: EvidenceHead,
+): Evidence {
+  const without = runs.filter(({ report }) => report === null).length;
+  const drills = runs.filter(({ listed, report }) => listed.scenario === 'recovery-drill' && report?.dryRun !== true);
+  return {
+    version: 1,
+    ...period,
+    madeAt,
+    drillSchedule,
+    drillsByQuarter: quartersOf(period).map((quarter) => {
+      const own = drills.filter(({ listed }) => quarterOf(listed.startedAt) === quarter);
+      return {
+        quarter,
+        drills: own.length,
+        recovered: own.filter(({ listed }) => listed.result === 'recovered' && listed.unverified === undefined).length,
+      };
+    }),
+    runs: runs.map(evidenceRun),
+    complete: problems.length === 0 && without === 0,
+    limits: [
+      ...problems,
+      ...(without === 0 ? [] : [`${without} runs are here without their report.`]),
+      ...(hasCodecKeys ? [] : ['No codec keys are configured, so the origin of the reports was not verified.']),
+      'A run that was terminated, or refused for its input, stores no report. It is listed only until Temporal deletes it.',
+    ],
+  };
+}
+
+function evidenceRun({ listed, report, file }: CollectedRun): EvidenceRun {
+  const { workflowId, runId, scenario, target, startedAt, closedAt, status, unverified } = listed;
+  return {
+    ...{ workflowId, runId, scenario, target },
+    startedAt: startedAt.toISOString(),
+    endedAt: closedAt?.toISOString() ?? null,
+    result: listed.result ?? status,
+    requestedBy: report?.requestedBy ?? null,
+    planHash: report?.plan?.hash ?? null,
+    decisions: (report?.decisions ?? []).flatMap(decision),
+    report: file === null ? null : { file: file.name, sha256: file.sha256, source: file.source },
+    ...(unverified !== undefined && { unverified }),
+  };
+}
+
+function decision({ at, actor, what }: TimelineEntry): EvidenceRun['decisions'] {
+  return actor === null ? [] : [{ at: new Date(at).toISOString(), actor, what }];
+}
+
+function quarterOf(date: Date): string {
+  return `${date.getUTCFullYear()}-Q${Math.floor(date.getUTCMonth() / 3) + 1}`;
+}
+
+function quartersOf({ from, to }: Period): readonly string[] {
+  const quarters: string[] = [];
+  const start = new Date(from);
+  const end = Date.parse(to);
+  for (
+    let at = Date.UTC(start.getUTCFullYear(), Math.floor(start.getUTCMonth() / 3) * 3);
+    at < end;
+    at = Date.UTC(new Date(at).getUTCFullYear(), new Date(at).getUTCMonth() + 3)
+  ) {
+    quarters.push(quarterOf(new Date(at)));
+  }
+  return quarters;
+}

@@ -1,0 +1,117 @@
+import { scaleBand, scaleLinear } from 'd3-scale';
+import type { DrillFinding, DrillReport, EarlierDrill } from '../../../contracts/recovery/drill.ts';
+import type { Report } from '../../../contracts/recovery/report.ts';
+import { type Html, html, withCode } from './html.ts';
+import { badge, section, table } from './page.ts';
+import { duration, outcomeBadge, resultBadge, utc } from './words.ts';
+
+/** What only a drill has to say; nothing of any other recovery. */
+export function drillSection({ drill, startedAt, times, result }: Report): Html | '' {
+  if (drill === undefined) return '';
+  const { isolation, cleanup, previous, problems } = drill;
+  const own: EarlierDrill = { ...drill, startedAt, recoveryId: 'this', status: result?.status ?? 'running' };
+  const all = [own, ...previous];
+  return html`${[
+    section('drill', 'Beside earlier drills', drillTrends(all, times)),
+    ...(problems.length === 0 ? [] : [openProblems(problems)]),
+    findings('isolation', 'Isolation', 'What kept the drill from production', isolation),
+    findings('cleanup', 'Clean-up', 'What was listed after everything was taken away', cleanup),
+  ]}`;
+}
+
+/** Recovery time and data loss from drill to drill, as pictures and in words. */
+export function drillTrends(drills: readonly EarlierDrill[], times: Report['times']): Html {
+  return html`${[
+    trend('trend-time', 'Recovery time', valuesOf(drills, 'recoveryTimeSeconds'), times.recoveryTimeTargetSeconds),
+    trend('trend-loss', 'Data loss', valuesOf(drills, 'recoveryPointSeconds'), times.recoveryPointTargetSeconds),
+    drillsTable(drills),
+  ]}`;
+}
+
+/** The oldest first. */
+function valuesOf(
+  drills: readonly EarlierDrill[],
+  field: 'recoveryTimeSeconds' | 'recoveryPointSeconds',
+): readonly Measured[] {
+  return drills
+    .flatMap(({ startedAt: at, [field]: seconds }) => (seconds === null ? [] : [{ at, seconds }]))
+    .sort((left, right) => (left.at < right.at ? -1 : 1));
+}
+
+function drillsTable(drills: readonly EarlierDrill[]): Html {
+  const told = (seconds: number | null) => (seconds === null ? 'not measured' : duration(seconds));
+  return table(
+    'The pictures in words, the newest first',
+    ['Drill', 'Result', 'Recovery time', 'Data loss', 'Problems'],
+    drills.map(({ startedAt, status, recoveryTimeSeconds, recoveryPointSeconds, problems }) => [
+      utc(startedAt),
+      badge(resultBadge(status)),
+      told(recoveryTimeSeconds),
+      told(recoveryPointSeconds),
+      problems.length,
+    ]),
+  );
+}
+
+function openProblems(problems: DrillReport['problems']): Html {
+  return section(
+    'open',
+    'To settle before the next drill',
+    table(
+      'Each keeps its number from drill to drill',
+      ['Problem', 'Severity', 'Owner', 'Open since', 'Next', 'Number'],
+      problems.map(({ id, severity, owner, target, message, next, openSince }) => [
+        withCode(`${target}: ${message}`),
+        severity,
+        owner ?? 'nobody',
+        utc(openSince).slice(0, 10),
+        withCode(next),
+        id,
+      ]),
+    ),
+  );
+}
+
+function findings(id: string, title: string, caption: string, found: readonly DrillFinding[]): Html | '' {
+  if (found.length === 0) return '';
+  const rows = found.map(({ question, outcome, detail }) => [question, badge(outcomeBadge(outcome)), withCode(detail)]);
+  return section(id, title, table(caption, ['Question', 'Outcome', 'Seen'], rows));
+}
+
+/** One measured value; `at` is ISO 8601. */
+export interface Measured {
+  readonly at: string;
+  readonly seconds: number;
+}
+
+const height = 150;
+const top = 28;
+const floor = height - 22;
+
+/**
+ * A value over drills, the oldest first, as bars against the target. Places are percentages, letters have their own size, as in the picture of a
+ * timeline. A table beside it must say the same.
+ */
+export function trend(id: string, title: string, measured: readonly Measured[], target: number | null): Html {
+  if (measured.length === 0) return html`<p>${title}: no drill has measured it yet.</p>`;
+  const most = Math.max(1, target ?? 0, ...measured.map(({ seconds }) => seconds));
+  const y = scaleLinear([0, most], [floor, top]);
+  const band = scaleBand(measured.keys(), [0, 100]).paddingInner(0.2).align(0);
+  const first = measured[0]?.seconds ?? 0;
+  const last = measured.at(-1)?.seconds ?? 0;
+  const told = `${measured.length} drills, from ${duration(first)} to ${duration(last)}${target === null ? '' : `; the target is ${duration(target)}`}.`;
+  return html`<svg role="img" aria-labelledby="${id}-title ${id}-desc" height="${height}" xmlns="http://www.w3.org/2000/svg">
+<title id="${id}-title">${title}</title>
+<desc id="${id}-desc">${told}</desc>
+<text x="0" y="14">${title}</text>
+${measured.map(({ at, seconds }, index) => {
+  const x = band(index)?.toFixed(2) ?? 0;
+  const late = target !== null && seconds > target;
+  const crowded = measured.length > 6;
+  const named = !crowded || index === 0 || index === measured.length - 1;
+  // Below a thin bar at the right edge the date would be cut off: it ends there.
+  const day = crowded && index > 0 ? html`x="100%" text-anchor="end"` : html`x="${x}%"`;
+  return html`<rect class="${late ? 'bad' : 'work'}" x="${x}%" y="${y(seconds).toFixed(1)}" width="${band.bandwidth().toFixed(2)}%" height="${Math.max(1, floor - y(seconds)).toFixed(1)}" rx="2" />${named ? html`<text class="tick" ${day} y="${height - 6}">${at.slice(2, 10)}</text>` : ''}\n`;
+})}${target === null ? '' : html`<line class="target" x1="0" x2="100%" y1="${y(target).toFixed(1)}" y2="${y(target).toFixed(1)}" />`}</svg>
+`;
+}

@@ -1,0 +1,50 @@
+import type { DrillQuarter, Evidence } from '../evidence.ts';
+import { html } from './html.ts';
+import { type Badge, badge, list, page, section, table, warning } from './page.ts';
+import { resultBadge, unverifiedBadge, utc } from './words.ts';
+
+/** The evidence of a period as a page that links the reports beside it. Pure. */
+export function evidencePage(evidence: Evidence): string {
+  const { cluster, from, to, madeAt, drillSchedule, drillsByQuarter, runs, complete, limits } = evidence;
+  const title = `Evidence of recoveries of ${cluster}`;
+  const due = drillSchedule === null ? 'The inventory schedules no drill.' : `Drills are due: ${drillSchedule}.`;
+  return page(
+    title,
+    html`<h1>${title}</h1>
+<p class="lead">From ${utc(from)} until ${utc(to)}, made at ${utc(madeAt)}.</p>
+${complete ? '' : warning('This evidence is incomplete. See "What may be missing".')}${section(
+  'drills',
+  'Drills',
+  html`<p>${due}</p>${table(
+    'By quarter',
+    ['Quarter', 'Drills', 'Recovered', 'Verdict'],
+    drillsByQuarter.map((quarter) => [quarter.quarter, quarter.drills, quarter.recovered, badge(verdictOf(quarter))]),
+  )}`,
+)}${section(
+  'runs',
+  'Recoveries',
+  runs.length === 0
+    ? html`<p>There were none.</p>`
+    : table(
+        'Each with the digest of its report',
+        ['Recovery', 'Result', 'Started', 'Asked for by', 'Decided by', 'Report', 'SHA-256'],
+        runs.map(({ scenario, target, result, startedAt, requestedBy, decisions, report, unverified }) => [
+          target === '' ? scenario : `${scenario}: ${target}`,
+          badge(unverified === undefined ? resultBadge(result) : unverifiedBadge(report && result)),
+          utc(startedAt),
+          requestedBy ?? 'unknown',
+          [...new Set(decisions.map(({ actor }) => actor))].join(', ') || 'the policy',
+          report === null ? 'not available' : html`<a href="${report.file.replace(/json$/, 'html')}">Report</a>`,
+          report?.sha256 ?? '–',
+        ]),
+      ),
+)}${section('limits', 'What may be missing', list(limits))}`,
+  );
+}
+
+function verdictOf({ drills, recovered }: DrillQuarter): Badge {
+  if (recovered > 0) return { mark: '✓', word: 'rehearsed', tone: 'good' };
+  return drills > 0
+    ? { mark: '✗', word: 'no drill recovered everything', tone: 'bad' }
+    : { mark: '✗', word: 'no drill', tone: 'bad' };
+}

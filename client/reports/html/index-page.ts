@@ -1,0 +1,143 @@
+import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
+import type { Report } from '../../../contracts/recovery/report.ts';
+import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
+import { drillTrends } from './drill-section.ts';
+import { type Html, html, type Shown } from './html.ts';
+import { judgedTimes, type TimedReport } from './judged-times.ts';
+import { type Badge, badge, page, section, table, warning } from './page.ts';
+import { duration, resultBadge, unverifiedBadge, utc } from './words.ts';
+
+/** As much of a report as the index shows. */
+export interface IndexedReport extends TimedReport, Pick<Report, 'recoveryId' | 'startedAt' | 'dryRun'> {}
+
+/** A listed run, with its report if it could be read, and the address of the page of it. */
+export interface IndexedRun {
+  readonly listed: ListedRecovery;
+  readonly report: IndexedReport | null;
+  readonly page: string | null;
+}
+
+export interface IndexHead {
+  readonly cluster: string;
+  readonly madeAt: string;
+  /** There may be more runs than these. */
+  readonly cutAt: number | null;
+  /** Why runs may be missing. */
+  readonly problems?: readonly string[];
+}
+
+/** The index as a file of its own. Pure. */
+export function indexPage(head: IndexHead, runs: readonly IndexedRun[]): string {
+  return page(indexTitle(head), recoveryIndex(head, runs));
+}
+
+export function indexTitle({ cluster }: Pick<IndexHead, 'cluster'>): string {
+  return `Recoveries of ${cluster}`;
+}
+
+/** Several recoveries of a cluster on one page: how they ended, how long they took, what was lost. Pure. */
+export function recoveryIndex(head: IndexHead, runs: readonly IndexedRun[]): Html {
+  const { madeAt, cutAt, problems = [] } = head;
+  const verified = runs.filter(({ listed }) => listed.unverified === undefined);
+  const bound = cutAt === null ? '' : ` Showing the last ${cutAt} runs and the latest drills.`;
+  return html`<h1>${indexTitle(head)}</h1>
+<p>As of ${utc(madeAt)}, from Temporal and the reports in the artefact bucket.${bound}</p>
+${problems.map(warning)}${runs.length === 0 ? html`<p>There are none.</p>` : [drillTrend(verified), shareSection(shares(verified.map(({ listed }) => listed))), runSection(runs)]}`;
+}
+
+/** How long recoveries take and how much they lose, from drill to drill; nothing where there were none. */
+function drillTrend(runs: readonly IndexedRun[]): Html | '' {
+  const found = runs.flatMap(({ listed, report }) =>
+    report?.drill === undefined || report.dryRun ? [] : [{ listed, ...report, drill: report.drill }],
+  );
+  const [latest] = found;
+  if (latest === undefined) return '';
+  const own = found.map(
+    ({ listed, drill, recoveryId, startedAt, result }): EarlierDrill => ({
+      ...{ ...drill, recoveryId, startedAt },
+      status: result?.status ?? (listed.status === 'running' ? 'running' : 'failed'),
+    }),
+  );
+  // Each drill's report also summarises the drills before it.
+  const earlier = found.flatMap(({ drill }) => drill.previous);
+  const all = new Map([...earlier, ...own].map((drill) => [drill.recoveryId, drill]));
+  const newestFirst = [...all.values()].sort((one, other) => (one.startedAt > other.startedAt ? -1 : 1));
+  return section('drills', 'Drills', drillTrends(newestFirst, latest.times));
+}
+
+function shareSection(found: readonly Share[]): Html {
+  return section(
+    'shares',
+    'Success by scenario',
+    found.length === 0
+      ? html`<p>No recovery has ended yet that set out to change anything.</p>`
+      : table(
+          'Recovered in full, of those that set out to; plans alone and runs with nothing to do are not counted',
+          ['Scenario', 'Recovered', 'Share'],
+          found.map(({ scenario, recovered, of }) => [scenario, `${recovered} of ${of}`, share(recovered / of)]),
+        ),
+  );
+}
+
+function share(part: number): Html {
+  const percent = `${Math.floor(part * 100)}%`;
+  return html`${percent}<svg aria-hidden="true" class="share" height="8"><rect class="wait" width="100%" height="8" rx="2" /><rect class="work" width="${percent}" height="8" rx="2" /></svg>`;
+}
+
+function runSection(runs: readonly IndexedRun[]): Html {
+  return section(
+    'runs',
+    'Runs',
+    table(
+      'Running ones first, then the last that ended',
+      ['Recovery', 'Result', 'Started', 'Took', 'Recovery time', 'Data loss', 'Report'],
+      runs.map(({ listed, report, page: file }) => {
+        const [time, loss] = report === null ? [] : judgedTimes(report);
+        const name = listed.target === '' ? listed.scenario : `${listed.scenario}: ${listed.target}`;
+        return [
+          name,
+          badge(stateOf(listed)),
+          utc(listed.startedAt.getTime()),
+          listed.closedAt === null ? '–' : duration((listed.closedAt.getTime() - listed.startedAt.getTime()) / 1000),
+          time === undefined ? 'unknown' : judged(time.measured, time.verdict),
+          loss === undefined ? 'unknown' : judged(loss.measured, loss.verdict),
+          file === null
+            ? 'not available'
+            : html`<a href="${file}">Report<span class="unseen"> of ${name}, ${utc(listed.startedAt.getTime())}</span></a>`,
+        ];
+      }),
+    ),
+  );
+}
+
+/** The verdict only where there is one: a column of "no target set" hides those that were missed. */
+function judged(measured: string, verdict: Badge): Shown {
+  return verdict.tone === 'good' || verdict.tone === 'bad' ? html`${measured} ${badge(verdict)}` : measured;
+}
+
+function stateOf({ result, status, unverified }: ListedRecovery): Badge {
+  if (unverified !== undefined) return unverifiedBadge(result);
+  if (result !== null) return resultBadge(result);
+  if (status === 'running') return { mark: '–', word: 'Running', tone: 'plain' };
+  return { mark: '✗', word: `Broke off: ${status.replaceAll('_', ' ')}`, tone: 'bad' };
+}
+
+/** How many recoveries of a scenario brought everything back, of those that set out to. */
+export interface Share {
+  readonly scenario: string;
+  readonly recovered: number;
+  readonly of: number;
+}
+
+/** Ends that say nothing of whether a recovery succeeds: nothing was to be recovered, or only a plan was asked for. */
+const uncounted: readonly (string | null)[] = ['planned', 'nothing-to-do'];
+
+/** Those that still run are left out; those that broke off count as not recovered. By name of the scenario. */
+export function shares(runs: readonly Pick<ListedRecovery, 'scenario' | 'result' | 'status'>[]): readonly Share[] {
+  const counted = runs.filter(({ result, status }) => status !== 'running' && !uncounted.includes(result));
+  const scenarios = [...new Set(counted.map(({ scenario }) => scenario))].sort();
+  return scenarios.map((scenario) => {
+    const own = counted.filter((run) => run.scenario === scenario);
+    return { scenario, recovered: own.filter(({ result }) => result === 'recovered').length, of: own.length };
+  });
+}

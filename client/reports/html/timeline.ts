@@ -1,0 +1,162 @@
+import { scaleLinear, scaleUtc } from 'd3-scale';
+import type { StepProgress, StepState } from '../../../contracts/recovery/progress.ts';
+import type { Report } from '../../../contracts/recovery/report.ts';
+import { type Html, html, withCode } from './html.ts';
+import { type Badge, badge, section, table } from './page.ts';
+import { duration, utc } from './words.ts';
+
+/** The phases and steps that took time, in order: waiting for a person is apart from work. */
+export function barsOf(report: Report): readonly Bar[] {
+  const start = Date.parse(report.startedAt);
+  const steps = report.steps.filter((step) => step.startedAt !== null);
+  const seen = [start, ...report.timeline.map(({ at }) => at), ...steps.map(({ endedAt }) => endedAt ?? 0)];
+  const end = report.endedAt === null ? Math.max(...seen) : Date.parse(report.endedAt);
+  const waits = approvals(report);
+  const begun = Math.min(end, ...steps.map(({ startedAt }) => startedAt ?? end), ...waits.map(({ from }) => from));
+  const { recoveryTimeSeconds } = report.times;
+  const verified = recoveryTimeSeconds === null ? null : start + recoveryTimeSeconds * 1000;
+  const worked = Math.max(...steps.map(({ endedAt }) => endedAt ?? end));
+  return [
+    bar('Assessment and plan', start, begun, 'work'),
+    ...waits,
+    ...steps.map((step) => stepBar(step, end)),
+    ...(verified === null || steps.length === 0 || verified <= worked
+      ? []
+      : [bar('Putting back and verification', worked, verified, 'work')]),
+  ].filter(({ from, to }) => Number.isFinite(from) && Number.isFinite(to) && to >= from);
+}
+
+/** From the plan to the answer of a person, for each plan that was asked about. */
+function approvals({ timeline }: Report): Bar[] {
+  return timeline.flatMap(({ what, actor, at }, index) => {
+    if (actor === null || !/^(Approved|Rejected) plan /.test(what)) return [];
+    const asked = timeline.slice(0, index).findLast((entry) => entry.actor === null);
+    return asked === undefined ? [] : [bar('Waiting for approval', asked.at, at, 'wait')];
+  });
+}
+
+function stepBar({ title, state, startedAt, endedAt }: StepProgress, end: number): Bar {
+  const ok = state === 'done' || state === 'running' || state === 'skipped';
+  return bar(state === 'done' ? title : `${title} (${state})`, startedAt ?? end, endedAt ?? end, ok ? 'work' : 'bad');
+}
+
+function bar(name: string, from: number, to: number, kind: Bar['kind']): Bar {
+  return { name, from, to, kind };
+}
+
+/** One line of the picture; times in milliseconds since the epoch. */
+export interface Bar {
+  readonly name: string;
+  readonly from: number;
+  readonly to: number;
+  readonly kind: 'work' | 'wait' | 'bad';
+}
+
+/** More than anybody reads in a picture; the table beside it has all. */
+const mostBars = 60;
+/** What fits beside each other on a phone of 390 px at 13 px a letter. */
+const longestLabel = 50;
+/** Of the picture's width: what takes no time is still seen. */
+const narrowest = 0.006;
+const rowHeight = 40;
+const axisHeight = 22;
+const mostMarks = 4;
+
+/**
+ * Bars over time as SVG. Places are percentages and letters have their own size, so it is as readable on a phone as on a desk. The bars
+ * carry their names; a table beside the picture must say the same, since a reader of the page sees one picture here.
+ */
+export function gantt(title: string, bars: readonly Bar[]): Html {
+  const drawn = bars.slice(0, mostBars);
+  const from = Math.min(...drawn.map((bar) => bar.from));
+  const span = Math.max(1000, Math.max(...drawn.map((bar) => bar.to)) - from);
+  const height = drawn.length * rowHeight + axisHeight;
+  const across = scaleLinear([0, span], [0, 100]);
+  const percent = (milliseconds: number) => `${across(milliseconds).toFixed(2)}%`;
+  const seconds = span / 1000;
+  const description = `${drawn.length} bars over ${duration(seconds)}. The table after this picture says the same in words.`;
+  return html`<svg role="img" aria-labelledby="gantt-title gantt-desc" height="${height}" xmlns="http://www.w3.org/2000/svg">
+<title id="gantt-title">${title}</title>
+<desc id="gantt-desc">${description}</desc>
+${marks(seconds).map((at) => {
+  const x = percent(at * 1000);
+  return html`<line x1="${x}" x2="${x}" y1="0" y2="${height - axisHeight}" /><text class="tick" x="${x}" y="${height - 6}">${duration(at)}</text>\n`;
+})}${drawn.map((bar, row) => {
+  const top = row * rowHeight;
+  const width = percent(Math.max(bar.to - bar.from, span * narrowest));
+  return html`<text x="0" y="${top + 14}">${cut(`${duration((bar.to - bar.from) / 1000)}: ${bar.name}`)}</text><rect class="${bar.kind}" x="${percent(bar.from - from)}" y="${top + 20}" width="${width}" height="12" rx="2" />\n`;
+})}</svg>
+`;
+}
+
+/** Where the axis is marked, seconds from its start; the last mark leaves room for its own text. */
+export function marks(seconds: number): number[] {
+  const ticks = scaleUtc()
+    .domain([0, seconds * 850])
+    .ticks(mostMarks - 1);
+  const whole = ticks.map((tick) => tick.getTime() / 1000).filter(Number.isInteger);
+  // The count is only a hint to the scale.
+  return whole.filter((_at, index) => index % Math.ceil(whole.length / mostMarks) === 0);
+}
+
+function cut(label: string): string {
+  const letters = [...label];
+  return letters.length <= longestLabel ? label : `${letters.slice(0, longestLabel - 1).join('')}…`;
+}
+
+/** The picture, the same in words, the steps beside their plan, and everything that was recorded. */
+export function timelineSection(report: Report): Html {
+  const bars = barsOf(report);
+  const events = report.timeline.map(({ at, what, actor }) => [utc(at), withCode(what), actor ?? 'Rekindle']);
+  return section(
+    'timeline',
+    'Timeline',
+    html`${bars.length === 0 ? '' : [gantt('What took how long', bars), inWords(bars)]}${stepsTable(report)}${
+      events.length === 0
+        ? html`<p>Nothing was recorded.</p>`
+        : table('Everything that was recorded', ['When', 'What', 'By'], events)
+    }`,
+  );
+}
+
+function inWords(bars: readonly Bar[]): Html {
+  return table(
+    'The picture in words',
+    ['What', 'Begun', 'Ended', 'Took'],
+    bars.map(({ name, from, to }) => [name, utc(from), utc(to), duration((to - from) / 1000)]),
+  );
+}
+
+const states: Readonly<Record<StepState, Badge>> = {
+  pending: { mark: '–', word: 'not begun', tone: 'plain' },
+  running: { mark: '–', word: 'running', tone: 'plain' },
+  done: { mark: '✓', word: 'done', tone: 'good' },
+  skipped: { mark: '!', word: 'skipped', tone: 'warn' },
+  failed: { mark: '✗', word: 'failed', tone: 'bad' },
+  undone: { mark: '!', word: 'undone', tone: 'warn' },
+  left: { mark: '!', word: 'left as it is', tone: 'warn' },
+};
+
+export function stateBadge(state: string): Html {
+  return badge(Object.hasOwn(states, state) ? states[state as StepState] : { mark: '?', word: state, tone: 'warn' });
+}
+
+/** What was done, beside what the plan expected: the difference is what a post-mortem asks for. */
+function stepsTable({ steps, plan }: Report): Html {
+  if (steps.length === 0) return html`<p>No step was begun.</p>`;
+  return table(
+    'Steps',
+    ['Step', 'Target', 'State', 'Took', 'Planned', 'Detail'],
+    steps.map(({ id, title, target, state, startedAt, endedAt, detail }) => {
+      const planned = plan?.steps.find((step) => step.id === id);
+      return [
+        title,
+        target,
+        stateBadge(state),
+        startedAt === null || endedAt === null ? '–' : duration((endedAt - startedAt) / 1000),
+        planned === undefined ? '–' : duration(planned.expectedSeconds),
+        withCode(detail || '–'),
+      ];
+    }),
+  );
+}

@@ -1,0 +1,221 @@
+import { ClientError } from '../../client/recoveries/client-error.ts';
+import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts';
+import type { Recoveries } from '../../client/recoveries/recoveries.ts';
+import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { noteSignal } from '../../contracts/recovery/messages.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { StartOnce } from '../api/start-once.ts';
+import { digest } from '../auth/tokens.ts';
+import type { DeferredStarts } from './deferred-starts.ts';
+import type { Note, WantedStart } from './wanted-start.ts';
+
+/** For four-eyes approval, the requester is the alert and not a person. */
+export function withAlertAccount(input: RecoveryInput): RecoveryInput {
+  return { ...input, requesterAccount: { issuer: serviceIssuer, subject: 'alerts' } };
+}
+
+/**
+ * What became of a start that an alert asked for. `repeated`: this very alert has started its recovery before. `under-way`: the target is being
+ * recovered. `cooling-down`: it was, a short while ago.
+ */
+export type StartOutcome = 'started' | 'repeated' | 'under-way' | 'cooling-down';
+
+export interface StartResult {
+  readonly outcome: StartOutcome;
+  /** A recovery starts without another request once the target is free. */
+  readonly deferred: boolean;
+}
+
+/** The minimum time between a run and the next one for the same firing alert, where no cooldown applies. */
+const reassessAfterMs = 60_000;
+
+/** Targets at a time: a disaster brings hundreds of alerts, and Alertmanager waits for the answer. */
+const atOnce = 8;
+
+/** How long a worker may take to confirm that it can read a note. After one timeout, the other notes of a call do not wait. */
+const noteCheckMs = 2_000;
+
+/** Whose keys the starts are: no caller of the API can have this name. */
+export const keysOf = 'alerts';
+
+/** Starts what alerts ask for. Nothing is remembered here: what was started, and when it ended, is asked of Temporal. */
+export class AlertStarts {
+  readonly #recoveries: Pick<Recoveries, 'asking' | 'check' | 'describe' | 'handle'>;
+  readonly #starts: Pick<StartOnce, 'start' | 'deferOnce'>;
+  readonly #deferred: Pick<DeferredStarts, 'add'>;
+  readonly #now: () => number;
+
+  constructor(
+    recoveries: Pick<Recoveries, 'asking' | 'check' | 'describe' | 'handle'>,
+    starts: Pick<StartOnce, 'start' | 'deferOnce'>,
+    deferred: Pick<DeferredStarts, 'add'>,
+    now: () => number = Date.now,
+  ) {
+    this.#recoveries = recoveries;
+    this.#starts = starts;
+    this.#deferred = deferred;
+    this.#now = now;
+  }
+
+  /**
+   * The outcome of each start; `started` is called for a recovery as soon as Temporal has it. Throws `unavailable` when one could not be
+   * started now: the same alerts, sent again, start what is missing and nothing twice.
+   */
+  async bring(
+    wanted: readonly WantedStart[],
+    started: (workflowId: string) => void,
+  ): Promise<ReadonlyMap<WantedStart, StartResult>> {
+    const results = new Map<WantedStart, StartResult>();
+    await each(byTarget(wanted), async ([workflowId, same]) => {
+      const outcomes = await this.#startTarget(workflowId, same, started);
+      const deferred = await this.#deferBlocked(workflowId, outcomes);
+      for (const [one, outcome] of outcomes) results.set(one, { outcome, deferred: deferred.has(one) });
+    });
+    return results;
+  }
+
+  /** Has recoveries that are under way put a line into their timeline; one that is over needs none. Throws `unavailable`. */
+  note(notes: readonly Note[]): Promise<void> {
+    let waitMs = noteCheckMs;
+    return each(notes, async ({ workflowId, line }) => {
+      // A signal stays in the history. In an unreadable run it could also block the worker that can still continue that run.
+      const check = await ifThere(this.#recoveries.check(workflowId, { waitMs, withPayload: true }));
+      if (check === null || check.state === 'unreadable') return;
+      if (check.state === 'inconclusive') waitMs = 0;
+      await ifThere(
+        this.#recoveries.asking(`note the alert in ${workflowId}`, workflowId, () =>
+          this.#recoveries.handle(workflowId).signal(noteSignal, line),
+        ),
+      );
+    });
+  }
+
+  /** One after the other: an alert that was answered before must not hide a new one of the same target. */
+  async #startTarget(
+    workflowId: string,
+    same: readonly WantedStart[],
+    started: (workflowId: string) => void,
+  ): Promise<Map<WantedStart, StartOutcome>> {
+    const last = await findLastRun(this.#recoveries, workflowId);
+    const outcomes = new Map<WantedStart, StartOutcome>();
+    let underWay = false;
+    for (const one of same) {
+      const outcome: StartOutcome = underWay
+        ? 'under-way'
+        : (standingOf(last, one.cooldownMs, this.#now()) ?? (await this.#start(one)));
+      outcomes.set(one, outcome);
+      if (outcome === 'started') started(workflowId);
+      underWay = outcome === 'started' || outcome === 'under-way';
+    }
+    if (underWay || this.#now() - (last?.closedAt?.getTime() ?? 0) < reassessAfterMs) return outcomes;
+    const firing = same.filter((one) => one.signal.source === 'alertmanager' && outcomes.get(one) === 'repeated');
+    // Alerts of one target can ask for different inputs. The choice varies with the last run, and is the same on every server.
+    const next = firing[Number.parseInt(digest(last?.runId ?? '').slice(0, 8), 16) % firing.length];
+    if (next === undefined) return outcomes;
+    const outcome = await this.#start({ ...next, key: `${next.key} after ${last?.runId}` });
+    outcomes.set(next, outcome);
+    if (outcome === 'started') started(workflowId);
+    return outcomes;
+  }
+
+  /**
+   * Defers what the last run may have missed. EventBridge sends an event once, so every new event is deferred. An alert is deferred if it
+   * began after that run started: an older one is assessed again when Alertmanager repeats it.
+   */
+  async #deferBlocked(workflowId: string, outcomes: ReadonlyMap<WantedStart, StartOutcome>): Promise<Set<WantedStart>> {
+    const deferred = new Set<WantedStart>();
+    const blocked = [...outcomes].filter(([, outcome]) => outcome === 'under-way' || outcome === 'cooling-down');
+    if (blocked.length === 0) return deferred;
+    const last = await findLastRun(this.#recoveries, workflowId);
+    if (last === null) throw new RekindleError('unavailable', `the last run of ${workflowId} was just deleted`);
+    // A run that this request started covers the alerts that ask for the same work.
+    const covered = [...outcomes].find(([, outcome]) => outcome === 'started')?.[0].work;
+    const stored = new Set<string>();
+    for (const [one] of blocked) {
+      const { signal, work, key, scenario, input } = one;
+      const store = async (): Promise<void> => {
+        if (!stored.has(work)) await this.#deferred.add(one, last.runId);
+        stored.add(work);
+        deferred.add(one);
+      };
+      if (signal.source === 'aws') await this.#starts.deferOnce(keysOf, key, scenario, input, last.runId, store);
+      else if (work !== covered && Date.parse(signal.startsAt) > last.startedAt.getTime()) await store();
+    }
+    return deferred;
+  }
+
+  async #start({ key, scenario, input }: WantedStart): Promise<StartOutcome> {
+    try {
+      const { repeated } = await this.#starts.start(keysOf, key, scenario, withAlertAccount(input));
+      return repeated ? 'repeated' : 'started';
+    } catch (error) {
+      if (error instanceof ClientError && error.code === 'already-running') return 'under-way';
+      throw error;
+    }
+  }
+}
+
+export function findLastRun(
+  recoveries: Pick<Recoveries, 'asking' | 'describe'>,
+  workflowId: string,
+): Promise<ListedRecovery | null> {
+  return ifThere(recoveries.asking(`show ${workflowId}`, workflowId, () => recoveries.describe(workflowId)));
+}
+
+async function ifThere<T>(asked: Promise<T>): Promise<T | null> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof ClientError && error.code === 'unknown-recovery') return null;
+    throw error;
+  }
+}
+
+/** Works on some at a time. After a failure what was begun is finished, and nothing else begun. */
+async function each<T>(all: Iterable<T>, work: (one: T) => Promise<void>): Promise<void> {
+  const open = [...all].values();
+  const failures: unknown[] = [];
+  const worker = async () => {
+    // All take from one iterator.
+    for (const one of open) {
+      await work(one).catch((error: unknown) => failures.push(error));
+      if (failures.length > 0) return;
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, worker));
+  if (failures.length > 0) throw worthRepeating(failures[0]);
+}
+
+function byTarget(wanted: readonly WantedStart[]): Map<string, WantedStart[]> {
+  const targets = new Map<string, WantedStart[]>();
+  for (const one of wanted) {
+    const same = targets.get(one.workflowId);
+    if (same === undefined) targets.set(one.workflowId, [one]);
+    else same.push(one);
+  }
+  return targets;
+}
+
+/** Ends after which nobody waits: an event may come before the cluster shows what is lost, and the next alert is then the right one. */
+const nothingDone: readonly (string | null)[] = ['planned', 'nothing-to-do'];
+
+/** Whether the last recovery of a target keeps an alert from starting another one. Pure. */
+export function standingOf(
+  last: (Pick<ListedRecovery, 'status' | 'result' | 'closedAt'> & Partial<Pick<ListedRecovery, 'phase'>>) | null,
+  cooldownMs: number,
+  now: number,
+): 'under-way' | 'cooling-down' | null {
+  if (last === null) return null;
+  if (last.status === 'running') return 'under-way';
+  // Without a phase, no worker ever processed it.
+  if (last.status === 'terminated' && last.phase === null) return null;
+  if (nothingDone.includes(last.result) || last.closedAt === null) return null;
+  return now - last.closedAt.getTime() < cooldownMs ? 'cooling-down' : null;
+}
+
+/** Alertmanager drops what is answered with 4xx: whatever keeps a start from Temporal is answered as something that passes. */
+function worthRepeating(error: unknown): unknown {
+  if (!(error instanceof ClientError)) return error;
+  return new RekindleError('unavailable', `not every alert could be taken: ${error.message}`, { cause: error });
+}

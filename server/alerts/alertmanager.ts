@@ -1,0 +1,126 @@
+import { z } from 'zod';
+import { readPrivateFile } from '../../config/files/private-file.ts';
+import type { Alertmanager } from '../../config/schema.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { boundedBytes } from '../../lib/streams.ts';
+import { type IgnoreReason, type Signal, utc } from './signal.ts';
+
+const alertSchema = z.looseObject({
+  status: z.enum(['firing', 'resolved']),
+  labels: z.record(z.string(), z.string()),
+  annotations: z.unknown().optional(),
+  startsAt: z.iso.datetime({ offset: true }),
+  fingerprint: z.string().regex(/^[0-9a-f]{1,64}$/, 'the fingerprint of an alert, in hexadecimal digits'),
+});
+
+/**
+ * What Alertmanager posts to a webhook (version 4), and Grafana in the same shape (version 1). Fields that newer versions add are let through;
+ * a receiver whose `payload` replaces the message is refused by what it lacks.
+ */
+export const notificationSchema = z.looseObject({
+  version: z.enum(['4', '1']).describe('Alertmanager sends 4, Grafana 1. Do not set a custom payload.'),
+  truncatedAlerts: z
+    .int()
+    .min(0)
+    .default(0)
+    .describe('Alerts of the group that `max_alerts` of the receiver left out.'),
+  receiver: z.string().describe('May be empty in a test notification of Grafana.'),
+  groupLabels: z.record(z.string(), z.string()).default({}),
+  alerts: z.array(alertSchema).max(10_000, 'at most 10000 alerts'),
+});
+
+export type Notification = z.infer<typeof notificationSchema>;
+
+export function signalsOf({ alerts, version }: Pick<Notification, 'alerts' | 'version'>): Signal[] {
+  return alerts.map((alert) => {
+    const { status, labels, startsAt, fingerprint } = alert;
+    const ignored = findIgnoreReason(alert, version);
+    return {
+      source: 'alertmanager',
+      fingerprint,
+      startsAt: utc(startsAt),
+      resolved: status === 'resolved',
+      labels: new Map(Object.entries(labels)),
+      ...(ignored !== null && { ignored }),
+    };
+  });
+}
+
+const stateReasonSchema = z.object({ grafana_state_reason: z.string() });
+
+/**
+ * Grafana alerts that say nothing about the cluster, although they carry the labels of a real alert rule. Grafana can also send its NoData and Error
+ * alerts through an external Alertmanager, so those are recognised in both versions.
+ */
+function findIgnoreReason(
+  { status, labels, annotations }: Notification['alerts'][number],
+  version: Notification['version'],
+): IgnoreReason | null {
+  // A custom test can replace either default label.
+  if (version === '1' && (labels.alertname === 'TestAlert' || labels.instance === 'Grafana')) return 'test';
+  // A rule that maps NoData or Error to Alerting keeps its name. The annotation then has a list such as "NoData, KeepLast".
+  const reason = status === 'firing' ? stateReasonSchema.safeParse(annotations).data?.grafana_state_reason : undefined;
+  const reasons = reason?.split(/,\s*/) ?? [];
+  if (labels.alertname === 'DatasourceNoData' || reasons.includes('NoData')) return 'no-data';
+  if (labels.alertname === 'DatasourceError' || reasons.includes('Error')) return 'query-error';
+  return null;
+}
+
+/** Alertmanager answers from its memory; the one that posted waits for us meanwhile. */
+const limitMs = 10_000;
+/** Ten thousand alerts with long annotations. */
+const mostBytes = 32 * 1024 * 1024;
+
+const listedSchema = z.array(
+  z.looseObject({
+    labels: z.record(z.string(), z.string()),
+    startsAt: z.iso.datetime({ offset: true }),
+    fingerprint: z.string(),
+  }),
+);
+
+/**
+ * The alerts of a group that its notification left out, asked of the Alertmanager that the inventory names: the address in a notification is
+ * text of whoever posted it. Throws `unavailable`, since a repetition may find it answering.
+ */
+export async function leftOut(
+  { url, tokenFile }: Alertmanager,
+  { receiver, groupLabels, alerts, version }: Notification,
+): Promise<Signal[]> {
+  // In a notification the receiver is written as a regular expression already.
+  const filter = new URLSearchParams({ active: 'true', silenced: 'false', inhibited: 'false', receiver });
+  const address = `${url.replace(/\/$/, '')}/api/v2/alerts?${filter}`;
+  try {
+    const answer = await fetch(address, {
+      headers: tokenFile === undefined ? {} : { authorization: `Bearer ${readPrivateFile(tokenFile).trim()}` },
+      redirect: 'error',
+      signal: AbortSignal.timeout(limitMs),
+    });
+    if (!answer.ok) throw new Error(`it answered ${answer.status}`);
+    const listed = listedSchema.parse(JSON.parse(await textOf(answer)));
+    const came = new Set(alerts.map(({ fingerprint }) => fingerprint));
+    const missing = listed.filter(
+      ({ labels, fingerprint }) =>
+        !came.has(fingerprint) && Object.entries(groupLabels).every(([name, value]) => labels[name] === value),
+    );
+    return signalsOf({ version, alerts: missing.map((alert) => ({ ...alert, status: 'firing' })) });
+  } catch (cause) {
+    const why =
+      cause instanceof z.ZodError || cause instanceof SyntaxError ? 'it sent no list of alerts' : wordsOf(cause);
+    throw new RekindleError('unavailable', `the alerts that were left out cannot be read from ${url}: ${why}`, {
+      cause,
+    });
+  }
+}
+
+async function textOf({ body }: Response): Promise<string> {
+  const bytes = await boundedBytes(body, mostBytes);
+  if (bytes === null) throw new Error(`its answer is longer than ${mostBytes} bytes`);
+  return bytes.toString('utf8');
+}
+
+/** What `fetch` throws names its reason in the cause. */
+function wordsOf(error: unknown): string {
+  const { message, cause } = error as Error;
+  return cause instanceof Error ? cause.message : message;
+}

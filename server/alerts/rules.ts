@@ -1,0 +1,59 @@
+import { unknownClusters } from '../../client/recoveries/scenario-input.ts';
+import { explainIssues } from '../../config/explain-issues.ts';
+import { isTemplate, labelsOf, textsOf } from '../../config/label-template.ts';
+import type { AlertRule, Inventory } from '../../config/schema.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
+
+/** A rule of the inventory that can start something. */
+export interface UsableRule extends Omit<AlertRule, 'scenario' | 'cooldownMinutes'> {
+  readonly scenario: StartableScenario;
+  readonly cooldownMs: number;
+}
+
+/** What only a person can say, or what the caller says by calling. */
+const notOfAnAlert: Readonly<Record<string, string>> = {
+  force: 'that data is lost is the word of a person, not of an alert',
+  requestedBy: 'it is whoever posts the alert',
+  requestProof: 'the server gives it',
+  requesterAccount: 'the server sets it',
+  planHash: 'nobody has seen the plan yet',
+};
+
+/** The rules of the inventory. Throws `alert-rules-invalid` that names every problem that is there before any alert came. Pure. */
+export function usableRules({ alerts, clusters }: Pick<Inventory, 'alerts' | 'clusters'>): UsableRule[] {
+  if (alerts === undefined) return [];
+  const problems: string[] = [];
+  const usable = alerts.rules.flatMap((rule, index) => {
+    const scenario = scenarios.find(({ slug }) => slug === rule.scenario);
+    if (scenario === undefined) return [];
+    const found = problemsOf(rule, scenario, Object.keys(clusters));
+    problems.push(...found.map((problem) => `alerts.rules[${index}].input${problem}`));
+    const cooldownMs = 60_000 * (rule.cooldownMinutes ?? alerts.cooldownMinutes);
+    return [{ ...rule, scenario, cooldownMs }];
+  });
+  if (problems.length === 0) return usable;
+  const lines = problems.map((problem) => `  ${problem}`);
+  throw new RekindleError(
+    'alert-rules-invalid',
+    ['the rules for alerts are not valid:', ...lines, 'no alert starts anything until they are'].join('\n'),
+  );
+}
+
+function problemsOf({ input }: AlertRule, { schema }: StartableScenario, clusters: readonly string[]): string[] {
+  const foreign = Object.entries(notOfAnAlert)
+    .filter(([field]) => input[field] !== undefined)
+    .map(([field, why]) => `.${field}: got a value, expected nothing: ${why}. Remove the field.`);
+  const templates = textsOf(input)
+    .filter(({ text }) => isTemplate(text) && labelsOf(text).length > 0)
+    .map(({ keys }) => keys.join('.'));
+  // What a label will say is not known yet; that it says it as a text is.
+  const issues = (schema.safeParse(input).error?.issues ?? []).filter(
+    ({ code, path }) => code === 'invalid_type' || !templates.includes(path.join('.')),
+  );
+  const wrong = explainIssues(schema, input, issues).map(
+    ({ path, given, expected, advice }) =>
+      `${path === '' ? '' : `.${path}`}: got ${given}, expected ${expected}. ${advice}`,
+  );
+  return [...foreign, ...wrong, ...unknownClusters(input, clusters).map((problem) => `.${problem}`)];
+}

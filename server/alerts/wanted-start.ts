@@ -1,0 +1,105 @@
+import { unknownClusters } from '../../client/recoveries/scenario-input.ts';
+import { canonical } from '../../client/schedules/kept-schedule.ts';
+import { checkInput } from '../../config/check-input.ts';
+import { filledIn, labelsOf } from '../../config/label-template.ts';
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { shownLine } from '../../lib/shown-text.ts';
+import type { StartableScenario } from '../../workflows/scenarios/index.ts';
+import type { UsableRule } from './rules.ts';
+import type { Signal } from './signal.ts';
+
+/** A recovery that an alert asks for. */
+export interface WantedStart {
+  readonly rule: string;
+  /** The alert in a line. */
+  readonly about: string;
+  readonly scenario: StartableScenario;
+  readonly input: RecoveryInput;
+  readonly workflowId: string;
+  /** The same for every repetition of the alert: under it the recovery is started once. */
+  readonly key: string;
+  readonly cooldownMs: number;
+  /** Equal for starts that one run can serve: the same scenario and input, apart from requester, reason and incident. */
+  readonly work: string;
+  /** The alert, with only the labels that the rule reads. */
+  readonly signal: Signal;
+}
+
+export interface Note {
+  readonly workflowId: string;
+  readonly line: string;
+}
+
+export type Wish =
+  | { readonly kind: 'no-rule' }
+  /** `note`: a line for the recovery that the alert would ask for, if that is under way; null where it would ask for none. */
+  | { readonly kind: 'resolved'; readonly note: Note | null }
+  | { readonly kind: 'unusable'; readonly rule: string; readonly why: string }
+  | { readonly kind: 'start'; readonly start: WantedStart };
+
+const longestValue = 200;
+const longestWords = 1_500;
+
+/**
+ * What an alert asks for by the rules of the inventory. Its labels may be anybody's text: they become values of the input, which the schema
+ * of the scenario judges, and never anything else. An alert that is resolved asks for nothing, and stops nothing either. Pure.
+ */
+export function wishOf(
+  signal: Signal,
+  rules: readonly UsableRule[],
+  clusters: readonly string[],
+  requestedBy: string,
+): Wish {
+  const wish = wishWhileFiring(signal, rules, clusters, requestedBy);
+  if (!signal.resolved) return wish;
+  if (wish.kind !== 'start') return { kind: 'resolved', note: null };
+  const { workflowId, about } = wish.start;
+  return { kind: 'resolved', note: { workflowId, line: `Resolved: ${about}` } };
+}
+
+function wishWhileFiring(
+  signal: Signal,
+  rules: readonly UsableRule[],
+  clusters: readonly string[],
+  requestedBy: string,
+): Wish {
+  const rule = rules.find((one) => matches(one, signal));
+  if (rule === undefined) return { kind: 'no-rule' };
+  const { name, scenario, cooldownMs } = rule;
+  const unusable = (why: string): Wish => ({ kind: 'unusable', rule: name, why });
+  const missing = labelsOf(rule.input).filter((label) => !signal.labels.get(label));
+  if (missing.length > 0) return unusable(`there is no label ${missing.join(', ')}`);
+  const given = filledIn(rule.input, signal.labels) as Record<string, unknown>;
+  const unknown = unknownClusters(given, clusters);
+  if (unknown.length > 0) return unusable(unknown.join(' '));
+  const about = wordsOf(rule, signal);
+  const wanted = { approval: 'required', reason: about, ...given, requestedBy };
+  const checked = checkInput(scenario.schema, wanted);
+  if (!checked.ok) return unusable(checked.message);
+  const input = checked.input as unknown as RecoveryInput;
+  const key = canonical([signal.source, signal.fingerprint, signal.startsAt, scenario.slug, input]);
+  const workflowId = scenario.workflowId(input);
+  const work = canonical([scenario.slug, { ...input, reason: null, incident: null, requestedBy: null }]);
+  const labels = new Map(listReadLabels(rule).map((label) => [label, signal.labels.get(label) ?? '']));
+  const start = { rule: name, about, scenario, input, workflowId, key, cooldownMs, work };
+  return { kind: 'start', start: { ...start, signal: { ...signal, labels } } };
+}
+
+function matches({ from, match }: UsableRule, { source, labels, ignored }: Signal): boolean {
+  return (
+    ignored === undefined &&
+    from === source &&
+    Object.entries(match).every(([name, wanted]) => [wanted].flat().some((value) => value === labels.get(name)))
+  );
+}
+
+function listReadLabels({ match, input }: UsableRule): string[] {
+  return [...new Set([...Object.keys(match), ...labelsOf(input)])];
+}
+
+/** Only the labels that the rule looks at: the others are nobody's business in a report. */
+function wordsOf(rule: UsableRule, { source, startsAt, labels }: Signal): string {
+  const told = listReadLabels(rule).map((label) => `${label}=${(labels.get(label) ?? '').slice(0, longestValue)}`);
+  const what = source === 'aws' ? 'AWS event' : 'Alert';
+  return shownLine(`${what} of ${startsAt}, by the rule ${rule.name}: ${told.join(', ')}`.slice(0, longestWords));
+}

@@ -1,0 +1,93 @@
+import { ClientError, type ClientErrorCode } from '../../client/recoveries/client-error.ts';
+import type { InputProblem } from '../../config/explain-issues.ts';
+import type { Code } from '../../errors/codes.ts';
+import { codes, isCode } from '../../errors/codes.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+
+/** An answer of RFC 9457: why a call was not done, for people (`detail`, `next`) and for tools (`code`). */
+export interface Problem {
+  readonly type: string;
+  readonly title: string;
+  readonly status: number;
+  readonly detail: string;
+  readonly code: string;
+  readonly next?: string;
+  /** Field by field, for an input that is not valid. */
+  readonly problems?: readonly Omit<InputProblem, 'keys'>[];
+}
+
+/** 503 is for what a repeat may fix: Temporal or a worker does not answer, or the server's own access to it is not in order. */
+const byClientCode: Readonly<Record<ClientErrorCode, number>> = {
+  'already-running': 409,
+  over: 409,
+  rejected: 409,
+  failed: 409,
+  'unknown-recovery': 404,
+  'unknown-run': 404,
+  'not-a-recovery': 404,
+  'unknown-schedule': 404,
+  'schedule-not-valid': 409,
+  'not-our-schedule': 409,
+  'no-worker': 503,
+  'no-search-attributes': 503,
+  'unknown-namespace': 503,
+  'not-allowed': 503,
+  unreachable: 503,
+  unreadable: 503,
+  'temporal-refused': 503,
+};
+
+const byCode: Partial<Readonly<Record<Code, number>>> = {
+  'invalid-input': 400,
+  'unknown-cluster': 400,
+  'request-unreadable': 400,
+  'request-key-missing': 400,
+  'caller-unknown': 401,
+  'role-too-low': 403,
+  'form-foreign': 403,
+  'route-unknown': 404,
+  'plan-missing': 404,
+  'format-unavailable': 406,
+  'nothing-to-decide': 409,
+  'request-key-reused': 422,
+  'alerts-unusable': 422,
+  'alerts-truncated': 422,
+  'too-many-calls': 429,
+};
+
+/** What a caller learns of an error; of an unforeseen one only that it happened. */
+export function problemOf(error: unknown): Problem {
+  if (error instanceof ClientError) return problem(error.code, byClientCode[error.code], error.message);
+  if (error instanceof RekindleError && isCode(error.code)) {
+    const { problems } = error.details as { readonly problems?: readonly InputProblem[] };
+    const told = problem(error.code, byCode[error.code] ?? 503, error.message, error.next);
+    return problems === undefined
+      ? told
+      : { ...told, problems: problems.map(({ path, given, expected, advice }) => ({ path, given, expected, advice })) };
+  }
+  const status = (error as { readonly statusCode?: unknown } | null)?.statusCode;
+  if (typeof status === 'number' && status >= 400 && status < 500) {
+    const what = unreadable[status] ?? 'the request cannot be read';
+    return problem('request-unreadable', status, what, codes['request-unreadable'].next);
+  }
+  return problem('internal', 500, 'the server failed', codes.internal.next);
+}
+
+/** The words of a parser would quote the request. */
+const unreadable: Readonly<Record<number, string>> = {
+  408: 'the request did not come in time',
+  413: 'the body is too large',
+  415: 'the body is not said to be JSON: send `content-type: application/json`',
+};
+
+function problem(code: string, status: number, detail: string, next?: string): Problem {
+  const words = code.replaceAll('-', ' ');
+  return {
+    type: `https://rekindle.io/problems/${code}`,
+    title: `${words.charAt(0).toUpperCase()}${words.slice(1)}`,
+    status,
+    detail,
+    code,
+    ...(next !== undefined && { next }),
+  };
+}

@@ -1,0 +1,163 @@
+import type { z } from 'zod';
+import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { leftOut, type Notification, notificationSchema, signalsOf } from '../../alerts/alertmanager.ts';
+import { summarizeDeferredStart } from '../../alerts/deferred-starts.ts';
+import type { Signal } from '../../alerts/signal.ts';
+import { awsEventSchema, signalOf } from '../../alerts/signal.ts';
+import { type Wish, wishOf } from '../../alerts/wanted-start.ts';
+import { type Caller, may, rolesOf } from '../../auth/caller.ts';
+import { deferredStarts, takenAlerts } from '../answers.ts';
+import { type Api, type Call, type Operation, operation } from '../operation.ts';
+
+/** So many are named in an answer; Alertmanager writes it into one line of its log. */
+const mostNamed = 10;
+
+type TakenAlert = z.infer<typeof takenAlerts>['alerts'][number];
+
+/**
+ * Webhooks answer 2xx only when Temporal has every recovery that was started or deferred. What cannot be used is refused after all the others were taken, so
+ * that one alert without a label keeps no other from being answered, and is not lost in silence either.
+ */
+export const alerts: readonly Operation[] = [
+  operation({
+    id: 'takeAlerts',
+    method: 'POST',
+    path: '/v1/alerts/alertmanager',
+    summary: 'Webhook of Alertmanager (version 4) or Grafana (version 1): starts what the rules of the inventory say',
+    role: 'operator',
+    webhook: true,
+    refusals: [422],
+    body: notificationSchema,
+    answers: takenAlerts,
+    async handle(api, call) {
+      const came = await take(api, call, signalsOf(call.body));
+      const { left, trouble } = await leftOutOf(api, call.body);
+      const more = await take(api, call, left);
+      // What may pass goes first: it is answered with 503, and all is sent again.
+      if (trouble?.code === 'unavailable') throw trouble;
+      refuseUnusable([...came.unusable, ...more.unusable]);
+      if (trouble !== null) throw trouble;
+      return { body: { alerts: [...came.taken, ...more.taken] } };
+    },
+  }),
+  operation({
+    id: 'takeAwsEvent',
+    method: 'POST',
+    path: '/v1/events/aws',
+    summary: 'An event of EventBridge: starts what the rules of the inventory say',
+    role: 'operator',
+    webhook: true,
+    refusals: [422],
+    body: awsEventSchema,
+    answers: takenAlerts,
+    async handle(api, call) {
+      const { taken, unusable } = await take(api, call, [signalOf(call.body)]);
+      refuseUnusable(unusable);
+      return { body: { alerts: taken } };
+    },
+  }),
+  operation({
+    id: 'listDeferredStarts',
+    method: 'GET',
+    path: '/v1/deferred-starts',
+    summary: 'Events and alerts that wait for a running recovery or its cooldown, oldest first',
+    role: 'viewer',
+    answers: deferredStarts,
+    async handle({ deferredStarts: store }, { caller }) {
+      const visible = (await store.list()).filter(({ record }) =>
+        may(caller, 'viewer', subjectOf(record?.workflowId ?? '', 'own')),
+      );
+      const listed = visible.map((one) => ({ ...summarizeDeferredStart(one), problem: store.resolve(one).problem }));
+      return { body: { deferredStarts: listed } };
+    },
+  }),
+];
+
+/** The alerts that `max_alerts` of the receiver cut off, or why they are not known. The others are taken in any case. */
+async function leftOutOf(
+  { inventory, metrics }: Api,
+  notification: Notification,
+): Promise<{ readonly left: readonly Signal[]; readonly trouble: RekindleError | null }> {
+  const { truncatedAlerts: count } = notification;
+  if (count === 0) return { left: [], trouble: null };
+  metrics.alerted('alertmanager', 'left-out', count);
+  if (notification.version === '1') {
+    // The inventory's Alertmanager does not know Grafana's alerts, and its empty answer would hide the loss.
+    const message = `Grafana left out ${count} alerts of the group: set Max Alerts of the contact point to 0`;
+    return { left: [], trouble: new RekindleError('alerts-truncated', message) };
+  }
+  const alertmanager = inventory.alerts?.alertmanager;
+  if (alertmanager === undefined) {
+    const message = `\`max_alerts\` of the receiver left out ${count} alerts of the group`;
+    return { left: [], trouble: new RekindleError('alerts-truncated', message) };
+  }
+  try {
+    return { left: await leftOut(alertmanager, notification), trouble: null };
+  } catch (error) {
+    if (error instanceof RekindleError) return { left: [], trouble: error };
+    throw error;
+  }
+}
+
+async function take(
+  api: Api,
+  { caller, started }: Pick<Call<unknown, unknown>, 'caller' | 'started'>,
+  signals: readonly Signal[],
+): Promise<{ readonly taken: readonly TakenAlert[]; readonly unusable: readonly string[] }> {
+  const { alertRules, alertStarts, inventory, metrics } = api;
+  const clusters = Object.keys(inventory.clusters);
+  const wishes = signals.map((signal) => ({
+    signal,
+    wish: allowed(wishOf(signal, alertRules, clusters, caller.actor), caller),
+  }));
+  const wanted = wishes.flatMap(({ wish }) => (wish.kind === 'start' ? [wish.start] : []));
+  const results = await alertStarts.bring(wanted, started);
+  await alertStarts.note(
+    wishes.flatMap(({ wish }) => (wish.kind === 'resolved' && wish.note !== null ? [wish.note] : [])),
+  );
+  const taken: TakenAlert[] = [];
+  const unusable: string[] = [];
+  for (const { signal, wish } of wishes) {
+    const { fingerprint, source, ignored } = signal;
+    if (wish.kind === 'unusable') {
+      unusable.push(`${fingerprint}, rule ${wish.rule}: ${wish.why}`);
+      metrics.alerted(source, wish.kind);
+      continue;
+    }
+    const start = wish.kind === 'start' ? wish.start : null;
+    const result = start === null ? undefined : results.get(start);
+    const outcome = wish.kind === 'start' ? (result?.outcome ?? 'under-way') : wish.kind;
+    const deferred = result?.deferred ?? false;
+    taken.push({
+      fingerprint,
+      outcome,
+      rule: start?.rule ?? null,
+      workflowId: start?.workflowId ?? null,
+      deferred,
+      ...(ignored !== undefined && { ignored }),
+    });
+    metrics.alerted(source, outcome);
+  }
+  return { taken, unusable };
+}
+
+/** Whoever posts an alert starts no more by it than by a call. */
+function allowed(wish: Wish, caller: Caller): Wish {
+  const workflowId =
+    wish.kind === 'start' ? wish.start.workflowId : wish.kind === 'resolved' ? wish.note?.workflowId : null;
+  if (!workflowId || may(caller, 'operator', subjectOf(workflowId, 'all'))) return wish;
+  if (wish.kind !== 'start') return { kind: 'resolved', note: null };
+  return {
+    kind: 'unusable',
+    rule: wish.start.rule,
+    why: `${caller.actor} is only ${rolesOf(caller)}, and it would start ${workflowId}`,
+  };
+}
+
+function refuseUnusable(unusable: readonly string[]): void {
+  if (unusable.length === 0) return;
+  const more = unusable.length > mostNamed ? `; and ${unusable.length - mostNamed} more` : '';
+  const named = unusable.slice(0, mostNamed).join('; ');
+  throw new RekindleError('alerts-unusable', `${unusable.length} matched a rule and cannot be used: ${named}${more}`);
+}

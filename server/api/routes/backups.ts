@@ -1,0 +1,42 @@
+import { z } from 'zod';
+import { label, subdomain } from '../../../contracts/name-schemas.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { visibleClusters } from '../../auth/authorize.ts';
+import { answeredClusters } from '../answered-clusters.ts';
+import { backups as answers } from '../answers.ts';
+import { type Operation, operation } from '../operation.ts';
+
+/** Whoever asks the same again within this time gets the same answer. */
+const freshMs = 10 * 60 * 1000;
+const againSeconds = 5;
+
+const query = z.strictObject({
+  cluster: label('the name of a cluster').optional().describe('Of this cluster only; default: all of the inventory.'),
+  namespace: label('the name of a namespace').optional().describe('Of this namespace only, which may be gone.'),
+  claim: subdomain('the name of a PersistentVolumeClaim').optional().describe('Of this claim of the namespace only.'),
+});
+
+export const backups: Operation = operation({
+  id: 'listBackups',
+  method: 'GET',
+  path: '/v1/backups',
+  summary: 'What clusters could be restored from, over all backup tools, and which claims have no usable copy',
+  role: 'viewer',
+  otherStatuses: { 202: 'A cluster is looked at: ask again.' },
+  // The look broke off.
+  refusals: [409],
+  query,
+  answers,
+  async handle(api, { caller, query: { cluster, namespace = null, claim = null } }) {
+    if (claim !== null && namespace === null) {
+      throw new RekindleError('invalid-input', 'claim: name its namespace as well');
+    }
+    const names = visibleClusters(caller, api.inventory, cluster);
+    const asked = { maxAgeMs: freshMs, deadline: Date.now() };
+    const { clusters, pending } = await answeredClusters(names, (name) =>
+      api.backups.ask({ cluster: name, namespace, claim }, asked),
+    );
+    if (pending.length === 0) return { body: { clusters, pending } };
+    return { status: 202, headers: { 'retry-after': String(againSeconds) }, body: { clusters, pending } };
+  },
+});

@@ -1,0 +1,38 @@
+import { z } from 'zod';
+import { label } from '../../../contracts/name-schemas.ts';
+import { worst } from '../../../workflows/services/readiness/contract.ts';
+import { visibleClusters } from '../../auth/authorize.ts';
+import { answeredClusters } from '../answered-clusters.ts';
+import { readiness as answers } from '../answers.ts';
+import { type Operation, operation } from '../operation.ts';
+
+/** As often as somebody should look; whoever may only read cannot keep a cluster busy by asking. */
+const freshMs = 60 * 60 * 1000;
+const againSeconds = 15;
+
+const query = z.strictObject({
+  cluster: label('the name of a cluster').optional().describe('Of this cluster only; default: all of the inventory.'),
+});
+
+export const readiness: Operation = operation({
+  id: 'showReadiness',
+  method: 'GET',
+  path: '/v1/readiness',
+  summary: 'Whether clusters could be recovered now, with the reasons; at most an hour old',
+  role: 'viewer',
+  otherStatuses: { 202: 'A cluster is looked at: ask again.' },
+  // The look broke off.
+  refusals: [409],
+  query,
+  answers,
+  async handle(api, { caller, query: { cluster } }) {
+    const names = visibleClusters(caller, api.inventory, cluster);
+    const asked = { maxAgeMs: freshMs, deadline: Date.now() };
+    const { clusters, pending } = await answeredClusters(names, (name) => api.readiness.ask(name, asked));
+    if (pending.length === 0) {
+      return { body: { readiness: worst(clusters.map((one) => one.readiness)), clusters, pending } };
+    }
+    const headers = { 'retry-after': String(againSeconds) };
+    return { status: 202, headers, body: { readiness: null, clusters, pending } };
+  },
+});

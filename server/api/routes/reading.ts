@@ -1,0 +1,200 @@
+import { z } from 'zod';
+import { failureOf } from '../../../client/recoveries/failure-of.ts';
+import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
+import { warningHeader } from '../../../client/remote/server-client.ts';
+import { reportPage } from '../../../client/reports/html/report-page.ts';
+import { makeRunbook } from '../../../client/runbook/runbook.ts';
+import { shownSchedules } from '../../../client/schedules/schedules.ts';
+import { slugs } from '../../../contracts/catalogue.ts';
+import { label, uuid } from '../../../contracts/name-schemas.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { visibleClusters } from '../../auth/authorize.ts';
+import { isBound, may } from '../../auth/caller.ts';
+import { listed, plan, progress, report, runbook, schedules } from '../answers.ts';
+import { type Operation, operation } from '../operation.ts';
+
+/** Further back nobody pages; a narrower filter finds it. */
+const longestList = 10_000;
+
+const whole = (least: number, most: number) =>
+  z
+    .string()
+    .regex(/^\d{1,5}$/, `a whole number from ${least} to ${most}`)
+    .refine((text) => Number(text) >= least && Number(text) <= most, `a whole number from ${least} to ${most}`)
+    .transform(Number);
+
+const filter = z.strictObject({
+  cluster: label('the name of a cluster').optional().describe('Of this cluster only.'),
+  scenario: z.enum(slugs).optional().describe('Of this scenario only.'),
+  running: z.enum(['true', 'false']).optional().describe('Only those that are not over.'),
+  history: z
+    .enum(['true', 'false'])
+    .optional()
+    .describe('Also list older runs from their reports in the artefact bucket.'),
+  limit: whole(1, 200).optional().describe('So many on a page; default 50.'),
+  cursor: whole(0, longestList).optional().describe('`next` of the page before.'),
+});
+
+const oneRun = z.strictObject({
+  run: uuid.optional().describe('Which recovery, where a workflow id has had several: its runId. Default: the last.'),
+});
+
+const oneCluster = z.strictObject({
+  cluster: label('the name of a cluster').optional().describe('Default: every cluster, one after the other.'),
+});
+
+/** The page brings its own styles, and nothing else. */
+const withoutScripts = {
+  'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'",
+};
+
+function warningHeaders(warnings: readonly string[]): Record<string, string> {
+  return warnings.length === 0 ? {} : { [warningHeader]: encodeURIComponent(warnings.join(' ')) };
+}
+
+export const reading: readonly Operation[] = [
+  operation({
+    id: 'listRecoveries',
+    method: 'GET',
+    path: '/v1/recoveries',
+    summary: 'Recoveries: running ones first, then the last that ended',
+    role: 'viewer',
+    query: filter,
+    answers: listed,
+    async handle(api, { caller, query: { cluster, scenario, running, history, limit = 50, cursor = 0 } }) {
+      const wanted = {
+        ...(cluster !== undefined && { cluster }),
+        ...(scenario !== undefined && { scenario }),
+        running: running === 'true',
+        ...(isBound(caller) && { within: caller.grants }),
+      };
+      const end = cursor + limit;
+      if (history === 'true') {
+        const { runs, more, problems } = await api.history.page({ ...wanted, offset: cursor, limit });
+        return { body: { recoveries: runs, next: more ? `${end}` : null, problems } };
+      }
+      const found = await api.recoveries.list({ ...wanted, limit: end + 1 });
+      return { body: { recoveries: found.slice(cursor, end), next: found.length > end ? `${end}` : null } };
+    },
+  }),
+  operation({
+    id: 'showRecovery',
+    method: 'GET',
+    path: '/v1/recoveries/{workflowId}',
+    summary: 'A recovery as it is now: phase, plan, steps, evidence, timeline',
+    role: 'viewer',
+    query: oneRun,
+    answers: progress,
+    async handle({ history: recoveries }, { workflowId, query: { run } }) {
+      const known = await recoveries.describe(workflowId, run);
+      const now = await recoveries.progress(workflowId, run);
+      const broken = known.status !== 'running' && now.result === null;
+      return {
+        body: { ...now, status: known.status, ...(broken && { error: await failureOf(recoveries, known) }) },
+      };
+    },
+  }),
+  operation({
+    id: 'showPlan',
+    method: 'GET',
+    path: '/v1/recoveries/{workflowId}/plan',
+    summary: 'The plan: what is done to what, what is lost, and the hash that an approval names',
+    role: 'viewer',
+    query: oneRun,
+    answers: plan,
+    async handle({ history }, { workflowId, query: { run } }) {
+      const { plan: made, phase } = await history.progress(workflowId, run);
+      if (made === null) throw new RekindleError('plan-missing', `${workflowId} has no plan: it is ${phase}`);
+      return { body: made };
+    },
+  }),
+  operation({
+    id: 'showReport',
+    method: 'GET',
+    path: '/v1/recoveries/{workflowId}/report',
+    summary: 'The report so far; final once the recovery is over',
+    role: 'viewer',
+    query: oneRun,
+    refusals: [406],
+    answers: { 'application/json': report, 'text/markdown': z.string(), 'text/html': z.string() },
+    async handle({ history }, { workflowId, query: { run }, headers }) {
+      const type = mediaTypeOf(headers.accept, ['application/json', 'text/markdown', 'text/html']);
+      const warnings: string[] = [];
+      const warn = (message: string): void => void warnings.push(message);
+      if (type === 'text/markdown') {
+        const body = await history.reportMarkdown(workflowId, run, warn);
+        return { body, type: 'text/markdown; charset=utf-8', headers: warningHeaders(warnings) };
+      }
+      const body = await history.report(workflowId, run, warn);
+      if (type === 'application/json') return { body, headers: warningHeaders(warnings) };
+      return { body: reportPage(body, warnings), type: 'text/html; charset=utf-8', headers: withoutScripts };
+    },
+  }),
+  operation({
+    id: 'listSchedules',
+    method: 'GET',
+    path: '/v1/schedules',
+    summary: 'What is started by itself: the schedules of the inventory and of Temporal',
+    role: 'viewer',
+    answers: schedules,
+    async handle({ inventory, schedules: kept }, { caller }) {
+      const all = await shownSchedules(inventory, kept);
+      return { body: all.filter(({ id }) => may(caller, 'viewer', subjectOf(id, 'own'))) };
+    },
+  }),
+  operation({
+    id: 'showRunbook',
+    method: 'GET',
+    path: '/v1/runbook',
+    summary: 'The runbook: contacts, order, and each recovery step by step, also by hand',
+    role: 'viewer',
+    query: oneCluster,
+    refusals: [406],
+    answers: { 'text/markdown': z.string(), 'application/json': runbook },
+    async handle({ inventory, inventorySha256 }, { caller, query: { cluster }, headers }) {
+      const type = mediaTypeOf(headers.accept, ['text/markdown', 'application/json']);
+      const clusters = visibleClusters(caller, inventory, cluster);
+      const now = Date.now();
+      const markdown = clusters
+        .map((name) => makeRunbook({ inventory, cluster: name, inventorySha256, now }) ?? '')
+        .join('\n');
+      if (type === 'text/markdown') return { body: markdown, type: 'text/markdown; charset=utf-8' };
+      return { body: { clusters, madeAt: new Date(now).toISOString(), inventorySha256, markdown } };
+    },
+  }),
+];
+
+/** The offered type that `accept` likes best; of equals, and without a wish, the first. Throws `format-unavailable`. */
+function mediaTypeOf<Type extends string>(accept: string | undefined, offered: readonly [Type, ...Type[]]): Type {
+  if (accept === undefined || accept.trim() === '') return offered[0];
+  const wishes = accept.slice(0, 1_000).split(',').map(wish);
+  let best: { type: Type; weight: number } | null = null;
+  for (const type of offered) {
+    const weight = weightOf(type, wishes);
+    if (weight > (best?.weight ?? 0)) best = { type, weight };
+  }
+  if (best !== null) return best.type;
+  throw new RekindleError('format-unavailable', `there is ${offered.join(' and ')}, and \`accept\` allows neither`);
+}
+
+interface Wish {
+  readonly range: string;
+  readonly weight: number;
+}
+
+function wish(text: string): Wish {
+  const [range = '', ...parameters] = text.split(';').map((part) => part.trim().toLowerCase());
+  const quality = parameters.find((parameter) => parameter.startsWith('q='));
+  const weight = quality === undefined ? 1 : Number(quality.slice(2));
+  return { range, weight: weight >= 0 && weight <= 1 ? weight : 0 };
+}
+
+/** The most exact range that names the type decides. */
+function weightOf(type: string, wishes: readonly Wish[]): number {
+  const ranges = [type, `${type.split('/')[0]}/*`, '*/*'];
+  for (const range of ranges) {
+    const found = wishes.find((one) => one.range === range);
+    if (found !== undefined) return found.weight;
+  }
+  return 0;
+}

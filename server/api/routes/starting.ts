@@ -1,0 +1,79 @@
+import { subjectOfInput, unknownClusters } from '../../../client/recoveries/scenario-input.ts';
+import { checkInput } from '../../../config/check-input.ts';
+import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { type StartableScenario, scenarios } from '../../../workflows/scenarios/index.ts';
+import { demand } from '../../auth/authorize.ts';
+import type { Caller } from '../../auth/caller.ts';
+import { startedRecovery } from '../answers.ts';
+import { type Operation, operation } from '../operation.ts';
+
+const keyDescription =
+  'A value of your own for this request, such as a UUID. Repeated with the same body it starts nothing and gives the first answer again; ' +
+  'with another body it is refused.';
+
+/** One route for each scenario, with the input of that scenario. */
+export const starting: readonly Operation[] = scenarios.map((scenario) =>
+  operation({
+    id: `start-${scenario.slug}`,
+    method: 'POST',
+    path: `/v1/recoveries/${scenario.slug}`,
+    summary: scenario.summary,
+    role: 'operator',
+    headers: { 'idempotency-key': { required: true, description: keyDescription } },
+    body: scenario.schema,
+    status: 202,
+    refusals: [409, 422],
+    answers: startedRecovery,
+    async handle({ starts, inventory }, { caller, body, headers }) {
+      const key = keyOf(headers['idempotency-key']);
+      const input = inputOf(scenario, body as RecoveryInput, caller, Object.keys(inventory.clusters));
+      demand(caller, 'operator', subjectOfInput(scenario.slug, input), `start-${scenario.slug}`);
+      const { repeated, ...started } = await starts.start(`${caller.issuer} ${caller.actor}`, key, scenario, input);
+      return {
+        body: started,
+        workflowId: started.workflowId,
+        headers: {
+          location: `/v1/recoveries/${encodeURIComponent(started.workflowId)}`,
+          ...(repeated && { 'idempotency-replayed': 'true' }),
+        },
+      };
+    },
+  }),
+);
+
+function keyOf(header: string | string[] | undefined): string {
+  if (typeof header === 'string' && /^[\x21-\x7e]{1,255}$/.test(header)) return header;
+  throw new RekindleError(
+    'request-key-missing',
+    `idempotency-key: got ${header === undefined || header === '' ? 'nothing' : 'something else'}, expected 1 to 255 visible characters`,
+  );
+}
+
+/** The input as it is started: asked for by the caller, on clusters that the inventory has. */
+function inputOf(
+  { slug, schema }: StartableScenario,
+  given: RecoveryInput,
+  { actor, account }: Caller,
+  clusters: readonly string[],
+): RecoveryInput {
+  if (given.requestedBy !== undefined && given.requestedBy !== actor) {
+    throw invalid(
+      slug,
+      `requestedBy: got ${JSON.stringify(given.requestedBy)}, but it is ${actor} who calls. Remove the field.`,
+    );
+  }
+  for (const field of ['requestProof', 'requesterAccount'] as const) {
+    if (given[field] !== undefined) throw invalid(slug, `${field}: the server sets this field. Remove it.`);
+  }
+  const unknown = unknownClusters({ ...given }, clusters);
+  if (unknown.length > 0) throw new RekindleError('unknown-cluster', unknown.join(' '));
+  const requesterAccount = account && { issuer: account.issuer, subject: account.subject };
+  const checked = checkInput(schema, { ...given, requestedBy: actor, ...(requesterAccount && { requesterAccount }) });
+  if (!checked.ok) throw invalid(slug, checked.message);
+  return checked.input as unknown as RecoveryInput;
+}
+
+function invalid(slug: string, message: string): RekindleError {
+  return new RekindleError('invalid-input', `the input of ${slug} is not valid; nothing was started: ${message}`);
+}

@@ -1,0 +1,136 @@
+import { Readable } from 'node:stream';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { z } from 'zod';
+import { subjectOf } from '../../client/recoveries/scenario-input.ts';
+import { checkInput } from '../../config/check-input.ts';
+import { line } from '../../contracts/name-schemas.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { shownJson } from '../../lib/shown-text.ts';
+import type { AuditEntry } from '../auth/audit-log.ts';
+import { demand, demandSomewhere } from '../auth/authorize.ts';
+import { type Caller, rolesOf } from '../auth/caller.ts';
+import type { Answer, Api, Operation } from './operation.ts';
+
+/** What became known of a call while it was served; its line in the audit log has it. */
+export interface Served {
+  caller: Caller | null;
+  workflowId: string | null;
+  code: string | null;
+  /** Recoveries that a call started which may start several. */
+  readonly started: string[];
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    served: Served;
+  }
+  interface FastifyContextConfig {
+    /** See `Operation`. */
+    webhook?: boolean;
+    /** A page of the console, which knows who calls by a session. */
+    console?: boolean;
+  }
+}
+
+const workflowIdSchema = line(500, 'a workflow id');
+
+/** Registers the route of an operation. Who calls is known by then; whoever has the role nowhere is refused before a body is read. */
+export function serveOperation(
+  server: FastifyInstance,
+  api: Api,
+  operation: Operation,
+  audit: (entry: AuditEntry) => void,
+): void {
+  const { id, role, method, path, changes, webhook } = operation;
+  server.route({
+    method,
+    url: path.replace('{workflowId}', ':workflowId'),
+    config: { webhook },
+    onRequest: async ({ served }) => demandSomewhere(served.caller, role, id),
+    handler: async (request, reply) => answer(api, operation, request, reply),
+    onSend: async (request, reply) => {
+      if (changes) for (const entry of entriesOf(id, request, reply)) audit(entry);
+    },
+    onResponse: async (_request, reply) => api.metrics.called(id, reply.statusCode, reply.elapsedTime / 1000),
+  });
+}
+
+/** What a caller gave, not checked yet. */
+export interface Given {
+  readonly workflowId?: string | undefined;
+  readonly query: unknown;
+  readonly body: unknown;
+  readonly headers: FastifyRequest['headers'];
+}
+
+/** Checks what was given and does the call; `served` is told what the audit log must say. */
+export async function perform(
+  api: Api,
+  operation: Operation,
+  served: Served,
+  { workflowId: named, query, body, headers }: Given,
+): Promise<Answer> {
+  const { id, role, everywhere, changes } = operation;
+  demandSomewhere(served.caller, role, id);
+  if (everywhere) demand(served.caller, role, null, id);
+  if (named !== undefined) {
+    served.workflowId = checked('workflowId', workflowIdSchema, named) as string;
+    demand(served.caller, role, subjectOf(served.workflowId, changes ? 'all' : 'own'), id);
+  }
+  const given = await operation.handle(api, {
+    caller: served.caller,
+    workflowId: served.workflowId ?? '',
+    query: checked('the query', operation.query, query),
+    body: checked('the body', operation.body, body),
+    headers,
+    started: (workflowId) => served.started.push(workflowId),
+  });
+  if (given.workflowId !== undefined) served.workflowId = given.workflowId;
+  return given;
+}
+
+async function answer(api: Api, operation: Operation, request: FastifyRequest, reply: FastifyReply) {
+  const { headers, query } = request;
+  const { workflowId } = request.params as { readonly workflowId?: string };
+  // Nothing at all is an empty object; `null` is something else, and refused.
+  const asked = request.body === undefined ? {} : request.body;
+  const given = await perform(api, operation, request.served, { workflowId, query, body: asked, headers });
+  reply.code(given.status ?? operation.status).headers(given.headers ?? {});
+  const { body, type = 'application/json; charset=utf-8' } = given;
+  return reply.type(type).send(typeof body === 'string' || body instanceof Readable ? body : shownJson(body));
+}
+
+/** What the schema makes of a value; every problem is named at once. Nothing may be given where there is no schema. */
+function checked(what: string, schema: z.ZodType | null, value: unknown): unknown {
+  if (schema === null) return {};
+  const outcome = checkInput(schema, value);
+  if (outcome.ok) return outcome.input;
+  const { problems, message } = outcome;
+  throw new RekindleError('invalid-input', `${what} is not valid; nothing was done: ${message}`, {
+    details: { problems },
+  });
+}
+
+/** One for the call; where it started several recoveries one for each, beside that of a call which was not done in full. */
+export function entriesOf(
+  action: string,
+  { id, ip, served }: FastifyRequest,
+  { statusCode: status }: FastifyReply,
+): AuditEntry[] {
+  const entry: AuditEntry = {
+    requestId: id,
+    actor: served.caller?.actor ?? null,
+    issuer: served.caller?.issuer ?? null,
+    ...(served.caller?.account !== undefined && { subject: served.caller.account.subject }),
+    role: served.caller === null ? null : rolesOf(served.caller),
+    address: ip,
+    action,
+    target: served.workflowId,
+    // A page sends whoever is not logged in to the login, and does nothing.
+    outcome: served.caller === null || (status >= 400 && status < 500) ? 'refused' : status < 400 ? 'done' : 'failed',
+    status,
+    code: served.code ?? (served.caller === null ? 'caller-unknown' : null),
+  };
+  const started = served.started.map((target): AuditEntry => ({ ...entry, target, outcome: 'done', code: null }));
+  return started.length > 0 && status < 400 ? started : [...started, entry];
+}

@@ -1,0 +1,33 @@
+import { namedClusters } from '../../client/readiness/readiness.ts';
+import type { Inventory } from '../../config/schema.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { type Caller, groupOverage, hasSomewhere, may, type Role, rolesOf, type Subject } from './caller.ts';
+
+/** Before a body is read: whoever has the role nowhere need not send one. Throws `role-too-low`, as all of these do. */
+export function demandSomewhere(caller: Caller | null, role: Role, id: string): asserts caller is Caller {
+  if (caller === null) throw new RekindleError('caller-unknown', 'nobody is known to call');
+  if (!hasSomewhere(caller, role)) throw tooLow(caller, role, id);
+}
+
+/** Once it is known what the call is about; null: every cluster. */
+export function demand(caller: Caller, role: Role, about: Subject | null, id: string): void {
+  if (!may(caller, role, about)) throw tooLow(caller, role, id, about);
+}
+
+/** The named cluster, or all that the caller may see as a whole. */
+export function visibleClusters(caller: Caller, inventory: Inventory, cluster: string | undefined): readonly string[] {
+  const names = namedClusters(inventory, cluster);
+  const visible = names.filter((name) => may(caller, 'viewer', { scenario: null, clusters: [name] }));
+  if (visible.length === 0) throw tooLow(caller, 'viewer', 'this', { scenario: null, clusters: names });
+  return visible;
+}
+
+function tooLow(caller: Caller, role: Role, id: string, about?: Subject | null): RekindleError {
+  const scenario = about?.scenario ? `/${about.scenario}` : '';
+  const clusters = about === undefined ? [] : about?.clusters.length ? about.clusters : ['*'];
+  const where = clusters.map((cluster) => `${cluster}${scenario}`).join(' and ');
+  return new RekindleError(
+    'role-too-low',
+    `${caller.actor} is ${rolesOf(caller) || 'nothing'}, and ${id} needs the role ${role}${where && ` for ${where}`}; nothing was done${caller.groupsOmitted ? `. ${groupOverage}` : ''}`,
+  );
+}

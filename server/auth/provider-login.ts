@@ -1,0 +1,130 @@
+import {
+  allowInsecureRequests,
+  authorizationCodeGrant,
+  buildAuthorizationUrl,
+  type Configuration,
+  calculatePKCECodeChallenge,
+  discovery,
+  enableNonRepudiationChecks,
+  None,
+  randomNonce,
+  randomPKCECodeVerifier,
+  randomState,
+} from 'openid-client';
+import type { IdentityProvider } from '../../config/environment/server-environment.ts';
+import { readPrivateFile } from '../../config/files/private-file.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { Caller } from './caller.ts';
+import { callerIn, usesGroups } from './identity.ts';
+
+/** What the browser brings back from the provider, sealed: without it an answer of the provider counts for nobody. */
+export interface BegunLogin {
+  readonly state: string;
+  readonly nonce: string;
+  readonly verifier: string;
+  /** Path of this server where the way goes on. */
+  readonly next: string;
+  /** The `groups` scope was added because the provider lists it. The provider may still deny it to this client. */
+  readonly addedGroups?: true;
+}
+
+export interface BeginningLogin {
+  readonly address: string;
+  readonly begun: BegunLogin;
+}
+
+/** Logs people in at an identity provider by the authorization code flow with PKCE. */
+export class ProviderLogin {
+  readonly #provider: IdentityProvider;
+  readonly #clientId: string;
+  readonly #secretFile: string | null;
+  readonly #scopes: readonly string[] | undefined;
+  readonly #returnTo: () => string;
+  #found: Promise<Configuration> | null = null;
+
+  /** @param consoleUrl - address of this server for browsers; the provider must know `<consoleUrl>/login/callback` */
+  constructor(provider: IdentityProvider, login: NonNullable<IdentityProvider['login']>, consoleUrl: () => string) {
+    this.#provider = provider;
+    this.#clientId = login.clientId;
+    this.#secretFile = login.secretFile;
+    this.#scopes = login.scopes;
+    this.#returnTo = () => `${consoleUrl().replace(/\/$/, '')}/login/callback`;
+  }
+
+  /** For the button. */
+  get name(): string {
+    return new URL(this.#provider.issuer).host;
+  }
+
+  /** Throws `unavailable` when the provider does not answer. */
+  async begin(next: string, { mayAddGroups = true } = {}): Promise<BeginningLogin> {
+    const found = await this.#configuration();
+    // Dex puts groups into a token only for this scope. Entra and Google do not list it, and reject it.
+    const listed = found.serverMetadata().scopes_supported?.includes('groups') === true;
+    const addedGroups = mayAddGroups && this.#scopes === undefined && listed && usesGroups(this.#provider);
+    const scopes = this.#scopes ?? ['openid', 'email', 'profile', ...(addedGroups ? ['groups'] : [])];
+    const secrets = { state: randomState(), nonce: randomNonce(), verifier: randomPKCECodeVerifier() };
+    const begun: BegunLogin = { ...secrets, next, ...(addedGroups && { addedGroups }) };
+    const address = buildAuthorizationUrl(found, {
+      redirect_uri: this.#returnTo(),
+      scope: scopes.join(' '),
+      state: begun.state,
+      nonce: begun.nonce,
+      code_challenge: await calculatePKCECodeChallenge(begun.verifier),
+      code_challenge_method: 'S256',
+    });
+    return { address: address.href, begun };
+  }
+
+  /** The user of the callback's query; null if the login failed or gives no role. Throws as `callerIn` does. */
+  async end(query: string, { state, nonce, verifier }: BegunLogin): Promise<Caller | null> {
+    const found = await this.#configuration();
+    try {
+      const tokens = await authorizationCodeGrant(found, new URL(`${this.#returnTo()}?${query}`), {
+        pkceCodeVerifier: verifier,
+        expectedState: state,
+        expectedNonce: nonce,
+        idTokenExpected: true,
+      });
+      const claims = tokens.claims();
+      return claims === undefined ? null : callerIn(claims, this.#provider);
+    } catch (error) {
+      if (error instanceof RekindleError) throw error;
+      if (isUnanswered(error)) throw this.#unavailable(error);
+      return null;
+    }
+  }
+
+  /** Asked for again after a failure: the provider may have been away. */
+  async #configuration(): Promise<Configuration> {
+    this.#found ??= this.#discover();
+    try {
+      return await this.#found;
+    } catch (error) {
+      this.#found = null;
+      throw this.#unavailable(error);
+    }
+  }
+
+  async #discover(): Promise<Configuration> {
+    const issuer = new URL(this.#provider.issuer);
+    const secret = this.#secretFile === null ? undefined : readPrivateFile(this.#secretFile).trim();
+    // Only on this machine, as for the keys.
+    const plain = issuer.protocol === 'http:' ? [allowInsecureRequests] : [];
+    return discovery(issuer, this.#clientId, secret, secret === undefined ? None() : undefined, {
+      execute: [enableNonRepudiationChecks, ...plain],
+    });
+  }
+
+  #unavailable(cause: unknown): RekindleError {
+    return new RekindleError('unavailable', `${this.#provider.issuer} does not answer as an identity provider`, {
+      cause,
+    });
+  }
+}
+
+/** `fetch` failed, or took too long; everything else is an answer. */
+function isUnanswered(error: unknown): boolean {
+  const cause = error instanceof Error ? (error.cause ?? error) : error;
+  return cause instanceof TypeError || (cause instanceof Error && /^(Timeout|Abort)Error$/.test(cause.name));
+}

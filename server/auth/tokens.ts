@@ -1,0 +1,136 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { checkInput } from '../../config/check-input.ts';
+import { PrivateFileError, readPrivateFile } from '../../config/files/private-file.ts';
+import { JsonError, locateJsonError, parseStrictJson } from '../../config/files/strict-json.ts';
+import { line, sha256, subdomain } from '../../contracts/name-schemas.ts';
+import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
+import { checkFormat } from '../../errors/formats.ts';
+import { type Caller, type Grant, grantForm, parseGrant, roles } from './caller.ts';
+
+/** Fewer characters can be guessed over the network. */
+const shortest = 20;
+
+const token = z
+  .string()
+  .regex(
+    new RegExp(`^[\\x21-\\x7e]{${shortest},512}$`),
+    `a token of ${shortest} to 512 visible characters, such as \`openssl rand -hex 32\` makes`,
+  )
+  .optional();
+
+const version = z.literal(1).optional();
+
+/** One token for each role, as it is. */
+const plainSchema = z.strictObject({ version, viewer: token, operator: token, approver: token, admin: token });
+
+const grant = z.string().transform((text, context): Grant => {
+  const parsed = parseGrant(text);
+  if (parsed !== null) return parsed;
+  context.addIssue({ code: 'custom', message: grantForm });
+  return z.NEVER;
+});
+const grants = z.union([
+  grant.transform((one) => [one]),
+  z.array(grant).min(1, 'at least one role').max(100, 'at most 100 roles'),
+]);
+
+/** A token for each person or tool, of which the file holds only the digest, or a name in their client certificate. */
+const hashedSchema = z.strictObject({
+  version,
+  tokens: z
+    .array(
+      z
+        .strictObject({
+          name: line(200),
+          role: grants,
+          sha256: sha256.optional(),
+          certificate: subdomain('a name in the certificate').optional(),
+          account: z.strictObject({ issuer: line(500), subject: line(255) }).optional(),
+          service: z.boolean().optional(),
+        })
+        .refine((one) => one.account === undefined || one.service !== true, '`account` or `service`, not both')
+        .refine(
+          (one) => (one.sha256 === undefined) !== (one.certificate === undefined),
+          'either `sha256` or `certificate`',
+        ),
+    )
+    .min(1, 'at least one token')
+    .max(1_000, 'at most 1000 tokens'),
+});
+
+type Hashed = z.infer<typeof hashedSchema>;
+
+export interface KnownCallers {
+  /** By the SHA-256 of their token, so that looking one up reveals nothing about the others. */
+  readonly tokens: ReadonlyMap<string, Caller>;
+  /** By a name in their client certificate. */
+  readonly certificates: ReadonlyMap<string, Caller>;
+}
+
+/**
+ * Reads a token file: `{"viewer": "...", "operator": "...", ...}` or `{"tokens": [{"name", "role", "sha256" | "certificate"}]}`.
+ * @throws PrivateFileError that never quotes a token, or RekindleError `format-unsupported`
+ */
+export function readTokens(file: string): KnownCallers {
+  return parseTokens(readPrivateFile(file), file);
+}
+
+export function parseTokens(text: string, file: string): KnownCallers {
+  const value = parsed(text, file);
+  checkFormat('api-tokens', file, value);
+  const hashed = typeof value === 'object' && value !== null && Object.hasOwn(value, 'tokens');
+  const checked = checkInput(hashed ? hashedSchema : plainSchema, value);
+  if (!checked.ok) {
+    const told = checked.problems.map(({ path, expected }) => `${path || 'the file'}: expected ${expected}`);
+    throw new PrivateFileError(file, told.join('; '));
+  }
+  const given = hashed ? (checked.input as Hashed).tokens : [];
+  const callers = hashed ? named(given, 'sha256') : byRole(checked.input);
+  const certified = named(given, 'certificate');
+  const known = { tokens: new Map(callers), certificates: new Map(certified) };
+  if (callers.length + certified.length === 0) {
+    throw new PrivateFileError(file, `no token; expected one for any of ${roles.join(', ')}`);
+  }
+  if (known.tokens.size < callers.length || known.certificates.size < certified.length) {
+    throw new PrivateFileError(file, 'the same token or certificate is there twice: make one for each');
+  }
+  return known;
+}
+
+function parsed(text: string, file: string): unknown {
+  try {
+    return parseStrictJson(text);
+  } catch (error) {
+    // The words of the parser quote what they stumbled over.
+    if (error instanceof JsonError)
+      throw new PrivateFileError(file, `not valid JSON, or a field is written twice${locateJsonError(text, error)}`);
+    throw error;
+  }
+}
+
+function byRole(file: Record<string, unknown>): [string, Caller][] {
+  return roles.flatMap((role): [string, Caller][] => {
+    const plain = file[role];
+    return typeof plain === 'string'
+      ? [
+          [
+            digest(plain),
+            { actor: `token:${role}`, grants: [{ role, cluster: null, scenario: null }], issuer: 'tokens' },
+          ],
+        ]
+      : [];
+  });
+}
+
+function named(given: Hashed['tokens'], proof: 'sha256' | 'certificate'): [string, Caller][] {
+  return given.flatMap(({ name, role, service, [proof]: by, ...entry }): [string, Caller][] => {
+    if (by === undefined) return [];
+    const account = service ? { issuer: serviceIssuer, subject: name } : entry.account;
+    return [[by.toLowerCase(), { actor: name, grants: role, issuer: 'tokens', ...(account && { account }) }]];
+  });
+}
+
+export function digest(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}

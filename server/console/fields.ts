@@ -1,0 +1,87 @@
+import { z } from 'zod';
+import { clusterFields } from '../../client/recoveries/scenario-input.ts';
+import { parseStrictJson } from '../../config/files/strict-json.ts';
+
+/** A field of a form, made from a field of a scenario's schema. */
+export interface Field {
+  readonly name: string;
+  readonly required: boolean;
+  readonly description: string;
+  readonly kind:
+    | { readonly type: 'choice'; readonly options: readonly string[] }
+    | { readonly type: 'text'; readonly maxLength: number }
+    | { readonly type: 'number' | 'yes' | 'lines' | 'json' };
+}
+
+/** What the console decides itself: it begins with a dry run, and names who asks. */
+const notAsked: readonly string[] = [
+  'dryRun',
+  'approval',
+  'planHash',
+  'requestedBy',
+  'requestProof',
+  'requesterAccount',
+];
+
+interface JsonSchema {
+  readonly type?: string;
+  readonly description?: string;
+  readonly enum?: readonly unknown[];
+  readonly maxLength?: number;
+  readonly items?: JsonSchema;
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly required?: readonly string[];
+}
+
+/** The fields of a scenario's input, required ones first. Pure. */
+export function fieldsOf(schema: z.ZodType, clusters: readonly string[]): Field[] {
+  const { properties = {}, required = [] } = z.toJSONSchema(schema, { io: 'input' }) as JsonSchema;
+  const fields = Object.entries(properties)
+    .filter(([name]) => !notAsked.includes(name))
+    .map(
+      ([name, field]): Field => ({
+        name,
+        required: required.includes(name),
+        description: field.description ?? '',
+        kind: clusterFields.includes(name) ? { type: 'choice', options: clusters } : kindOf(field),
+      }),
+    );
+  return [...fields.filter((field) => field.required), ...fields.filter((field) => !field.required)];
+}
+
+function kindOf({ type, enum: options, maxLength = 10_000, items }: JsonSchema): Field['kind'] {
+  if (options !== undefined) return { type: 'choice', options: options.map(String) };
+  if (type === 'boolean') return { type: 'yes' };
+  if (type === 'integer' || type === 'number') return { type: 'number' };
+  if (type === 'string') return { type: 'text', maxLength };
+  return { type: type === 'array' && items?.type === 'string' ? 'lines' : 'json' };
+}
+
+/** What a form says, as the input that its scenario's schema then judges: a field left empty was not given. Pure. */
+export function inputFrom(fields: readonly Field[], form: URLSearchParams): Record<string, unknown> {
+  const given = fields.flatMap(({ name, kind }): [string, unknown][] => {
+    const text = (form.get(`input.${name}`) ?? '').trim();
+    return text === '' ? [] : [[name, readAs(kind, text)]];
+  });
+  return Object.fromEntries(given);
+}
+
+/** What cannot be read is left as it is, for the schema to name. */
+function readAs({ type }: Field['kind'], text: string): unknown {
+  switch (type) {
+    case 'yes':
+      return text === 'yes';
+    case 'number':
+      return Number.isNaN(Number(text)) ? text : Number(text);
+    case 'lines':
+      return text.split(/\s*\n\s*/).filter(Boolean);
+    case 'json':
+      try {
+        return parseStrictJson(text);
+      } catch {
+        return text;
+      }
+    default:
+      return text;
+  }
+}

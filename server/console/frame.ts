@@ -1,0 +1,84 @@
+import type { FastifyRequest } from 'fastify';
+import { type Html, html, type Shown } from '../../client/reports/html/html.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { type Caller, rolesOf } from '../auth/caller.ts';
+
+/** What a page of the console may load and where its forms may go: this server alone, and nothing that stands in the page itself. */
+export const contentPolicy =
+  "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+const places = {
+  '/': 'Recoveries',
+  '/start': 'Start',
+  '/reports': 'Reports',
+  '/readiness': 'Readiness',
+  '/runbook': 'Runbook',
+} as const;
+
+export interface Framed {
+  readonly title: string;
+  readonly caller: Caller | null;
+  readonly content: Shown;
+  /** Of the session; needed to leave it. */
+  readonly csrf?: string;
+  /** What is shown changes by itself: without a script the page is loaded again. */
+  readonly live?: boolean;
+}
+
+/** A page of the console. It works without its script, which only keeps it up to date. */
+export function frame({ title, caller, content, csrf = '', live = false }: Framed): string {
+  return html`<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8" />
+<meta name="viewport" content="width=device-width, initial-scale=1" />
+<meta name="referrer" content="same-origin" />
+${live ? html`<noscript><meta http-equiv="refresh" content="10" /></noscript>\n` : ''}<title>${title} · Rekindle</title>
+<link rel="stylesheet" href="/console.css" />
+<script src="/console.js" defer></script>
+</head>
+<body>
+${caller === null ? '' : navigation(caller, csrf)}<main>
+${content}
+</main>
+</body>
+</html>
+`.text;
+}
+
+function navigation(caller: Caller, csrf: string): Html {
+  const links = Object.entries(places).map(([href, name]) => html`<a href="${href}">${name}</a>\n`);
+  return html`<header><nav aria-label="Console">
+${links}</nav>
+<form method="post" action="/logout">${hidden({ csrf })}<span class="quiet">${caller.actor}, ${rolesOf(caller)}</span> <button class="plain">Log out</button></form>
+</header>
+`;
+}
+
+export function hidden(fields: Readonly<Record<string, string>>): Html {
+  return html`${Object.entries(fields).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}" />`)}`;
+}
+
+export function addressOf(workflowId: string): string {
+  return `/recoveries/${encodeURIComponent(workflowId)}`;
+}
+
+export function formOf({ body }: FastifyRequest): URLSearchParams {
+  if (body instanceof URLSearchParams) return body;
+  throw new RekindleError('request-unreadable', 'the body is no form; nothing was done');
+}
+
+/** Browsers say where a request comes from; a form of another site is refused, whatever it holds. */
+export function refuseForeign({ headers }: FastifyRequest): void {
+  const from = headers['sec-fetch-site'];
+  if (from !== undefined && from !== 'same-origin' && from !== 'none') throw foreignForm();
+}
+
+export function foreignForm(): RekindleError {
+  return new RekindleError('form-foreign', 'this form was not made by a page of your session; nothing was done');
+}
+
+/** A path of this server: whoever writes a link to the login must not choose another place to go on. */
+export function ownPath(given: unknown): string {
+  return typeof given === 'string' && /^\/(?![/\\])[\x21-\x7e]{0,2000}$/.test(given) ? given : '/';
+}

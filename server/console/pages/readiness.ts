@@ -1,0 +1,37 @@
+import { type Html, html, withCode } from '../../../client/reports/html/html.ts';
+import { type Badge, badge, list, section } from '../../../client/reports/html/page.ts';
+import { utc } from '../../../client/reports/html/words.ts';
+import type { ClusterReadiness } from '../../../workflows/services/readiness/contract.ts';
+
+const badges: Readonly<Record<ClusterReadiness['readiness'], Badge>> = {
+  ready: { mark: '✓', word: 'Ready', tone: 'good' },
+  partly: { mark: '!', word: 'Partly ready', tone: 'warn' },
+  'not-ready': { mark: '✗', word: 'Not ready', tone: 'bad' },
+};
+
+/** Whether clusters could be recovered now, with the reasons that cost the most first. */
+export function readinessPage(clusters: readonly ClusterReadiness[], pending: readonly string[]): Html {
+  const shown = clusters.map(({ cluster, readiness, score, madeAt, reasons, runbook }) =>
+    section(
+      `cluster-${cluster}`,
+      cluster,
+      html`<p>${badge(badges[readiness])} ${score} of 100, ${utc(madeAt)}</p>
+${runbook === undefined ? '' : html`<p>Runbook ${runbook.state}: ${withCode(runbook.detail)}</p>`}
+${
+  reasons.length === 0
+    ? html`<p>Nothing is missing.</p>`
+    : list(
+        reasons.map(
+          ({ detail, next, count }) =>
+            html`${withCode(detail)} <strong>Next:</strong> ${withCode(next)}${count > 1 ? ` (${count} times)` : ''}`,
+        ),
+      )
+}`,
+    ),
+  );
+  return html`<h1>Readiness</h1>
+<p>Whether each cluster could be recovered if it were lost now; at most an hour old.</p>
+<div id="live" data-state="readiness" data-over="${pending.length === 0 ? 'yes' : 'no'}">
+${pending.length === 0 ? '' : html`<p>${badge({ mark: '–', word: 'Looking', tone: 'plain' })} at ${pending.join(', ')}. This takes minutes.</p>`}
+${shown}</div>`;
+}

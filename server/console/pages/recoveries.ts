@@ -1,0 +1,49 @@
+import type { ListedRecovery } from '../../../client/recoveries/listed-recovery.ts';
+import { type Html, html } from '../../../client/reports/html/html.ts';
+import { type Badge, badge, table, warning } from '../../../client/reports/html/page.ts';
+import { resultBadge, unverifiedBadge, utc } from '../../../client/reports/html/words.ts';
+import { addressOf } from '../frame.ts';
+
+const waits: Readonly<Record<string, Badge>> = {
+  'awaiting-approval': { mark: '!', word: 'Waits for an approval', tone: 'warn' },
+  'needs-operator': { mark: '!', word: 'Waits for a decision', tone: 'warn' },
+  'awaiting-scope': { mark: '–', word: 'Waits for another recovery', tone: 'plain' },
+  paused: { mark: '!', word: 'Paused', tone: 'warn' },
+};
+
+export function standingBadge(waitingFor: string | null, phase: string | null): Badge {
+  if (waitingFor !== null && Object.hasOwn(waits, waitingFor)) return waits[waitingFor] as Badge;
+  return { mark: '–', word: waitingFor ?? phase ?? 'beginning', tone: 'plain' };
+}
+
+function stateCell({ workflowId, status, waitingFor, phase, result, unreadable, unverified }: ListedRecovery): Html {
+  if (unverified !== undefined) return badge(unverifiedBadge(result));
+  const ended: Badge = status === 'completed' ? resultBadge(result) : { mark: '✗', word: status, tone: 'bad' };
+  if (unreadable === undefined) return badge(status === 'running' ? standingBadge(waitingFor, phase) : ended);
+  const flag = badge({ mark: '✗', word: `Unreadable (${unreadable.cause})`, tone: 'bad' });
+  return html`${status === 'running' ? '' : badge(ended)} ${flag} <code>${workflowId}</code>`;
+}
+
+/** What is under way, with what waits for a person first; then what ended. */
+export function recoveriesPage(recoveries: readonly ListedRecovery[], problems: readonly string[] = []): Html {
+  const running = recoveries.filter(({ status }) => status === 'running');
+  const ended = recoveries.filter(({ status }) => status !== 'running');
+  const waiting = (one: ListedRecovery) =>
+    one.unreadable !== undefined || standingBadge(one.waitingFor, one.phase).tone === 'warn' ? 0 : 1;
+  const rows = (some: readonly ListedRecovery[]) =>
+    some.map((one) => [
+      html`<a href="${addressOf(one.workflowId)}">${one.scenario}: ${one.target || one.cluster}</a>`,
+      one.cluster,
+      stateCell(one),
+      utc(one.startedAt.toISOString()),
+    ]);
+  const columns = ['Recovery', 'Cluster', 'State', 'Started'];
+  return html`<h1>Recoveries</h1>
+<div id="live" data-state="recoveries">
+${
+  running.length === 0
+    ? html`<p class="lead">Nothing is under way.</p>`
+    : table('Under way', columns, rows(running.toSorted((one, other) => waiting(one) - waiting(other))))
+}
+${ended.length === 0 ? '' : table('Ended', columns, rows(ended))}${problems.map(warning)}</div>`;
+}

@@ -1,0 +1,186 @@
+import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
+import { type Html, html, type Shown, withCode } from '../../../client/reports/html/html.ts';
+import { badge, list, section, table, warning } from '../../../client/reports/html/page.ts';
+import { stateBadge } from '../../../client/reports/html/timeline.ts';
+import { duration, outcomeBadge, resultBadge, utc } from '../../../client/reports/html/words.ts';
+import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import type { OperatorRequest } from '../../../contracts/recovery/progress.ts';
+import { listWaitsOutsideSteps, type Progress } from '../../../contracts/recovery/progress.ts';
+import { detailOf } from '../../../contracts/recovery/result.ts';
+import type { Caller } from '../../auth/caller.ts';
+import { may, type Role, rolesOf } from '../../auth/caller.ts';
+import { addressOf, hidden } from '../frame.ts';
+import { standingBadge } from './recoveries.ts';
+
+/** The last entries of a timeline that a phone shows without scrolling for long. */
+const latest = 15;
+
+export interface ShownRecovery {
+  readonly progress: Progress;
+  /** Of the workflow. */
+  readonly status: string;
+  /** Why it broke off; null while it runs and for one that has a result. */
+  readonly trouble: string | null;
+  readonly caller: Caller;
+  readonly csrf: string;
+  /** What can be done after a dry run. */
+  readonly after: Shown;
+  /** Of the Temporal UI. */
+  readonly uiAddress: string | null;
+}
+
+export function recoveryPage({ progress, status, trouble, caller, csrf, after, uiAddress }: ShownRecovery): Html {
+  const { slug, cluster, target, workflowId, phase, standstill, plan, operatorRequest } = progress;
+  const over = status !== 'running';
+  // Whatever changes the buttons.
+  const state = [over, standstill, plan?.hash.slice(0, 12), operatorRequest?.since, phase === 'reporting'].join(' ');
+  const address = addressOf(workflowId);
+  return html`<h1>${slug}: ${target || cluster}</h1>
+${over ? '' : question(progress, caller, csrf)}${after}
+<div id="live" data-state="${state}" data-over="${over ? 'yes' : 'no'}">
+${(progress.warnings ?? []).map(warning)}${standing(progress, status, trouble)}${waits(progress)}${steps(progress)}${evidence(progress)}${timeline(progress)}</div>
+${over || phase === 'reporting' ? '' : steering(progress, caller, csrf)}
+<p><a href="${address}/report">Report</a>${uiAddress === null ? '' : html` · <a href="${uiAddress}" rel="noreferrer">Temporal</a>`}</p>
+<p class="quiet"><code>${workflowId}</code></p>`;
+}
+
+function standing(progress: Progress, status: string, trouble: string | null): Html {
+  const { result, standstill, phase, elapsedSeconds, etaSeconds, lateSeconds = 0, cluster } = progress;
+  if (trouble !== null)
+    return html`<p>${badge({ mark: '✗', word: 'Broke off', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
+  if (result !== null)
+    return html`<p>${badge(resultBadge(result.status))} on ${cluster}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n`;
+  if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
+  const eta = etaSeconds === null ? '' : `, about ${duration(etaSeconds)} to go`;
+  const late = lateSeconds > 0 ? `; the running step is ${duration(lateSeconds)} over its plan` : '';
+  return html`<p>${badge(standingBadge(standstill, phase))} on ${cluster}, after ${duration(elapsedSeconds)}${eta}${late}</p>\n`;
+}
+
+function waits(progress: Progress): Shown {
+  return listWaitsOutsideSteps(progress).map((line) => html`<p>Waiting: ${withCode(line)}</p>\n`);
+}
+
+function steps({ steps: all }: Progress): Shown {
+  if (all.length === 0) return '';
+  const rows = all.map(({ title, target, state, detail }) => [
+    title,
+    stateBadge(state),
+    withCode(target),
+    withCode(detail || '–'),
+  ]);
+  return section('steps', 'Steps', table('In their order', ['Step', 'State', 'Target', 'Detail'], rows));
+}
+
+function evidence({ evidence: all }: Progress): Shown {
+  if (all.length === 0) return '';
+  const rows = all.map(({ claim, outcome, target, detail }) => [
+    claim,
+    badge(outcomeBadge(outcome)),
+    withCode(target),
+    withCode(detail),
+  ]);
+  return section(
+    'evidence',
+    'Evidence',
+    table('What was claimed, and what was seen', ['Claim', 'Outcome', 'Target', 'Seen'], rows),
+  );
+}
+
+function timeline({ timeline: all }: Progress): Shown {
+  if (all.length === 0) return '';
+  const items = all.slice(-latest).map(({ at, what, actor, actorProof }) => {
+    const who = actor === null ? '' : html`<strong>${actorWithProof(actor, actorProof)}</strong>: `;
+    return html`${utc(at).slice(11, 19)} ${who}${withCode(what)}`;
+  });
+  return section('timeline', 'Timeline', list(items.toReversed()));
+}
+
+const comment = html`<label>Comment, kept in the report
+<textarea name="comment" rows="2" maxlength="2000"></textarea></label>`;
+
+const words: Readonly<Record<string, string>> = {
+  retry: 'Try again',
+  skip: 'Skip the step',
+  abort: 'Abort the recovery',
+};
+
+/** What the recovery wants to know now, with the buttons that answer; empty when it goes by itself. */
+function question(progress: Progress, caller: Caller, csrf: string): Shown {
+  const { standstill, plan, operatorRequest, workflowId } = progress;
+  const reaches = (role: Role) => may(caller, role, subjectOf(workflowId, 'all'));
+  const form = (fields: Readonly<Record<string, string>>, buttons: Shown) =>
+    html`<form class="act" method="post" action="${addressOf(workflowId)}/act">${hidden({ csrf, ...fields })}
+${comment}
+${buttons}
+</form>`;
+  if (standstill === 'awaiting-approval' && plan !== null) {
+    const buttons = html`<button class="main" name="verb" value="approve">Approve</button>
+<button class="danger" name="verb" value="reject">Reject</button>`;
+    const answer = reaches('approver')
+      ? form({ planHash: plan.hash }, buttons)
+      : html`<p>You are ${rolesOf(caller)}. Ask somebody who may approve.</p>`;
+    return asked('Approve this plan?', html`${consequences(plan)}${answer}`);
+  }
+  if (standstill === 'needs-operator' && operatorRequest !== null) {
+    const buttons = operatorRequest.allowed.map(
+      (decision) =>
+        html`<button class="${decision === 'abort' ? 'danger' : 'main'}" name="decision" value="${decision}">${words[decision] ?? decision}</button>\n`,
+    );
+    const answer = reaches('operator')
+      ? form({ verb: 'decide', stepId: operatorRequest.stepId }, buttons)
+      : html`<p>You are ${rolesOf(caller)}. Ask an operator.</p>`;
+    return asked('A step stopped: what now?', html`${stopped(operatorRequest)}${answer}`);
+  }
+  return '';
+}
+
+/** Holds, goes on with, or ends a recovery that is under way. */
+function steering({ standstill, workflowId }: Progress, caller: Caller, csrf: string): Shown {
+  if (!may(caller, 'operator', subjectOf(workflowId, 'all'))) return '';
+  const hold =
+    standstill === 'paused'
+      ? html`<button class="main" name="verb" value="resume">Go on</button>`
+      : html`<button name="verb" value="pause">Pause</button>`;
+  return html`<form class="act" method="post" action="${addressOf(workflowId)}/act">${hidden({ csrf })}
+${comment}
+${hold}
+<button class="danger" name="verb" value="cancel">Cancel and undo</button>
+</form>`;
+}
+
+function asked(title: string, content: Html): Html {
+  return html`<section class="ask" aria-labelledby="ask">
+<h2 id="ask">${title}</h2>
+${content}
+</section>
+`;
+}
+
+/** What is destroyed and lost stands before everything else. */
+export function consequences({ summary, steps, recoveryPoint, warnings, preconditions, ...plan }: Plan): Html {
+  const destroyed = steps
+    .filter(({ effect }) => effect === 'delete')
+    .map(({ title, target }) => html`${title}: ${withCode(target)}`);
+  const noReturn = steps.flatMap(({ title, pointOfNoReturn }) =>
+    pointOfNoReturn === null ? [] : [html`${title}: ${withCode(pointOfNoReturn)}`],
+  );
+  const unmet = preconditions
+    .filter(({ met }) => !met)
+    .map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`);
+  const named = (title: string, items: readonly Shown[]) =>
+    items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items)}`;
+  return html`<p class="lead">${withCode(summary)}</p>
+<p>Takes about ${duration(plan.recoveryTimeSeconds)}.${plan.approvalBecause === undefined ? '' : html` Somebody must look: ${withCode(plan.approvalBecause)}`}</p>
+<h3>What is lost</h3>
+<p>${withCode(recoveryPoint.basis)}</p>
+${(recoveryPoint.losses ?? []).length === 0 ? '' : list((recoveryPoint.losses ?? []).map(withCode))}<h3>What is deleted</h3>
+${destroyed.length === 0 ? html`<p>Nothing.</p>` : list(destroyed)}${named('No way back after', noReturn)}${named('Warnings', [...warnings, ...unmet].map(withCode))}`;
+}
+
+function stopped({ title, code, message, next }: OperatorRequest): Html {
+  return html`<p class="lead">${title}</p>
+<p><code>${code}</code> ${withCode(message)}</p>
+<p><strong>Next:</strong> ${withCode(next)}</p>`;
+}

@@ -1,0 +1,63 @@
+import { type Html, html, type Shown } from '../../../client/reports/html/html.ts';
+import { list } from '../../../client/reports/html/page.ts';
+import type { Field } from '../fields.ts';
+import { hidden } from '../frame.ts';
+
+export function startPage(scenarios: readonly { readonly slug: string; readonly summary: string }[]): Html {
+  return html`<h1>Start a recovery</h1>
+<p>Each begins with a dry run: you see the plan before anything is changed.</p>
+${list(scenarios.map(({ slug, summary }) => html`<a href="/start/${slug}">${slug}</a><br />${summary}`))}`;
+}
+
+/** `key`: of this form, so that a second tap starts nothing more. */
+export function formPage(
+  slug: string,
+  summary: string,
+  fields: readonly Field[],
+  { csrf, key }: { csrf: string; key: string },
+): Html {
+  const required = fields.filter((field) => field.required);
+  const options = fields.filter((field) => !field.required);
+  return html`<h1>${slug}</h1>
+<p class="lead">${summary}</p>
+<form class="fields" method="post" action="/start/${slug}">${hidden({ csrf, key })}
+${required.map(control)}${options.length === 0 ? '' : html`<details><summary>Options</summary>\n${options.map(control)}</details>`}
+<button class="main">Show the plan</button>
+<p class="quiet">A dry run: nothing is changed.</p>
+</form>`;
+}
+
+function control({ name, required, description, kind }: Field): Html {
+  const field = `input.${name}`;
+  const must = required ? html` required` : '';
+  const hint = description === '' ? '' : html`<br /><span class="quiet">${description}</span>`;
+  const input = ((): Shown => {
+    switch (kind.type) {
+      case 'yes':
+        return html`<select name="${field}"><option value=""></option><option>yes</option><option>no</option></select>`;
+      case 'choice':
+        return html`<select name="${field}"${must}>${required ? '' : html`<option value=""></option>`}${kind.options.map((option) => html`<option>${option}</option>`)}</select>`;
+      case 'number':
+        return html`<input type="number" step="any" name="${field}"${must} />`;
+      case 'text':
+        return html`<input name="${field}" maxlength="${kind.maxLength}" autocapitalize="off" autocomplete="off" spellcheck="false"${must} />`;
+      default:
+        return html`<textarea name="${field}" rows="3" spellcheck="false" placeholder="${kind.type === 'lines' ? 'one a line' : 'JSON'}"${must}></textarea>`;
+    }
+  })();
+  return html`<label>${name}${hint}
+${input}</label>
+`;
+}
+
+/** After a dry run: the same again, for real. `kept` holds the input, and nobody but this session can have made it. */
+export function nowForReal(slug: string, { csrf, key, kept }: { csrf: string; key: string; kept: string }): Html {
+  return html`<section class="ask" aria-labelledby="ask">
+<h2 id="ask">Start it now?</h2>
+<p>If the cluster is no longer as this plan found it, somebody is asked again.</p>
+<form class="act" method="post" action="/start/${slug}">${hidden({ csrf, key, kept })}
+<button class="main">Start the recovery</button>
+</form>
+</section>
+`;
+}

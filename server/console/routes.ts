@@ -1,0 +1,216 @@
+import { randomUUID } from 'node:crypto';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { subjectOf } from '../../client/recoveries/scenario-input.ts';
+import { fromMarkdown } from '../../client/reports/html/from-markdown.ts';
+import type { Html, Shown } from '../../client/reports/html/html.ts';
+import type { Progress } from '../../contracts/recovery/progress.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
+import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
+import type { Answer, ServerParts } from '../api/operation.ts';
+import { operations } from '../api/routes/operations.ts';
+import { entriesOf, perform } from '../api/serve-operation.ts';
+import type { AuditEntry } from '../auth/audit-log.ts';
+import { demand } from '../auth/authorize.ts';
+import { type Caller, isBound } from '../auth/caller.ts';
+import type { ConsoleSession } from '../auth/sessions.ts';
+import { clusterReports } from './cluster-reports.ts';
+import { fieldsOf, inputFrom } from './fields.ts';
+import { addressOf } from './frame.ts';
+import { readinessPage } from './pages/readiness.ts';
+import { recoveriesPage } from './pages/recoveries.ts';
+import { recoveryPage } from './pages/recovery.ts';
+import { formPage, nowForReal, startPage } from './pages/start.ts';
+
+interface Asked {
+  readonly parts: ServerParts;
+  readonly request: FastifyRequest;
+  readonly session: ConsoleSession;
+  readonly caller: Caller;
+  /** Empty for what is only read. */
+  readonly form: URLSearchParams;
+}
+
+/** A page within the frame, a page of its own, or another place. */
+type ConsoleAnswer =
+  | { readonly title: string; readonly content: Html; readonly live?: boolean }
+  | { readonly whole: string; readonly headers?: Readonly<Record<string, string>> }
+  | { readonly goTo: string };
+
+export interface ConsoleRoute {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+  handle(asked: Asked): Promise<ConsoleAnswer>;
+  /** Writes what a form changed, or tried to. */
+  audit(request: FastifyRequest, reply: FastifyReply, write: (entry: AuditEntry) => void): void;
+}
+
+const get = (path: string, handle: ConsoleRoute['handle']): ConsoleRoute => ({
+  method: 'GET',
+  path,
+  handle,
+  audit: () => {},
+});
+
+const verbs = ['approve', 'reject', 'pause', 'resume', 'cancel', 'decide'] as const;
+
+export const routes: readonly ConsoleRoute[] = [
+  get('/', async ({ parts, caller }) => {
+    const { recoveries, history } = parts.api;
+    const within = isBound(caller) && { within: caller.grants };
+    const [running, last] = await Promise.all([
+      recoveries.list({ running: true, limit: 200, ...within }),
+      // A slow bucket must not delay the list of what waits for an operator.
+      history.page({ limit: 50, ...within, bucketTimeoutMs: 1_000, checkReplay: false }),
+    ]);
+    const ended = last.runs.filter(({ status }) => status !== 'running');
+    return { title: 'Recoveries', content: recoveriesPage([...running, ...ended], last.problems), live: true };
+  }),
+  get('/recoveries/:workflowId', async ({ parts, request, session, caller }) => {
+    const workflowId = idOf(request);
+    demand(caller, 'viewer', subjectOf(workflowId, 'own'), 'this page');
+    const { progress, status, trouble } = await parts.api.historyLooks.at(workflowId);
+    if (progress === null) throw new RekindleError('unavailable', trouble ?? 'no worker answers');
+    const after = progress.result?.status === 'planned' ? again(request, session, parts, progress) : '';
+    const shown = {
+      progress,
+      status,
+      trouble,
+      caller,
+      csrf: session.secret,
+      after,
+      uiAddress: parts.uiAddress(workflowId),
+    };
+    return { title: `${progress.slug}: ${progress.target}`, content: recoveryPage(shown), live: status === 'running' };
+  }),
+  get('/recoveries/:workflowId/report', async (asked) => {
+    const { body, headers = {} } = await call(asked, 'showReport', {
+      workflowId: idOf(asked.request),
+      query: asked.request.query,
+      accept: 'text/html',
+    });
+    return { whole: String(body), headers };
+  }),
+  {
+    method: 'POST',
+    path: '/recoveries/:workflowId/act',
+    async handle(asked) {
+      const workflowId = idOf(asked.request);
+      const { form } = asked;
+      const fields = ['planHash', 'stepId', 'decision', 'comment'].flatMap((name) => {
+        const value = form.get(name)?.replaceAll('\r\n', '\n');
+        return value === undefined || value === '' ? [] : [[name, value]];
+      });
+      await call(asked, `${verbOf(form)}Recovery`, { workflowId, body: Object.fromEntries(fields) });
+      return { goTo: addressOf(workflowId) };
+    },
+    audit: (request, reply, write) => {
+      const form = request.body instanceof URLSearchParams ? request.body : new URLSearchParams();
+      const verb = verbs.find((one) => one === form.get('verb')) ?? 'steer';
+      for (const entry of entriesOf(`${verb}Recovery`, request, reply)) write(entry);
+    },
+  },
+  get('/start', async () => ({ title: 'Start a recovery', content: startPage(scenarios) })),
+  get('/start/:slug', async ({ parts, request, session }) => {
+    const { slug, summary, schema } = scenarioOf(request);
+    const fields = fieldsOf(schema, Object.keys(parts.api.inventory.clusters));
+    return { title: slug, content: formPage(slug, summary, fields, { csrf: session.secret, key: randomUUID() }) };
+  }),
+  {
+    method: 'POST',
+    path: '/start/:slug',
+    async handle(asked) {
+      const { parts, request, session, form } = asked;
+      const { slug, schema } = scenarioOf(request);
+      const kept = parts.sessions.kept(session, form.get('kept')) as Kept | null;
+      if (form.has('kept') && kept?.slug !== slug)
+        throw new RekindleError('form-foreign', 'this page is of another session');
+      const input = kept?.input ?? inputFrom(fieldsOf(schema, Object.keys(parts.api.inventory.clusters)), form);
+      const dryRun = kept === null;
+      const key = form.get('key') ?? '';
+      const { workflowId = '' } = await call(asked, `start-${slug}`, { body: { ...input, dryRun }, key });
+      const then = dryRun ? `?then=${parts.sessions.keep(session, { slug, input } satisfies Kept)}` : '';
+      return { goTo: `${addressOf(workflowId)}${then}` };
+    },
+    audit: (request, reply, write) => {
+      const { slug } = request.params as { readonly slug: string };
+      for (const entry of entriesOf(`start-${slug.slice(0, 100)}`, request, reply)) write(entry);
+    },
+  },
+  get('/reports', ({ parts, request, caller }) => {
+    const { cluster } = request.query as { readonly cluster?: unknown };
+    return clusterReports(parts.api, caller, typeof cluster === 'string' ? cluster : undefined);
+  }),
+  get('/readiness', async (asked) => {
+    const { body } = await call(asked, 'showReadiness', {});
+    const { clusters, pending } = body as { clusters: ClusterReadiness[]; pending: string[] };
+    return { title: 'Readiness', content: readinessPage(clusters, pending), live: pending.length > 0 };
+  }),
+  get('/runbook', async (asked) => {
+    const { body } = await call(asked, 'showRunbook', { accept: 'text/markdown' });
+    return { title: 'Runbook', content: fromMarkdown(String(body)) };
+  }),
+];
+
+/** What a dry run was asked, for the real one after it. */
+interface Kept {
+  readonly slug: string;
+  readonly input: Readonly<Record<string, unknown>>;
+}
+
+/** The button that starts what a dry run has planned; only for whoever asked for it. */
+function again(
+  request: FastifyRequest,
+  session: ConsoleSession,
+  { sessions }: ServerParts,
+  { runId, plan }: Progress,
+): Shown {
+  const { then } = request.query as { readonly then?: unknown };
+  const kept = sessions.kept(session, typeof then === 'string' ? then : null) as Kept | null;
+  if (kept === null) return '';
+  const input = { ...kept.input, planHash: plan?.hash };
+  return nowForReal(kept.slug, {
+    csrf: session.secret,
+    // The same each time that the page is loaded: what one dry run has planned is started once.
+    key: `console-${runId}`,
+    kept: sessions.keep(session, { slug: kept.slug, input } satisfies Kept),
+  });
+}
+
+interface CallOptions {
+  readonly workflowId?: string;
+  readonly query?: unknown;
+  readonly body?: Readonly<Record<string, unknown>>;
+  readonly accept?: string;
+  readonly key?: string;
+}
+
+/** Does what the API does at that operation, as the person of the session. */
+async function call(
+  { parts, request }: Asked,
+  id: string,
+  { workflowId, query = {}, body = {}, accept, key }: CallOptions,
+): Promise<Answer> {
+  const operation = operations.find((one) => one.id === id);
+  if (operation === undefined) throw new RekindleError('route-unknown', `there is no ${id}`);
+  const headers = { ...(accept !== undefined && { accept }), ...(key !== undefined && { 'idempotency-key': key }) };
+  return perform(parts.api, operation, request.served, { workflowId, query, body, headers });
+}
+
+function idOf({ params }: FastifyRequest): string {
+  return (params as { readonly workflowId: string }).workflowId;
+}
+
+function scenarioOf({ params }: FastifyRequest): StartableScenario {
+  const { slug } = params as { readonly slug: string };
+  const scenario = scenarios.find((one) => one.slug === slug);
+  if (scenario === undefined) throw new RekindleError('route-unknown', 'there is no such scenario');
+  return scenario;
+}
+
+function verbOf(form: URLSearchParams): (typeof verbs)[number] {
+  const verb = verbs.find((one) => one === form.get('verb'));
+  if (verb === undefined)
+    throw new RekindleError('request-unreadable', 'the form does not say what to do; nothing was done');
+  return verb;
+}

@@ -1,0 +1,170 @@
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { type Html, html } from '../../client/reports/html/html.ts';
+import { style } from '../../client/reports/html/page.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { ServerParts } from '../api/operation.ts';
+import { groupOverage } from '../auth/caller.ts';
+import { foreignForm, formOf, frame, hidden, ownPath, refuseForeign } from './frame.ts';
+
+/** Buttons are as high as a thumb is wide. */
+const consoleStyle = `${style.text}
+header { display: flex; flex-wrap: wrap; gap: .25rem 1rem; justify-content: space-between; align-items: center; padding: .5rem 1rem;
+  border-bottom: 1px solid var(--line); }
+nav { display: flex; flex-wrap: wrap; }
+nav a { padding: .6rem .75rem .6rem 0; }
+nav a[aria-current] { font-weight: 600; text-decoration: none; color: inherit; }
+header form { display: flex; gap: .5rem; align-items: center; font-size: .9rem; }
+.ask { border: 2px solid var(--warn); border-radius: .5rem; padding: .25rem 1rem 1rem; margin: 1rem 0; }
+.ask h2 { border: 0; margin: .5rem 0; padding: 0; }
+form.act { display: flex; flex-wrap: wrap; gap: .6rem; margin: .75rem 0; }
+form.act label, form.fields label { display: block; width: 100%; }
+form.fields > * { margin: .9rem 0; }
+input:not([type=checkbox]), select, textarea { width: 100%; max-width: 46rem; min-height: 2.75rem; padding: .5rem; font: inherit; color: inherit;
+  background: var(--ground); border: 1px solid var(--quiet); border-radius: .35rem; }
+input[type=checkbox] { width: 1.5rem; height: 1.5rem; vertical-align: middle; margin-right: .5rem; }
+button { min-height: 2.75rem; min-width: 6rem; padding: .5rem 1.1rem; font: inherit; font-weight: 600; border-radius: .35rem; cursor: pointer;
+  border: 2px solid var(--link); background: var(--ground); color: var(--link); }
+a.button { display: inline-block; padding: .7rem 1.1rem; font-weight: 600; border-radius: .35rem; background: var(--good); color: var(--ground); }
+button.main { background: var(--good); border-color: var(--good); color: var(--ground); }
+button.danger { border-color: var(--bad); color: var(--bad); }
+button.plain { border: 0; min-width: 0; padding: .5rem 0; font-weight: 400; text-decoration: underline; }
+.problem { border-left: 4px solid var(--bad); padding-left: .75rem; }
+.stale #live { opacity: .55; }
+`;
+
+/** Keeps the part of a page that changes up to date; loads the page again when there is something else to decide. */
+const consoleScript = `'use strict';
+const live = document.getElementById('live');
+const busy = () => [...document.querySelectorAll('textarea, input:not([type=hidden])')].some((field) => field.value !== field.defaultValue);
+async function look() {
+  let wait = 2000;
+  try {
+    const answer = await fetch(location.href, { redirect: 'error', headers: { accept: 'text/html' } });
+    const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+    const next = page.getElementById('live');
+    document.body.classList.toggle('stale', next === null);
+    if (next !== null && next.dataset.state !== live.dataset.state && !busy()) return location.reload();
+    if (next !== null) live.replaceChildren(...next.childNodes);
+    if (next !== null && next.dataset.over === 'yes') return;
+  } catch {
+    document.body.classList.add('stale');
+    wait = 5000;
+  }
+  setTimeout(look, wait);
+}
+if (live !== null && live.dataset.over !== 'yes') setTimeout(look, 2000);
+`;
+
+const config = { console: true };
+
+/** What nobody needs a session for: the login, by a token or at the identity provider, and what its page loads. */
+export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
+  const { access, sessions, logins } = parts;
+  scope.get('/console.css', { config }, async (_request, reply) =>
+    reply.type('text/css; charset=utf-8').send(consoleStyle),
+  );
+  scope.get('/console.js', { config }, async (_request, reply) =>
+    reply.type('text/javascript; charset=utf-8').send(consoleScript),
+  );
+  scope.get('/login', { config }, async (request, reply) => show(parts, reply, nextOf(request), null));
+  scope.post('/login', { config }, async (request, reply) => {
+    refuseForeign(request);
+    const form = formOf(request);
+    const next = ownPath(form.get('next'));
+    // Before the token is looked at: a guess that comes too soon learns nothing, also when it is right.
+    if (tooSoon(parts, request, reply)) return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+    const token = (form.get('token') ?? '').trim();
+    try {
+      request.served.caller = await access.callerOf(`Bearer ${token}`);
+    } catch (error) {
+      if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
+      logins.wait(addressOf(request));
+      const problem =
+        error.message === groupOverage ? groupOverage : 'The server does not know this token, or it is over.';
+      return show(parts, reply, next, problem, 401);
+    }
+    return reply.header('set-cookie', sessions.begin(token)).redirect(next, 303);
+  });
+  if (parts.provider !== null) serveProvider(scope, parts, parts.provider);
+  scope.post('/logout', { config }, async (request, reply) => {
+    refuseForeign(request);
+    const session = sessions.of(request.headers.cookie);
+    if (session === null) return reply.redirect('/login', 303);
+    if (!sessions.isOwn(session, formOf(request).get('csrf'))) throw foreignForm();
+    return reply.header('set-cookie', sessions.end(session)).redirect('/login', 303);
+  });
+}
+
+/** To the identity provider, and back with what it says. An answer counts only for the browser that was sent. */
+function serveProvider(
+  scope: FastifyInstance,
+  parts: ServerParts,
+  provider: NonNullable<ServerParts['provider']>,
+): void {
+  const { sessions, logins } = parts;
+  scope.get('/login/provider', { config }, async (request, reply) => {
+    const { address, begun } = await provider.begin(nextOf(request));
+    return reply.header('set-cookie', sessions.leave(begun)).redirect(address, 303);
+  });
+  scope.get('/login/callback', { config }, async (request, reply) => {
+    const { login, cookie } = sessions.cameBack(request.headers.cookie);
+    reply.header('set-cookie', cookie);
+    if (login === null) return show(parts, reply, '/', 'This login was not begun here, or too long ago.', 401);
+    const { next } = login;
+    if (tooSoon(parts, request, reply)) return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+    const query = request.url.split('?')[1] ?? '';
+    const scopeRejected = new URLSearchParams(query).get('error') === 'invalid_scope';
+    if (scopeRejected && login.addedGroups) {
+      const { address, begun } = await provider.begin(next, { mayAddGroups: false });
+      return reply.header('set-cookie', sessions.leave(begun)).redirect(address, 303);
+    }
+    let problem = scopeRejected
+      ? `${provider.name} rejected a requested scope. An administrator must correct REKINDLE_OIDC_SCOPES.`
+      : `${provider.name} gives you no role here, or did not log you in.`;
+    try {
+      const caller = await provider.end(query, login);
+      if (caller !== null) return reply.header('set-cookie', sessions.begin(caller)).redirect(next, 303);
+    } catch (error) {
+      if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
+      problem = error.message;
+    }
+    logins.wait(addressOf(request));
+    return show(parts, reply, next, problem, 401);
+  });
+}
+
+function show({ provider }: ServerParts, reply: FastifyReply, next: string, problem: string | null, status = 200) {
+  const content = loginPage(next, problem, provider?.name ?? null);
+  return reply
+    .code(status)
+    .type('text/html; charset=utf-8')
+    .send(frame({ title: 'Log in', caller: null, content }));
+}
+
+function nextOf({ query }: FastifyRequest): string {
+  return ownPath((query as { readonly next?: unknown }).next);
+}
+
+function addressOf({ ip }: FastifyRequest): string {
+  return `login ${ip}`;
+}
+
+function tooSoon({ logins }: ServerParts, request: FastifyRequest, reply: FastifyReply): boolean {
+  const waitSeconds = logins.exhausted(addressOf(request));
+  if (waitSeconds > 0) reply.header('retry-after', `${waitSeconds}`);
+  return waitSeconds > 0;
+}
+
+/**
+ * @param next - path of this server where the way goes on
+ * @param provider - name of the identity provider; null without one
+ */
+function loginPage(next: string, problem: string | null, provider: string | null): Html {
+  return html`<h1>Rekindle</h1>
+${problem === null ? '' : html`<p class="problem" role="alert">${problem}</p>\n`}${provider === null ? '' : html`<p><a class="button" href="/login/provider?next=${encodeURIComponent(next)}">Log in with ${provider}</a></p>\n`}<form class="fields" method="post" action="/login">${hidden({ next })}
+<label>Token of the API
+<input type="password" name="token" autocomplete="current-password" required maxlength="3000" autofocus /></label>
+<button class="main">Log in</button>
+</form>
+<p class="quiet">Whoever runs the server hands tokens out. What you may do here is what the token may do.</p>`;
+}

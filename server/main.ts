@@ -1,0 +1,209 @@
+import { X509Certificate } from 'node:crypto';
+import { statSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { ReadinessClient } from '../client/readiness/readiness.ts';
+import { BackupsClient } from '../client/readiness/restore-points.ts';
+import { readActorSigner } from '../client/recoveries/actor-signer.ts';
+import { Steering } from '../client/recoveries/steering.ts';
+import type { Session } from '../client/session.ts';
+import type { ServerEnvironment } from '../config/environment/server-environment.ts';
+import { readKeyFile } from '../config/keys/key-file.ts';
+import { inventoryDigest } from '../config/load.ts';
+import { RekindleError } from '../errors/rekindle-error.ts';
+import { vendorMessage } from '../lib/vendor-message.ts';
+import { isLoopback } from '../temporal/codec-server/listening.ts';
+import { AlertStarts } from './alerts/alert-starts.ts';
+import { DeferredStarter } from './alerts/deferred-starter.ts';
+import { DeferredStarts } from './alerts/deferred-starts.ts';
+import { usableRules } from './alerts/rules.ts';
+import { BackupsInTurn } from './api/backups-in-turn.ts';
+import { EndedReports } from './api/ended-reports.ts';
+import { Metrics } from './api/metrics.ts';
+import { Looks } from './api/progress-cache.ts';
+import { StartOnce } from './api/start-once.ts';
+import { Standing } from './api/status-metrics.ts';
+import { createServer, orderlyEnd } from './app.ts';
+import { Access } from './auth/access.ts';
+import { type AuditEntry, AuditLog } from './auth/audit-log.ts';
+import { Identity } from './auth/identity.ts';
+import { ProviderLogin } from './auth/provider-login.ts';
+import { RateLimiter } from './auth/rate-limiter.ts';
+import { Sessions } from './auth/sessions.ts';
+import { readTls, type TlsFiles } from './auth/tls.ts';
+
+export interface ServerOptions {
+  readonly tls: TlsFiles | null;
+  /** TLS ends before this server, on the way that only the proxy can reach. */
+  readonly behindProxy: boolean;
+}
+
+export interface RunningServer {
+  readonly url: string;
+  /** Takes no new calls, ends the streams, and lets calls that are under way be answered. */
+  close(): Promise<void>;
+}
+
+/** What a person and a tool do in a second, and a page that asks for much at once. */
+const allowance = { burst: 200, perSecond: 50 };
+/** A person mistypes a few times; whoever guesses needs more. */
+const loginAllowance = { burst: 10, perSecond: 1 / 30 };
+
+/** Starts the HTTP API. Throws for what would let others in, or nobody. */
+export async function startServer(
+  { settings, client, recoveries, history, schedules }: Session,
+  environment: ServerEnvironment,
+  { tls, behindProxy }: ServerOptions,
+): Promise<RunningServer> {
+  const { address, tokensFile, identityProvider, auditFile } = environment;
+  const colon = address.lastIndexOf(':');
+  const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
+  if (!isLoopback(host) && tls === null && !behindProxy) {
+    throw unmet(
+      `${host} can be reached by others, who would read every token: give --tls-cert and --tls-key, or --behind-proxy`,
+    );
+  }
+  if (tokensFile === null && identityProvider === null) {
+    throw unmet(
+      'nobody could call: set REKINDLE_API_TOKENS to a file of tokens, or REKINDLE_OIDC_ISSUER and what belongs to it',
+    );
+  }
+  const { inventory } = settings;
+  const { inventoryPath } = settings.environment;
+  const alertRules = usableRules(inventory);
+  const signer =
+    environment.actorKeyFile === null
+      ? null
+      : readActorSigner(environment.actorKeyFile, inventory.server?.actorKeys ?? []);
+  const starts = new StartOnce(client, recoveries, signer);
+  const deferredStarts = new DeferredStarts(client, recoveries, inventory, alertRules, signer);
+  const identity = identityProvider === null ? null : new Identity(identityProvider);
+  const access = new Access(tokensFile, identity, (message) => log({ level: 'error', message }));
+  const served = tls === null ? null : readTls(tls);
+  if (access.knowsCertificates && !tls?.clientCaFile) {
+    throw unmet(`${tokensFile} names certificates, which nobody could show: give --client-ca with their authority`);
+  }
+  const login = identityProvider?.login ?? null;
+  const { consoleUrl } = inventory.notifications ?? {};
+  if (login !== null && consoleUrl === undefined && !isLoopback(host)) {
+    throw unmet(
+      'nobody could come back from the login: set notifications.consoleUrl in the inventory to the address of this server',
+    );
+  }
+  let url = '';
+  const auditLog = new AuditLog(auditFile);
+  const closing = new AbortController();
+  const readiness = new ReadinessClient(client, settings.inventory.temporal, recoveries, history);
+  const keyFiles = { codec: settings.codecKeyFile, actor: environment.actorKeyFile, tokens: tokensFile };
+  const standing = new Standing({
+    ...{ inventory, recoveries, schedules, readiness },
+    certificateEnds: served === null ? null : Date.parse(new X509Certificate(served.cert).validTo) / 1000,
+    keysChanged: () => changeTimes(keyFiles),
+  });
+  const server = createServer({
+    api: {
+      inventory,
+      inventorySha256: inventoryDigest(inventoryPath),
+      recoveries,
+      history,
+      schedules,
+      steering: new Steering(recoveries, signer),
+      starts,
+      alertRules,
+      alertStarts: new AlertStarts(recoveries, starts, deferredStarts),
+      deferredStarts,
+      looks: new Looks(recoveries),
+      historyLooks: new Looks(history),
+      endedReports: new EndedReports(history),
+      readiness,
+      backups: new BackupsInTurn(new BackupsClient(client, settings.inventory.temporal, recoveries, history)),
+      standing,
+      metrics: new Metrics(),
+      closing: closing.signal,
+    },
+    access,
+    pace: new RateLimiter(allowance),
+    sessions: new Sessions(
+      settings.codecKeyFile === null ? null : readKeyFile(settings.codecKeyFile),
+      tls !== null || behindProxy,
+    ),
+    provider:
+      identityProvider === null || login === null
+        ? null
+        : new ProviderLogin(identityProvider, login, () => consoleUrl ?? url),
+    logins: new RateLimiter(loginAllowance),
+    uiAddress: (workflowId) => uiAddress(settings, workflowId),
+    proxies: behindProxy ? 1 : 0,
+    audit: (entry) => audited(auditLog, entry),
+    ready: () => recoveries.temporalAnswers(),
+    defect: (error, requestId) => log({ level: 'error', requestId, message: wordsOf(error) }),
+    tls: served,
+  });
+  const end = orderlyEnd(server);
+  try {
+    await server.listen({ host, port: Number(address.slice(colon + 1)) });
+  } catch (cause) {
+    auditLog.close();
+    throw unmet(
+      `the server cannot listen at ${address} (${(cause as NodeJS.ErrnoException).code ?? 'unknown reason'})`,
+    );
+  }
+  const { port } = server.server.address() as AddressInfo;
+  url = `${tls === null ? 'http' : 'https'}://${address.slice(0, colon)}:${port}`;
+  const starter = new DeferredStarter({
+    deferred: deferredStarts,
+    recoveries,
+    starts,
+    onStarted: ({ workflowId, input }, recordId) =>
+      audited(auditLog, {
+        ...{ requestId: recordId, actor: input.requestedBy ?? null, issuer: null, role: null, address: '' },
+        ...{ action: 'startDeferred', target: workflowId, outcome: 'done', status: 202, code: null },
+      }),
+    onProblem: (message) => log({ level: 'error', message }),
+    now: Date.now,
+  });
+  const polling = alertRules.length === 0 ? null : starter.run(closing.signal);
+  return {
+    url,
+    close: async () => {
+      closing.abort();
+      await Promise.all([end(), polling]);
+      auditLog.close();
+    },
+  };
+}
+
+/** Seconds since the epoch. A file that is away has no time. */
+function changeTimes(files: Readonly<Record<string, string | null>>): Record<string, number> {
+  const times = Object.entries(files).flatMap(([name, file]): [string, number][] => {
+    const found = file === null ? undefined : statSync(file, { throwIfNoEntry: false });
+    return found === undefined ? [] : [[name, Math.round(found.mtimeMs / 1000)]];
+  });
+  return Object.fromEntries(times);
+}
+
+/** What was done is done: a full disk must not hide it from whoever asked, nor stop a recovery. */
+function audited(auditLog: AuditLog, entry: AuditEntry): void {
+  try {
+    auditLog.write(entry);
+  } catch (error) {
+    log({ level: 'error', message: `the audit log cannot be written: ${wordsOf(error)}`, entry });
+  }
+}
+
+function log(fields: Readonly<Record<string, unknown>>): void {
+  process.stderr.write(`${JSON.stringify({ time: new Date().toISOString(), ...fields })}\n`);
+}
+
+function wordsOf(error: unknown): string {
+  return vendorMessage(error instanceof Error ? (error.stack ?? error.message) : String(error));
+}
+
+function uiAddress({ environment, inventory }: Session['settings'], workflowId: string): string | null {
+  const { uiUrl } = environment;
+  const path = `namespaces/${encodeURIComponent(inventory.temporal.namespace)}/workflows/${encodeURIComponent(workflowId)}`;
+  return uiUrl === null ? null : `${uiUrl.replace(/\/$/, '')}/${path}`;
+}
+
+function unmet(message: string): RekindleError {
+  return new RekindleError('precondition-unmet', message);
+}

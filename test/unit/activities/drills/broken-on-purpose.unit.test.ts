@@ -1,0 +1,81 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { AutoScalingRegion } from '../../../../activities/aws/autoscaling/port.ts';
+import { breakCluster } from '../../../../activities/drills/break-cluster.ts';
+import type { BreakInput } from '../../../../activities/drills/contract.ts';
+import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
+import { recoveryMarks } from '../../../../activities/kubernetes/api/marks.ts';
+import { FakeEc2Region } from '../../../adapters/fake-ec2.ts';
+import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
+import { TestPace } from '../../../adapters/test-pace.ts';
+
+const holder = { recoveryId: 'drill', workflowId: 'recovery-drill/prod/dr' };
+const nothing = { instanceIds: [], groups: [], namespaces: [], volumeIds: [] };
+let dr: FakeKubernetes;
+let volumes: FakeEc2Region;
+let calls: string[];
+
+const groupsOf: Readonly<Record<string, string>> = { 'i-1': 'workers', 'i-2': 'of-production', 'i-3': 'workers' };
+const machines = {
+  machines: async (ids: readonly string[]) =>
+    ids.map((instanceId) => ({
+      ...{ instanceId, group: groupsOf[instanceId] ?? null },
+      state: instanceId === 'i-3' ? 'stopped' : 'running',
+    })),
+  suspend: async (name: string) => calls.push(`suspend ${name}`),
+  stopMachines: async (ids: readonly string[]) => calls.push(`stop ${ids.join()}`),
+} as unknown as AutoScalingRegion;
+
+beforeEach(() => {
+  dr = new FakeKubernetes();
+  volumes = new FakeEc2Region();
+  calls = [];
+  dr.add(kinds.namespace, { metadata: { name: 'shop', annotations: recoveryMarks(holder) } });
+  dr.add(kinds.namespace, { metadata: { name: 'theirs' } });
+  dr.add(kinds.node, { metadata: { name: 'node' }, spec: { providerID: 'aws:///us-east-1a/i-1' } } as never);
+});
+
+function volumeOf(namespace: string): string {
+  const attachments = [{ instanceId: 'i-1', device: 'd', state: 'attached', attachedAt: null }] as const;
+  const { volumeId } = volumes.addVolume({ state: 'available', attachments });
+  const csi = { driver: 'ebs.csi.aws.com', volumeHandle: volumeId };
+  dr.add(kinds.volume, { metadata: { name: `of-${namespace}` }, spec: { claimRef: { namespace }, csi } });
+  return volumeId;
+}
+
+const breaking = (what: Partial<BreakInput>) =>
+  breakCluster(
+    dr,
+    { machines, volumes },
+    { cluster: 'dr', region: 'r', ...holder, ...nothing, ...what },
+    new TestPace(),
+  );
+
+describe('a drill breaks', () => {
+  it('a volume of its own although it is in use, and a repeat finds it gone', async () => {
+    const volumeId = volumeOf('shop');
+    await breaking({ volumeIds: [volumeId] });
+    await breaking({ volumeIds: [volumeId] });
+    expect(volumes.effects).toEqual([`tear off ${volumeId}`, `delete ${volumeId}`]);
+  });
+
+  it('nodes only once nothing replaces them', async () => {
+    await breaking({ instanceIds: ['i-1'], groups: ['workers'] });
+    expect(calls).toEqual(['suspend workers', 'stop i-1']);
+  });
+
+  it('no machine of another cluster, and holds no other group; one that it has stopped before may have lost its node', async () => {
+    const foreign = { code: 'drill-namespace-taken' };
+    await expect(breaking({ instanceIds: ['i-1', 'i-2'] })).rejects.toMatchObject(foreign);
+    await expect(breaking({ instanceIds: ['i-1'], groups: ['of-production'] })).rejects.toMatchObject(foreign);
+    expect(calls).toEqual([]);
+    await breaking({ instanceIds: ['i-1', 'i-3'], groups: ['workers'] });
+    expect(calls).toEqual(['suspend workers', 'stop i-1,i-3']);
+  });
+
+  it('nothing that somebody else has made', async () => {
+    const foreign = { code: 'drill-namespace-taken' };
+    await expect(breaking({ volumeIds: [volumeOf('theirs')] })).rejects.toMatchObject(foreign);
+    await expect(breaking({ namespaces: ['theirs'] })).rejects.toMatchObject(foreign);
+    expect([...volumes.effects, ...dr.effects]).toEqual([]);
+  });
+});

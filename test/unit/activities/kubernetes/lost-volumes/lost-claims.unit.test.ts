@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../../activities/kubernetes/api/objects.ts';
+import { lostClaims } from '../../../../../activities/kubernetes/lost-volumes/lost-claims.ts';
+
+const volumeId = 'vol-0123456789abcdef0';
+
+function claim(phase: string, volumeName?: string): PersistentVolumeClaim {
+  return {
+    metadata: { namespace: 'shop', name: 'data' },
+    spec: { ...(volumeName !== undefined && { volumeName }) },
+    status: { phase },
+  } as PersistentVolumeClaim;
+}
+
+function volume(source: object): PersistentVolume {
+  return { metadata: { name: 'pv-1' }, spec: source } as unknown as PersistentVolume;
+}
+
+const csi = volume({ csi: { driver: 'ebs.csi.aws.com', volumeHandle: volumeId } });
+const inTree = volume({ awsElasticBlockStore: { volumeID: `aws://us-east-1a/${volumeId}` } });
+const other = volume({ csi: { driver: 'rbd.csi.ceph.com', volumeHandle: 'image-1' } });
+
+describe('a claim has lost its volume', () => {
+  it.each([
+    ['when Kubernetes says so', claim('Lost', 'pv-1'), [csi], 'in-use', /Lost: pv-1 is gone/],
+    ['when its PersistentVolume is gone', claim('Bound', 'pv-1'), [], 'in-use', /PersistentVolume pv-1 is gone/],
+    ['when EC2 does not know the volume', claim('Bound', 'pv-1'), [csi], null, /EC2 does not know vol-/],
+    ['also behind an in-tree PersistentVolume', claim('Bound', 'pv-1'), [inTree], null, /EC2 does not know vol-/],
+    ['when EC2 is deleting it', claim('Bound', 'pv-1'), [csi], 'deleting', /is deleting/],
+    ['when EC2 calls it broken', claim('Bound', 'pv-1'), [csi], 'error', /is error/],
+  ])('%s', (_when, one, volumes, state, because) => {
+    const states = new Map(state === null ? [] : [[volumeId, state]]);
+    expect(lostClaims({ claims: [one], volumes }, states)).toEqual([
+      { namespace: 'shop', name: 'data', because: expect.stringMatching(because) },
+    ]);
+  });
+});
+
+describe('a claim has lost nothing', () => {
+  it.each([
+    ['when its volume is attached', claim('Bound', 'pv-1'), [csi], 'in-use'],
+    ['when its volume is free', claim('Bound', 'pv-1'), [csi], 'available'],
+    ['when it still waits for its first volume', claim('Pending'), [], null],
+    ['when it waits for a PersistentVolume that somebody is going to make', claim('Pending', 'pv-1'), [], null],
+    ['as far as EC2 can tell, when another driver has the volume', claim('Bound', 'pv-1'), [other], null],
+  ])('%s', (_when, one, volumes, state) => {
+    const states = new Map(state === null ? [] : [[volumeId, state]]);
+    expect(lostClaims({ claims: [one], volumes }, states)).toEqual([]);
+  });
+});

@@ -1,0 +1,297 @@
+import { describe, expect, it } from 'vitest';
+import { type Kind, kind } from '../../../../../activities/kubernetes/api/kinds.ts';
+import type { KubernetesObject } from '../../../../../activities/kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../../../../activities/kubernetes/api/port.ts';
+import { createLossActivities } from '../../../../../activities/kubernetes/lost-volumes/activities.ts';
+import { createOutcomeActivities } from '../../../../../activities/kubernetes/outcome/activities.ts';
+import {
+  type OutcomeCheckInput,
+  type OutcomeScope,
+  outcomeTimeouts,
+} from '../../../../../activities/kubernetes/outcome/contract.ts';
+import { RekindleError } from '../../../../../errors/rekindle-error.ts';
+
+const start = Date.parse('2026-01-01T12:00:00Z');
+const at = (seconds: number) => new Date(start + seconds * 1000).toISOString();
+const conditions = (ready: string, seconds = -3600) => [
+  { type: 'Ready', status: ready, lastTransitionTime: at(seconds) },
+  { type: 'PodScheduled', status: 'True', lastTransitionTime: at(seconds) },
+];
+
+function object(kindName: string, name: string, fields: object = {}, metadata: object = {}): KubernetesObject {
+  const scope = ['Node', 'Namespace', 'PersistentVolume'].includes(kindName) ? {} : { namespace: 'shop' };
+  return { kind: kindName, metadata: { name, uid: `${kindName}/${name}`, ...scope, ...metadata }, spec: {}, ...fields };
+}
+
+const ownedBy = (kindName: string, name: string) => ({
+  ownerReferences: [{ kind: kindName, name, uid: `${kindName}/${name}`, controller: true }],
+});
+const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [] } };
+const deployment = (replicas = 1, metadata = {}) =>
+  object('Deployment', 'web', { spec: { replicas, template } }, metadata);
+const replicaSet = object('ReplicaSet', 'web-1', { spec: { replicas: 5, template } }, ownedBy('Deployment', 'web'));
+const node = (ready = 'True') => object('Node', 'a', { status: { conditions: conditions(ready) } });
+const service = (metadata = {}) => object('Service', 'web', { spec: { selector: { app: 'web' } } }, metadata);
+const slice = object(
+  'EndpointSlice',
+  'web-x',
+  { endpoints: [{}] },
+  { labels: { 'kubernetes.io/service-name': 'web' } },
+);
+const namespace = object('Namespace', 'shop');
+
+function pod(status: object = {}, spec: object = {}, metadata: object = {}): KubernetesObject {
+  const fields = {
+    spec: { nodeName: 'a', ...spec },
+    status: { phase: 'Running', conditions: conditions('True'), ...status },
+  };
+  return object('Pod', 'web-1-x', fields, { labels: { app: 'web' }, ...ownedBy('ReplicaSet', 'web-1'), ...metadata });
+}
+
+const waitingFor = (reason: string, seconds?: number) => ({
+  conditions: conditions('False', seconds),
+  containerStatuses: [{ state: { waiting: { reason } } }],
+});
+const base = [namespace, node(), replicaSet];
+const cnpg = kind('postgresql.cnpg.io/v1', 'Cluster', 'clusters');
+
+/** `objects` is called with the seconds since the check began. */
+function createCluster(
+  objects: readonly KubernetesObject[] | ((seconds: number) => readonly KubernetesObject[]),
+  forbidden = '',
+) {
+  let now = start;
+  const reports: string[] = [];
+  const port = {
+    discover: async () => ({ kinds: [], silent: [], scalable: [cnpg] }),
+    read: async ({ kind: name }: Kind) =>
+      typeof objects === 'function' ? null : (objects.find((one) => one.kind === name) ?? null),
+    async list({ kind: name, plural }: Kind, selection: { namespace?: string; fieldSelector?: string }) {
+      if (plural === forbidden) throw new RekindleError('forbidden', plural);
+      return (typeof objects === 'function' ? objects((now - start) / 1000) : objects).filter(
+        (one) => one.kind === name && [undefined, one.metadata.namespace].includes(selection.namespace),
+      );
+    },
+  } as unknown as KubernetesPort;
+  const pace = {
+    ...{ now: () => now, began: () => start, signal: () => new AbortController().signal },
+    report: (line: string) => void reports.push(line),
+    sleep: async (milliseconds: number) => {
+      now += milliseconds;
+    },
+  };
+  const group = { zones: ['b', 'c'], members: [{ instanceId: 'i-0123456789abcdef0' }] };
+  const machines = { region: () => ({ groups: async () => [group] }) as never };
+  const dependencies = { clusters: { cluster: () => port }, regions: { region: () => ({}) as never }, machines, pace };
+  return { dependencies, reports, waited: () => (now - start) / 1000 };
+}
+
+async function check(
+  objects: Parameters<typeof createCluster>[0],
+  scope: Partial<OutcomeScope> = {},
+  wait: OutcomeCheckInput['wait'] = 'none',
+  forbidden = '',
+) {
+  const { dependencies, reports, waited } = createCluster(objects, forbidden);
+  const input = { cluster: 'prod', region: 'r', scope: { namespaces: ['shop'], ...scope }, startedAt: start, wait };
+  const outcome = await createOutcomeActivities(dependencies).checkOutcome(input);
+  const lines = outcome.problems.map(({ target, cause, next }) => `${target}: ${cause}. ${next}`);
+  return { ...outcome, lines, reports, waited: waited() };
+}
+
+const pvc = (fields: object, metadata = {}) => object('PersistentVolumeClaim', 'data', fields, metadata);
+const unscheduled = {
+  phase: 'Pending',
+  conditions: [{ type: 'PodScheduled', reason: 'Unschedulable', message: 'no cpu' }],
+};
+const withPvc = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
+const crashed = { containerStatuses: [{ lastState: { terminated: { exitCode: 1, finishedAt: at(-2) } } }] };
+
+describe('the outcome check fails', () => {
+  it.each<[string, KubernetesObject[], RegExp]>([
+    ['a replica is missing', [deployment(2), pod()], /1 of 2 replicas.*not created/],
+    ['a pod crash-loops', [deployment(), pod(waitingFor('CrashLoopBackOff'))], /CrashLoopBackOff.*logs web-1-x/],
+    ['a pod is Ready between two crashes', [deployment(), pod(crashed)], /has just crashed/],
+    ['a pod is unschedulable', [deployment(), pod(unscheduled, { nodeName: undefined })], /Pending: no cpu/],
+    ['a PVC was deleted', [deployment(), pod(unscheduled, { nodeName: undefined, ...withPvc })], /start volume-rebind/],
+    [
+      'a Ready pod is on a deleted node',
+      [deployment(), pod({}, { nodeName: 'b' })],
+      /no longer exists.*node-replacement/,
+    ],
+    [
+      'a pod is stuck Terminating',
+      [deployment(0), pod({}, {}, { deletionTimestamp: at(-60) })],
+      /stuck in Terminating/,
+    ],
+    ['a workload is being deleted', [deployment(1, { deletionTimestamp: at(0) }), pod()], /being deleted/],
+    ['a workload is left scaled down', [deployment(0, { annotations: { 'rekindle.io/hold': '{}' } })], /paused/],
+    ['a Service has no endpoints', [deployment(), pod(), service()], /Ready pods but no endpoints/],
+    ['a PVC is Lost', [deployment(0), pvc({ status: { phase: 'Lost' } })], /Lost.*volume-rebind/],
+    [
+      'a PVC waits for its PV',
+      [deployment(0), pvc({ spec: { volumeName: 'pv', storageClassName: 'gp3' } })],
+      /Pending/,
+    ],
+    [
+      'an operator reports too few instances',
+      [deployment(0), object('Cluster', 'pg', { spec: { instances: 3 }, status: { readyInstances: 1 } })],
+      /Cluster shop\/pg: 1 of 3/,
+    ],
+    [
+      'the pod of an unknown controller is not Ready',
+      [deployment(0), pod({ conditions: conditions('False') }, {}, ownedBy('StrimziPodSet', 'kafka'))],
+      /Pod shop\/web-1-x: .* not Ready/,
+    ],
+  ])('if %s', async (_name, objects, expected) => {
+    expect((await check([...base, ...objects])).lines).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it('if a pod is on a node that stopped reporting', async () => {
+    const { lines } = await check([namespace, node('Unknown'), replicaSet, deployment(), pod()]);
+    expect(lines).toEqual([expect.stringContaining('on node a, which is not Ready')]);
+  });
+
+  it('if a namespace in scope does not exist', async () => {
+    expect((await check([])).lines).toEqual([
+      expect.stringMatching(/Namespace shop: it does not exist.*namespace-restore/),
+    ]);
+  });
+
+  it('for a PVC whose namespace is being deleted, although its pod still runs', async () => {
+    const rest = [node(), replicaSet, deployment(), pod({}, withPvc), pvc({ status: { phase: 'Bound' } })];
+    const terminating = object('Namespace', 'shop', {}, { deletionTimestamp: at(0) });
+    expect((await check([namespace, ...rest], { pvc: 'data' })).lines).toEqual([]);
+    expect((await check([terminating, ...rest], { pvc: 'data' })).lines).toEqual([
+      expect.stringContaining('being deleted'),
+    ]);
+  });
+
+  it('if a critical namespace has lost its workloads, or one of its Services has', async () => {
+    const critical = { criticalNamespaces: ['shop'] };
+    const rest = [namespace, object('CronJob', 'report')];
+    expect((await check([namespace], critical)).lines).toEqual([expect.stringContaining('has no workload')]);
+    expect((await check([...rest, service()], critical)).lines).toEqual([
+      expect.stringContaining('no workload matches'),
+    ]);
+    expect((await check([...rest, service()])).lines).toEqual([]);
+    expect((await check([...rest, service(ownedBy('Cluster', 'pg'))], critical)).lines).toEqual([]);
+  });
+
+  it.each(['pods', 'statefulsets', 'clusters'])('as inconclusive, at once, if it may not list %s', async (plural) => {
+    const { problems, waited } = await check([...base, deployment(), pod()], {}, 'after-change', plural);
+    expect(problems).toMatchObject([{ type: 'not-checked', target: expect.stringContaining(plural) }]);
+    expect(waited).toBe(0);
+  });
+});
+
+describe('the outcome check passes', () => {
+  const job = { ...ownedBy('Job', 'report'), name: 'report-x' };
+  it.each<[string, KubernetesObject[]]>([
+    ['a working application', [deployment(), pod(), service(), slice]],
+    ['a workload that is scaled to zero', [deployment(0), service()]],
+    ['a pod that is shutting down', [deployment(), pod(), pod({}, {}, { name: 'old', deletionTimestamp: at(30) })]],
+    ['a failed Job', [deployment(0), pod({ phase: 'Failed', conditions: [] }, {}, job)]],
+    ['a running Job that is not Ready', [deployment(0), pod({ conditions: [] }, { restartPolicy: 'Never' }, job)]],
+    ['an unused PVC that waits for its first consumer', [deployment(0), pvc({ spec: { storageClassName: 'gp3' } })]],
+  ])('%s', async (_name, objects) => {
+    expect((await check([...base, ...objects], { criticalNamespaces: ['shop'] })).lines).toEqual([]);
+  });
+
+  it('and names what a user has annotated', async () => {
+    const annotations = { 'rekindle.io/outcome-check': 'ignore' };
+    const expected = { lines: [], ignored: [expect.stringContaining('Deployment shop/web')] };
+    expect(await check([...base, deployment(1, { annotations })])).toMatchObject(expected);
+    expect(await check([object('Namespace', 'shop', {}, { annotations }), deployment()])).toMatchObject(expected);
+  });
+
+  it('a node replacement despite a pod that was crash-looping before, but not one that crashes on its new node', async () => {
+    const scope = { namespaces: null, infrastructureOnly: true } as const;
+    const scheduledAt = (seconds: number) => [...base, deployment(), pod(waitingFor('CrashLoopBackOff', seconds))];
+    expect(await check(scheduledAt(-60), scope)).toMatchObject({ problemCount: 0, ignored: [expect.any(String)] });
+    expect(await check(scheduledAt(5), scope)).toMatchObject({ problemCount: 1, ignored: [] });
+  });
+
+  it('a node replacement despite Pending pods that are older than the failure, or that cannot run on its groups', async () => {
+    const zone = 'topology.kubernetes.io/zone';
+    const spec = { providerID: 'aws:///us-east-1b/i-0123456789abcdef0', taints: [{ key: 'db', effect: 'NoSchedule' }] };
+    const member = object(
+      'Node',
+      'member',
+      { spec, status: { conditions: conditions('True') } },
+      { labels: { [zone]: 'b' } },
+    );
+    const scope = {
+      namespaces: null,
+      infrastructureOnly: true,
+      autoScalingGroups: ['db'],
+      nodesFailedAt: start - 600_000,
+    } as const;
+    const count = async (podSpec: object, seconds: number) => {
+      const pending = pod(unscheduled, { nodeName: undefined, ...podSpec }, { creationTimestamp: at(seconds) });
+      return (await check([...base, member, deployment(), pending], scope)).problemCount;
+    };
+    const tolerations = [{ key: 'db', operator: 'Exists' }];
+    expect([await count({ tolerations }, -900), await count({}, -60)]).toEqual([0, 0]);
+    // The group has no node left in zone c.
+    expect([
+      await count({ tolerations }, -60),
+      await count({ tolerations, nodeSelector: { [zone]: 'c' } }, -60),
+    ]).toEqual([1, 1]);
+  });
+
+  it('a selective restore despite workloads outside its selection', async () => {
+    const objects = [...base, deployment(1, { labels: { tier: 'front' } })];
+    const count = async (scope: Partial<OutcomeScope>) => (await check(objects, scope)).problemCount;
+    expect([await count({ resources: ['configmaps'] }), await count({ selector: 'tier=back' })]).toEqual([0, 0]);
+    expect([await count({ resources: ['deployments.apps'] }), await count({ selector: 'tier=front' })]).toEqual([1, 1]);
+  });
+});
+
+describe('the outcome check waits', () => {
+  const starting = pod({ phase: 'Pending', ...waitingFor('ContainerCreating') });
+
+  it('for a pod that is starting, and says so', async () => {
+    const result = await check(
+      (seconds) => [...base, deployment(), seconds < 200 ? starting : pod()],
+      {},
+      'after-change',
+    );
+    expect(result.lines).toEqual([]);
+    expect(result.reports[0]).toMatch(/^Waiting for Deployment shop\/web: .*ContainerCreating/);
+  });
+
+  it('until its timeout, and then names the cause', async () => {
+    const result = await check([...base, deployment(), starting], {}, 'after-change');
+    expect(result).toMatchObject({ problemCount: 1, waited: outcomeTimeouts.starting });
+  });
+
+  it('not at all for an old failure if nothing was changed', async () => {
+    expect(await check([...base, deployment(), starting], {}, 'unchanged')).toMatchObject({
+      problemCount: 1,
+      waited: 0,
+    });
+  });
+
+  it('not for a rollout that begins during the check', async () => {
+    const later = object('Pod', 'later', { spec: { nodeName: 'a' }, status: { phase: 'Pending' } });
+    const result = await check(
+      (seconds) => [...base, deployment(), ...(seconds < 5 ? [starting] : [pod(), later])],
+      {},
+      'after-change',
+    );
+    expect(result.lines).toEqual([]);
+  });
+});
+
+describe('a critical namespace is lost', () => {
+  const find = async (objects: readonly KubernetesObject[]) => {
+    const { findLosses } = createLossActivities(createCluster(objects).dependencies);
+    return (await findLosses({ cluster: 'prod', region: 'r', namespaces: ['shop'] })).namespaces;
+  };
+
+  it('if it is Terminating', async () => {
+    expect(await find([object('Namespace', 'shop', {}, { deletionTimestamp: at(-60) })])).toEqual(['shop']);
+    expect(await find([namespace])).toEqual([]);
+  });
+});

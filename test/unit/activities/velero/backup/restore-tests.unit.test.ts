@@ -1,0 +1,41 @@
+import { randomBytes } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import type { RestoreTest } from '../../../../../activities/velero/backup/contract.ts';
+import { readTests, recordTest, type TestStore } from '../../../../../activities/velero/backup/restore-tests.ts';
+import { KeyRing } from '../../../../../config/keys/key-ring.ts';
+import { signedRecord } from '../../../../../config/keys/signed-record.ts';
+import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
+
+const keys = new KeyRing([{ id: 'one', bytes: randomBytes(32) }]);
+const passed: RestoreTest = {
+  claim: 'shop/data',
+  backup: 'nightly',
+  at: '2026-01-01T00:00:00Z',
+  outcome: 'proved',
+  detail: 'mounted',
+};
+const read = (store: TestStore) => readTests(store, 'velero', new AbortController().signal);
+
+function storeWith(line: object): TestStore {
+  const cluster = new FakeKubernetes();
+  const metadata = { namespace: 'velero', name: 'rekindle-restore-tests' };
+  cluster.add(kinds.configMap, { metadata, data: { tests: JSON.stringify(line) } });
+  return { cluster, keys };
+}
+
+it('a restore test counts where it was signed for this cluster', async () => {
+  expect(await read(storeWith(signedRecord(keys, 'restore-tests/prod', passed)))).toEqual([passed]);
+});
+
+it.each([
+  ['unsigned', passed],
+  ['changed', { ...signedRecord(keys, 'restore-tests/prod', { ...passed, outcome: 'disproved' }), outcome: 'proved' }],
+  ['of another cluster', signedRecord(keys, 'restore-tests/dr', passed)],
+])('one that is %s does not, and is not signed along with the next', async (_what, line) => {
+  const store = storeWith(line);
+  expect(await read(store)).toEqual([]);
+  const test = { ...passed, claim: 'blog/data' };
+  await recordTest(store, { cluster: 'prod', veleroNamespace: 'velero', recoveryId: 'r', workflowId: 'w', test });
+  expect(await read(store)).toEqual([test]);
+});

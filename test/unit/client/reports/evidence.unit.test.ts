@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import { type CollectedRun, evidenceOf } from '../../../../client/reports/evidence.ts';
+import { evidencePage } from '../../../../client/reports/html/evidence-page.ts';
+import { elementsOf } from './html/structure.ts';
+
+const period = { cluster: 'prod', from: '2026-05-15T00:00:00.000Z', to: '2026-11-01T00:00:00.000Z' };
+const head = {
+  madeAt: '2026-11-02T08:00:00.000Z',
+  drillSchedule: '0 9 5 1,4,7,10 *',
+  hasCodecKeys: true,
+  problems: [],
+};
+
+function run(day: string, result: string | null, scenario = 'recovery-drill'): CollectedRun {
+  const startedAt = new Date(`${day}T09:00:00Z`);
+  const listed = { scenario, cluster: 'prod', target: 'shop', status: 'completed', phase: null, waitingFor: null };
+  return {
+    listed: { ...listed, workflowId: 'w', runId: 'r', result, startedAt, closedAt: null },
+    report: null,
+    file: null,
+  };
+}
+
+describe('the evidence of a period', () => {
+  const evidence = evidenceOf(period, [run('2026-05-20', 'recovered'), run('2026-07-05', 'partial')], head);
+
+  it('has every quarter that it touches, also those without a drill', () => {
+    expect(evidence.drillsByQuarter).toEqual([
+      { quarter: '2026-Q2', drills: 1, recovered: 1 },
+      { quarter: '2026-Q3', drills: 1, recovered: 0 },
+      { quarter: '2026-Q4', drills: 0, recovered: 0 },
+    ]);
+  });
+
+  it('does not count a drill whose report cannot be verified, and is then incomplete', () => {
+    const drill = run('2026-05-20', 'recovered');
+    const unverified = { ...drill, listed: { ...drill.listed, unverified: 'it has no HMAC' } };
+    const made = evidenceOf(period, [unverified], { ...head, problems: ['report.json cannot be verified'] });
+    expect(made).toMatchObject({ complete: false, runs: [{ unverified: 'it has no HMAC' }] });
+    expect(made.drillsByQuarter[0]).toEqual({ quarter: '2026-Q2', drills: 1, recovered: 0 });
+    expect(evidencePage(made)).toMatch(/This evidence is incomplete.*report\.json cannot be verified/s);
+  });
+
+  it('says what may be missing', () => {
+    expect(evidence.limits.join()).toContain('2 runs are here without their report');
+  });
+
+  it('is a page that is well formed, and calls no quarter rehearsed in which nothing was recovered', () => {
+    const page = evidencePage(evidence);
+    elementsOf(page);
+    expect(page.match(/rehearsed/g)).toHaveLength(1);
+  });
+});

@@ -1,0 +1,38 @@
+import { describe, expect, it } from 'vitest';
+import { look, ok } from '../../../../worker/doctor/finding.ts';
+
+/** What the process warns of while something runs. */
+async function warningsDuring(run: () => Promise<unknown>): Promise<string[]> {
+  const warnings: string[] = [];
+  const note = ({ name, message }: Error) => warnings.push(`${name}: ${message}`);
+  process.on('warning', note);
+  try {
+    await run();
+    // Node emits a warning in a later turn.
+    await new Promise((resolve) => setImmediate(resolve));
+  } finally {
+    process.off('warning', note);
+  }
+  return warnings;
+}
+
+const listenOften = async (signal: AbortSignal) => {
+  for (let request = 0; request < 50; request += 1) signal.addEventListener('abort', () => request);
+};
+
+describe('a look of the doctor', () => {
+  it('puts fifty requests side by side without a warning of Node among its lines', async () => {
+    const warnings = await warningsDuring(() =>
+      look('AWS', 'mend it', async (signal) => {
+        await listenOften(signal);
+        return [ok('AWS', 'answers')];
+      }),
+    );
+    expect(warnings).toEqual([]);
+  });
+
+  it('turns what is thrown into a finding that says how to mend it', async () => {
+    const found = await look('AWS', 'mend it', () => Promise.reject(new Error('no credentials')));
+    expect(found).toEqual([{ check: 'AWS', state: 'fail', found: 'no credentials', mend: 'mend it' }]);
+  });
+});

@@ -1,0 +1,83 @@
+import { hostname } from 'node:os';
+import { WorkflowFailedError, WorkflowNotFoundError, WorkflowUpdateFailedError } from '@temporalio/client';
+import { expect, it } from 'vitest';
+import type { NotificationRequest } from '../../../../activities/notifications/contract.ts';
+import {
+  describeNextStep,
+  removeServiceCommands,
+  serviceCommand,
+  withRunCommands,
+} from '../../../../client/cli/ended.ts';
+import { translateClientError } from '../../../../client/recoveries/translate.ts';
+import type { Notice } from '../../../../contracts/notifications/contract.ts';
+import type { Plan } from '../../../../contracts/recovery/plan.ts';
+import { formatStartCommand } from '../../../../contracts/runbook.ts';
+import { withLocalAdvice } from '../../../../worker/embedded/main.ts';
+import { approvalNotice, operatorNotice } from '../../../../workflows/engine/notifications/announcements.ts';
+import { readRepositoryFile, repositoryPaths } from '../../architecture/source-file.ts';
+
+const workflowId = 'volume-rebind/prod/a/b';
+
+it.each([
+  [new WorkflowUpdateFailedError('update', new Error('it is not paused')), 'it is not paused'],
+  [new WorkflowFailedError('failed', new Error('disk 1.5 is full'), 'NON_RETRYABLE_FAILURE'), 'disk 1.5 is full'],
+  [new WorkflowNotFoundError('gone', workflowId, undefined), workflowId],
+])('`run` keeps the cause of %s, and drops the commands that cannot reach its Temporal', (error, cause) => {
+  const place = { address: '127.0.0.1:1', namespace: 'default', taskQueue: 'rekindle' };
+  const { message } = translateClientError(error, { doing: 'read it', workflowId, place }) as Error;
+  expect(message).toMatch(serviceCommand);
+  expect(removeServiceCommands(message)).not.toMatch(serviceCommand);
+  expect(removeServiceCommands(message)).toContain(cause);
+});
+
+it('`run` advises itself where a result advises `start`', () => {
+  const next = `Run ${formatStartCommand('volume-rebind', 'prod', { pvc: 'data' })}`;
+  expect(withRunCommands({ next })).toEqual({
+    next: `Run rekindle run volume-rebind --cluster prod --input '{"pvc":"data"}'`,
+  });
+});
+
+it('keeps commands that work without a Temporal service', () => {
+  const message = 'No worker answered. Start one: rekindle worker. Check the keys; `rekindle doctor` shows more.';
+  expect(removeServiceCommands(message)).toBe('No worker answered. Check the keys; `rekindle doctor` shows more.');
+});
+
+it.each([
+  ['awaiting-approval', {}, /^run the same command in a terminal to approve/],
+  ['awaiting-approval', { fourEyes: true }, /second operator .* --actor/],
+  ['awaiting-approval', { fourEyes: true, requireProof: true }, /cannot approve .*approval\.requireProof/],
+  ['needs-operator', { requireProof: true }, /in a terminal to decide/],
+  ['paused', {}, /in a terminal to resume/],
+] as const)('the next step for %s under the policy %j', (standstill, policy, expected) => {
+  expect(describeNextStep(standstill, { fourEyes: false, requireProof: false, ...policy })).toMatch(expected);
+});
+
+const plan = { hash: 'abc', summary: 'Rebind', steps: [], warnings: [], recoveryPoint: { basis: 'none' } };
+const request = { stepId: 'a', title: 'A', code: 'forbidden', message: 'denied', next: 'Grant it.', since: 0 };
+
+it.each([
+  approvalNotice(workflowId, plan as unknown as Plan, 60),
+  operatorNotice(workflowId, { ...request, allowed: ['retry'] }),
+])('the $kind notification of `run` names the machine', async (notice) => {
+  const sent: NotificationRequest[] = [];
+  const activities = withLocalAdvice({ sendNotification: (one: NotificationRequest) => sent.push(one) });
+  await activities.sendNotification({ channel: 'chat', emails: [], notice: notice as Notice });
+  const text = sent.flatMap((one) => one.notice.lines).join('\n');
+  expect(text).toContain(`\`rekindle run\` on ${hostname()}`);
+  expect(text).not.toMatch(serviceCommand);
+});
+
+it('results, refusals and error codes name no command that needs a Temporal service', () => {
+  const exempt = [
+    /by-hand/, // the runbook
+    /^workflows\/(readiness|watch)\//, // `run` does not start these
+    /^workflows\/recovery\/render\/details\.ts$/, // the Temporal UI
+    /^workflows\/recovery\/(notices|steering)\//, // tested above
+  ];
+  const files = repositoryPaths().filter(
+    (path) => /^(activities|errors|workflows)\/.*\.ts$/.test(path) && !exempt.some((pattern) => pattern.test(path)),
+  );
+  const withoutComments = (path: string) => readRepositoryFile(path).replaceAll(/\/\*[\s\S]*?\*\/|^\s*\/\/.*/gm, '');
+  expect(files.length).toBeGreaterThan(100);
+  expect(files.filter((path) => serviceCommand.test(withoutComments(path)))).toEqual([]);
+});

@@ -1,0 +1,329 @@
+import { describe, expect, it } from 'vitest';
+import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../../activities/aws/ec2/contract.ts';
+import type { SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
+import type { StoredSurvey } from '../../../../../activities/restore/cross-cluster/contract.ts';
+import { asRehearsed } from '../../../../../workflows/engine/eta.ts';
+import type { ScenarioContext, Step } from '../../../../../workflows/engine/scenario.ts';
+import { workflowId } from '../../../../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import { decide } from '../../../../../workflows/scenarios/cross-cluster-restore/decide.ts';
+import { inputSchema } from '../../../../../workflows/scenarios/cross-cluster-restore/input-schema.ts';
+import type { CrossFacts } from '../../../../../workflows/scenarios/cross-cluster-restore/model.ts';
+import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/part.ts';
+import { judgePromotion } from '../../../../../workflows/scenarios/cross-cluster-restore/verify.ts';
+import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
+import { runSettings } from '../../../../worlds/run-settings.ts';
+
+const now = Date.parse('2026-01-02T00:00:00Z');
+const target = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr', backup: 'latest' };
+const settings = { ...runSettings, region: 'us-west-2' };
+const backup = nightlyBackup;
+const counts = { create: 2, same: 0, update: 0, recreate: 0, keep: 0, conflict: 0, unserved: 0, leave: 0 };
+const survey: StoredSurvey = {
+  backup,
+  backupErrors: [],
+  counts,
+  samples: Object.fromEntries(Object.keys(counts).map((action) => [action, []])) as unknown as StoredSurvey['samples'],
+  list: { bucket: 'artefacts', key: 'plan.json', sha256: 'abc', objects: 2 },
+  namespaces: [{ from: 'shop', name: 'shop', state: 'absent', held: [], changes: 2 }],
+  excludedResources: [],
+  includedResources: null,
+  labelSelector: null,
+  unservedKinds: [],
+  definitions: 0,
+  nodePorts: { services: 0, taken: [] },
+  emptyNamespaces: [],
+  silences: [],
+  webhooks: [],
+  claims: [],
+  claimsWithData: 0,
+  expected: { claims: 1, workloads: 1 },
+  rules: [{ conditions: { groupResource: 'cronjobs.batch' } }],
+  neutralised: ['CronJob shop/mail: suspended'],
+  neutralisedCount: 1,
+  sharedVolumes: [],
+  movedVolumes: [],
+  movedVolumeCount: 0,
+  movedWorkloads: [],
+  unplacedWorkloads: [],
+};
+const facts: CrossFacts = {
+  velero: { veleroNamespace: 'velero', criticalNamespaces: [] },
+  health: { kind: 'well' } as CrossFacts['health'],
+  source: { region: 'us-east-1', bucket: 'backups-of-prod', readCredential: null, artefactBucket: 'of-prod' },
+  found: { backup, others: [], sourceVersion: 'v1.36.3' },
+  target: { version: 'v1.36.1', backupFrom: null },
+  survey,
+  snapshots: [],
+  neutralised: null,
+};
+
+function decided(changes: Partial<CrossFacts> = {}, input: object = {}) {
+  const admitted = { input: { ...target, ...input, dryRun: false, approval: 'automatic' as const }, settings };
+  return decide(admitted, { ...facts, ...changes }, now);
+}
+
+function proceeding(changes: Partial<CrossFacts> = {}, input: object = {}) {
+  const verdict = decided(changes, input);
+  if (verdict.kind !== 'proceed') throw new Error(JSON.stringify(verdict));
+  return verdict;
+}
+
+const candidate = {
+  ...{ snapshotId: 'snap-1', state: 'completed', progressPercent: 100, ownerAccountId: '1', startedAt: null },
+  ...{ completedAt: null, volumeId: null, sizeGiB: 8, encrypted: true, kmsKeyId: null, description: '', tags: {} },
+  ...{ storageTier: 'standard', region: 'us-west-2', clusters: [], veleroBackup: null, matches: ['snapshot-id'] },
+} as unknown as SnapshotCandidate;
+const asked: SnapshotSearchResult = {
+  vantage: {} as SnapshotSearchResult['vantage'],
+  candidates: [candidate],
+  missing: [],
+};
+const archived = { ...asked, candidates: [{ ...candidate, storageTier: 'archive' as const }] };
+
+/** A claim whose volume Velero would make in a zone that the target lacks. */
+function moving() {
+  const moved: SnapshotVolume = {
+    ...{ snapshotId: 'snap-1', type: 'gp3', iops: 3000, fromZone: 'us-east-1a', zone: 'us-west-2a' },
+    volume: {
+      metadata: { name: 'pv-1' },
+      spec: { persistentVolumeReclaimPolicy: 'Delete', csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-old' } },
+    },
+    claim: { metadata: { namespace: 'shop', name: 'data' }, spec: { volumeName: 'pv-1' } },
+    namespace: { name: 'shop', labels: {}, annotations: {} },
+  };
+  return { survey: { ...survey, movedVolumes: [moved], movedVolumeCount: 1 }, snapshots: [asked] };
+}
+
+function unmet({ preconditions }: ReturnType<typeof proceeding>['draft']): string[] {
+  return preconditions.filter(({ met, blocking }) => !met && blocking).map(({ detail }) => detail);
+}
+
+describe('a restore into another cluster', () => {
+  it('reads the bucket of the source and changes on the way what would act twice', () => {
+    const { work, draft } = proceeding();
+    expect(work).toMatchObject({
+      kind: 'restore',
+      location: { name: 'rekindle-from-prod', store: { region: 'us-east-1', bucket: 'backups-of-prod' } },
+      restore: {
+        ...{ cluster: 'dr', backup: 'nightly', modifiers: survey.rules },
+        countedIn: { cluster: 'prod', region: 'us-east-1', bucket: 'of-prod' },
+      },
+    });
+    expect(draft.warnings.join('\n')).toMatch(/1 objects are neutralised until they are promoted: CronJob shop\/mail/);
+    expect(draft.preconditions.at(-2)).toMatchObject({ name: 'the target is no older than the source', met: true });
+  });
+
+  it.each([
+    ['v1.35.9', false],
+    ['v1.36.0', true],
+    ['v1.37.0', true],
+    [null, false],
+  ])('into %s is of no older version: %s', (version, met) => {
+    const { draft } = proceeding({ target: { version, backupFrom: null } });
+    expect(draft.preconditions.at(-2)).toMatchObject({ met, blocking: false });
+  });
+
+  it.each([
+    ['v1.9.7', 'v1.36.0', true],
+    ['1.36', 'v1.36.0', true],
+    [null, null, false],
+    ['unknown', 'v1.36.0', false],
+    ['eks-v1.36.0', 'v1.36.0', false],
+    ['v1.36.0', null, false],
+  ])('from %s into %s is of no older version: %s', (sourceVersion, version, met) => {
+    const { draft } = proceeding({
+      found: { backup, others: [], sourceVersion },
+      target: { version, backupFrom: null },
+    });
+    const detail = `the source is ${sourceVersion ?? 'of unknown version'}, the target ${version ?? 'of unknown version'}`;
+    expect(draft.preconditions.at(-2)).toMatchObject({ met, detail });
+  });
+
+  it('says of the volumes of the source that none is bound a second time', () => {
+    expect(proceeding().draft.preconditions.at(-1)).toMatchObject({
+      ...{ met: true, blocking: true },
+      detail: 'each kept volume has its data in the backup',
+    });
+  });
+
+  it('reads the bucket by the Secret that the inventory names', () => {
+    const readCredential = { secret: 'read-prod', key: 'cloud' };
+    const { work } = proceeding({ source: { ...facts.source, readCredential } });
+    expect(work).toMatchObject({ location: { credential: readCredential } });
+  });
+
+  it('warns of nothing where nothing is changed on the way', () => {
+    const { draft } = proceeding({ survey: { ...survey, neutralised: [], neutralisedCount: 0 } });
+    expect(draft.warnings.filter((warning) => /neutralised|another zone/.test(warning))).toEqual([]);
+  });
+
+  it('is not executed where a volume of the source would be bound a second time', () => {
+    const { draft } = proceeding({ survey: { ...survey, sharedVolumes: ['shop/data (volume pv-1)'] } });
+    const condition = draft.preconditions.at(-1);
+    expect(condition).toMatchObject({ met: false, blocking: true, detail: expect.stringContaining('shop/data') });
+  });
+
+  it('names a few of many objects that are neutralised, and the workloads that go elsewhere or nowhere', () => {
+    const many = {
+      ...survey,
+      neutralisedCount: 3,
+      movedWorkloads: ['Deployment shop/web'],
+      unplacedWorkloads: ['x in z'],
+    };
+    const { warnings, preconditions } = proceeding({ survey: many }).draft;
+    expect(warnings.slice(-2)).toEqual([
+      expect.stringMatching(/^3 objects are neutralised.*suspended; \.\.\.$/),
+      'Sent to another zone: Deployment shop/web',
+    ]);
+    const placed = ({ name }: { name: string }) => name.startsWith('nodes are in the zones that workloads');
+    expect(preconditions.find(placed)).toMatchObject({
+      met: false,
+      blocking: false,
+      detail: expect.stringContaining('x in z'),
+    });
+    const plain = proceeding().draft;
+    expect(plain.warnings.at(-1)).toMatch(/suspended$/);
+    expect(plain.preconditions.find(placed)).toMatchObject({ met: true, detail: 'no workload asks for another' });
+  });
+
+  it('says so when nothing is neutralised', () => {
+    expect(proceeding({}, { neutralise: false }).draft.warnings.at(-1)).toMatch(/acts in prod acts in dr as well/);
+  });
+
+  it('makes volumes in the zone of the mapping by itself, bound to their claims before Velero begins', () => {
+    const { work, draft } = proceeding(moving());
+    if (work.kind !== 'restore') throw new Error(work.kind);
+    expect(work.moves).toMatchObject([
+      {
+        formerPolicy: 'Delete',
+        claim: { metadata: { namespace: 'shop', name: 'data' }, spec: { volumeName: 'pv-1' } },
+        volume: {
+          ...{ pvName: 'pv-1', snapshotId: 'snap-1', zone: 'us-west-2a', type: 'gp3', sizeGiB: 8 },
+          encrypted: true,
+        },
+        object: {
+          template: {
+            spec: {
+              persistentVolumeReclaimPolicy: 'Retain',
+              nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ values: ['us-west-2a'] }] }] } },
+            },
+          },
+        },
+      },
+    ]);
+    expect(draft.warnings.join()).toMatch(/another zone.*claim shop\/data in us-west-2a, from snap-1/);
+    expect(unmet(draft)).toEqual([]);
+  });
+
+  it.each<[string, Partial<CrossFacts>, object, RegExp]>([
+    ['its snapshot is not there', { snapshots: [{ ...asked, candidates: [] }] }, {}, /no completed snapshot snap-1/],
+    ['its snapshot is archived', { snapshots: [archived] }, {}, /no completed snapshot snap-1/],
+    ['its namespace is mapped', {}, { namespaceMapping: { shop: 'copy' } }, /second volume/],
+    ['there are too many', { survey: { ...moving().survey, movedVolumeCount: 51 } }, {}, /51 volumes are too many/],
+  ])('moves no volume when %s', (_title, changes, input, detail) => {
+    const { draft } = proceeding({ ...moving(), ...changes }, input);
+    expect(unmet(draft)).toEqual([expect.stringMatching(detail)]);
+  });
+
+  it.each<[string, string, Partial<CrossFacts>]>([
+    ['Velero is ill', 'velero-down', { health: { kind: 'ill', code: 'velero-down', message: '' } }],
+    [
+      'no bucket is known',
+      'precondition-unmet',
+      { source: { region: 'r', bucket: null, readCredential: null, artefactBucket: 'a' } },
+    ],
+    ['the target has its own of that name', 'backup-name-taken', { target: { version: null, backupFrom: 'default' } }],
+    ['there is no backup', 'no-backup', { found: { backup: null, others: [], sourceVersion: null }, survey: null }],
+  ])('is refused when %s', (_title, code, changes) => {
+    expect(decided(changes)).toMatchObject({ kind: 'refuse', code });
+  });
+});
+
+describe('what the restore itself demands', () => {
+  it('holds in another cluster, too', () => {
+    const claims = [{ claim: 'shop/data', code: 'volume-released', detail: 'pv-1 is Released' }] as const;
+    expect(unmet(proceeding({ survey: { ...survey, claims } }).draft)).toEqual([expect.stringContaining('pv-1')]);
+  });
+
+  it('is no other Backup where that came from our own location', () => {
+    expect(decided({ target: { version: 'v1.36.1', backupFrom: 'rekindle-from-prod' } }).kind).toBe('proceed');
+  });
+
+  it('names workloads without a place, which blocks nothing', () => {
+    const { draft } = proceeding({ survey: { ...survey, unplacedWorkloads: ['Deployment shop/web asks for z'] } });
+    expect(draft.preconditions).toContainEqual(
+      expect.objectContaining({ met: false, blocking: false, detail: expect.stringContaining('Deployment shop/web') }),
+    );
+  });
+});
+
+describe('a promotion', () => {
+  it.each<[string, Parameters<typeof judgePromotion>, string]>([
+    ['nothing was to be promoted', [0, [], []], 'unknown'],
+    ['some were gone', [2, [], ['CronJob shop/mail']], 'unknown'],
+    ['some are neutralised', [2, [{ kind: 'CronJob', namespace: 'shop', name: 'mail' }], []], 'disproved'],
+    ['none is neutralised', [2, [], []], 'proved'],
+  ])('where %s is %s', (_title, seen, outcome) => expect(judgePromotion(...seen)).toMatchObject({ outcome }));
+
+  const mail = { kind: 'CronJob', namespace: 'shop', name: 'mail' };
+
+  it('names what acts from then on', () => {
+    const { work, draft } = proceeding({ neutralised: [mail] });
+    expect(work).toEqual({ kind: 'promote', cluster: 'dr', objects: [mail] });
+    expect(draft.warnings[0]).toMatch(/CronJob shop\/mail/);
+  });
+
+  it('names the first twenty of many', () => {
+    const warning = (count: number) =>
+      proceeding({ neutralised: Array.from({ length: count }, (_, index) => ({ ...mail, name: `job-${index}` })) })
+        .draft.warnings[0];
+    expect(warning(20)).toMatch(/ CronJob shop\/job-19$/);
+    expect(warning(21)).toMatch(/ CronJob shop\/job-19, \.\.\.$/);
+  });
+
+  it('has nothing to do where nothing is neutralised', () => {
+    expect(decided({ neutralised: [] })).toMatchObject({ kind: 'nothing-to-do', code: 'nothing-to-promote' });
+  });
+});
+
+describe('the input', () => {
+  const problems = (changes: object) => {
+    const parsed = inputSchema.safeParse({ ...target, ...changes });
+    return parsed.success ? [] : parsed.error.issues.map(({ path }) => path.join('.'));
+  };
+
+  it('acts on the cluster that it restores into, which is not the source', () => {
+    expect(problems({})).toEqual([]);
+    expect(problems({ cluster: 'prod' })).toEqual(['toCluster']);
+    expect(problems({ fromCluster: 'dr' })).toEqual(['fromCluster']);
+    expect(problems({ zoneMapping: { 'us-east-1a': 'us-west-2-lax-1a' } })).toEqual([]);
+    expect(problems({ zoneMapping: { 'us-east-1a': 'zone 1' } })).toEqual(['zoneMapping.us-east-1a']);
+  });
+
+  it('excludes a second restore between the same clusters by the id', () => {
+    expect(workflowId(target)).toBe('cross-cluster-restore/dr/prod');
+  });
+});
+
+it('reads the backup where it lies, and tells the Velero of the target of it only where that restores something', () => {
+  const stepsOf = (engines: object) => {
+    const { work } = proceeding({ survey: { ...survey, engines } as StoredSurvey });
+    const memory = scenario.memory(work);
+    return { work, ids: scenario.steps(work, memory, { recoveryId: 'r' } as ScenarioContext).map(({ id }) => id) };
+  };
+  const alone = stepsOf({ direct: 2, velero: 0, whole: null, kinds: [], owned: 0 });
+  expect(alone.ids).toEqual(['apply-objects', 'judge-objects']);
+  expect(alone.work).toMatchObject({ restore: { store: { region: 'us-east-1', bucket: 'backups-of-prod' } } });
+  const kinds = [{ resource: 'persistentvolumeclaims', why: 'snapshots', first: true }];
+  const shared = stepsOf({ direct: 1, velero: 1, whole: null, kinds, owned: 0 });
+  expect(shared.ids).toEqual(['location', 'sync', 'put-modifiers', 'restore-1', 'apply-objects', 'judge-objects']);
+  expect((shared.work as { restore: object }).restore).not.toHaveProperty('store');
+});
+
+it('expects of each step what drills between the two clusters have measured', () => {
+  const drills = [{ recoveryTimeSeconds: 90, phases: [{ id: 'restore-1', title: '', seconds: 77 }] }];
+  const { work } = proceeding({ drills } as unknown as Partial<CrossFacts>);
+  const [step, other] = [{ id: 'restore-1', expectedSeconds: 5 } as Step, { id: 'sync', expectedSeconds: 60 } as Step];
+  const { rehearsed } = work as { readonly rehearsed?: Readonly<Record<string, number>> };
+  expect([step, other].map((one) => asRehearsed(one, rehearsed).expectedSeconds)).toEqual([77, 60]);
+});

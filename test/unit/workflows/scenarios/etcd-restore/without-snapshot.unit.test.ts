@@ -1,0 +1,94 @@
+/** What somebody is told to do where the snapshot that was taken or named does not serve. */
+import { describe, expect, it } from 'vitest';
+import type { RestoreFacts } from '../../../../../workflows/scenarios/etcd-restore/model.ts';
+import { controlPlane, record } from './members-world.ts';
+import { asked, factsOf, good, type RestoreOptions, survivors, verdict } from './restore-world.ts';
+
+const named = { snapshot: `s3://etcd-bucket/${record.key}` } as const;
+const damaged = { ...asked, kind: 'bad', code: 'snapshot-tampered', message: 'other bytes' } as const;
+const elsewhere = { ...controlPlane, bucket: null };
+const none = { records: [], unusable: [] };
+const older = (name: string, change: Partial<typeof record> = {}) => ({
+  ...record,
+  key: `etcd/prod/snapshots/${name}.db`,
+  ...change,
+});
+
+function refusal(change: Partial<RestoreFacts>, options: RestoreOptions = {}) {
+  const found = verdict(factsOf({ snapshot: null, snapshots: none, ...change }), options);
+  if (found.kind !== 'refuse') throw new Error(found.kind);
+  return found;
+}
+
+describe('where no snapshot is found', () => {
+  const unusable = Array(2).fill({ key: 'a.db', why: 'no record' });
+  it.each<[string, Partial<RestoreFacts>, string]>([
+    [
+      'because there is no bucket',
+      { controlPlane: elsewhere, snapshots: null },
+      'the inventory names no bucket for etcd',
+    ],
+    ['because there is none', {}, 'no snapshot in etcd-bucket'],
+    [
+      'because no record fits',
+      { snapshots: { records: [], unusable } },
+      'none of the 2 snapshots in etcd-bucket has a record that fits it',
+    ],
+  ])('the refusal says that it is %s', (_why, change, message) => {
+    expect(refusal(change)).toMatchObject({ code: 'no-etcd-snapshot', message });
+  });
+
+  it.each<[string, Partial<RestoreFacts>, RestoreOptions, RegExp]>([
+    ['to copy one where no data can be opened', {}, {}, /^There is no data of a lost member/],
+    ['the same where there is no bucket', { controlPlane: elsewhere }, {}, /^There is no data of a lost member/],
+    [
+      'to take the data of hosts instead of the named one',
+      { survivors: survivors('one', 'two') },
+      named,
+      /^The data on host-one, host-two can be opened: start again without `snapshot`/,
+    ],
+    ['to copy one where one was named and no data can be opened', {}, named, /^There is no data of a lost member/],
+  ])('the advice is %s', (_what, change, options, next) => {
+    expect(refusal(change, options).next).toMatch(next);
+  });
+});
+
+describe('where the snapshot does not serve', () => {
+  it('the newest one that nothing speaks against is named instead', () => {
+    const records = [
+      record,
+      older('staging', { cluster: 'staging' }),
+      older('skewed', { etcdVersion: '3.5.21' }),
+      older('fitting', { takenAt: '2025-12-30T00:00:00.000Z' }),
+      older('oldest'),
+    ];
+    expect(refusal({ snapshot: damaged, snapshots: { records, unusable: [] } }).next).toBe(
+      'Start again with `snapshot` s3://etcd-bucket/etcd/prod/snapshots/fitting.db (of 2025-12-30T00:00:00.000Z).',
+    );
+  });
+
+  it('the data of a host is taken only where no other snapshot serves, and none was named', () => {
+    const change = { snapshot: damaged, survivors: survivors('one') };
+    const rebuilt = { work: { snapshot: null, survivor: { host: 'host-one' } } };
+    expect(verdict(factsOf(change))).toMatchObject(rebuilt);
+    expect(verdict(factsOf(change), { snapshot: 'latest' })).toMatchObject(rebuilt);
+    const snapshots = { records: [record, older('other')], unusable: [] };
+    expect(verdict(factsOf({ ...change, snapshots }))).toMatchObject({ code: 'snapshot-tampered' });
+    expect(verdict(factsOf(change), named)).toMatchObject({ code: 'snapshot-tampered' });
+  });
+
+  it('and can be made to, both ways are told', () => {
+    const snapshots = { records: [record, older('other')], unusable: [] };
+    expect(refusal({ snapshot: good({ etcdVersion: '3.5.21' }), snapshots }).next).toMatch(
+      /^Put etcd 3\.5 into .*, then start again\. Or start again with `snapshot` s3:\/\/etcd-bucket\/\S+other\.db/,
+    );
+    expect(refusal({ snapshot: good({ etcdVersion: '3.5.21' }) }).next).toMatch(
+      /^Put etcd 3\.5 .* then start again\.$/,
+    );
+  });
+
+  it('none is named where the inventory has no bucket for it', () => {
+    const snapshots = { records: [older('other')], unusable: [] };
+    expect(refusal({ snapshot: damaged, snapshots, controlPlane: elsewhere }).next).not.toContain('s3://');
+  });
+});

@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import type { ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
+import type { RebindWork } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import { steps } from '../../../../../workflows/scenarios/volume-rebind/steps.ts';
+import { alive, ceph, cephSnapshots, claim, cluster, consumer, gone, proceeding, volume } from './rebind-facts.ts';
+
+const context = { recoveryId: 'recovery-1', workflowId: 'volume-rebind/prod/production/data-db-0' } as ScenarioContext;
+
+function stepsOf(work: RebindWork) {
+  const learnt = { attempt: 1, volumeId: null, claimUid: null, volumeName: null, snapshotName: null };
+  return steps(work, { ...learnt, definitionsUri: null }, context);
+}
+
+const exchange = ['swap-volume-object', 'wait-bound', 'start-workload', 'wait-ready'];
+const imported = ['import-snapshot', 'wait-snapshot', 'replace-claim'];
+const stop = ['hold-statefulset-db', 'wait-quiet'];
+const other = { clusterSnapshots: cephSnapshots, ec2Snapshots: null, ec2Volume: null };
+const atOnce = { ...cluster.storageClass, bindingMode: 'Immediate' } as typeof cluster.storageClass;
+
+describe('the steps of a recovery', () => {
+  it.each<[string, Parameters<typeof proceeding>, readonly string[]]>([
+    ['a lost volume', [], ['save-definitions', 'retain-old-volume', 'create-volume', ...stop, ...exchange]],
+    [
+      'a lost volume that was Retain',
+      [{ seen: { volume: { ...volume, reclaimPolicy: 'Retain' } } }],
+      ['save-definitions', 'create-volume', ...stop, ...exchange],
+    ],
+    [
+      'a lost volume that nothing uses',
+      [{ seen: { consumers: [] } }],
+      ['save-definitions', 'retain-old-volume', 'create-volume', 'wait-quiet', 'swap-volume-object', 'wait-bound'],
+    ],
+    [
+      'a claim of which nothing is left but a snapshot',
+      [{ seen: gone }],
+      ['create-volume', 'wait-quiet', 'recreate-claim', 'swap-volume-object', 'wait-bound'],
+    ],
+    [
+      'a volume that is there without its claim',
+      [{ seen: { claim: null }, ec2Volume: alive }],
+      ['save-definitions', 'retain-old-volume', ...stop, 'recreate-claim', ...exchange],
+    ],
+    [
+      'another driver’s volume, bound by its first pod',
+      [{ ...other, seen: { volume: ceph } }, { force: true }],
+      ['save-definitions', 'retain-old-volume', ...stop, ...imported, 'start-workload', 'wait-bound', 'wait-ready'],
+    ],
+    [
+      'another driver’s volume, bound at once',
+      [{ ...other, seen: { volume: ceph, storageClass: atOnce } }, { force: true }],
+      ['save-definitions', 'retain-old-volume', ...stop, ...imported, 'wait-bound', 'start-workload', 'wait-ready'],
+    ],
+    [
+      'another driver’s volume that nothing uses',
+      [{ ...other, seen: { volume: ceph, consumers: [] } }, { force: true }],
+      ['save-definitions', 'retain-old-volume', 'wait-quiet', ...imported, 'wait-bound'],
+    ],
+  ])('of %s, in their order', (_title, plan, expected) => {
+    expect(stepsOf(proceeding(...plan).work).map(({ id }) => id)).toEqual(expected);
+  });
+
+  const plans: readonly Parameters<typeof proceeding>[] = [
+    [],
+    [{ seen: gone }],
+    [{ seen: { claim: { ...claim, terminating: true } }, ec2Volume: alive }],
+    [{ ...other, seen: { volume: ceph } }, { force: true }],
+  ];
+  it.each(plans)(
+    'delete nothing before it is saved and Retain, and can all be taken back until the start %#',
+    (...plan) => {
+      const list = stepsOf(proceeding(...plan).work);
+      const first = list.findIndex(({ effect }) => effect === 'delete');
+      const before = list.slice(0, Math.max(first, 0)).map(({ id }) => id);
+      if (first >= 0)
+        expect(before).toEqual(expect.arrayContaining(['save-definitions', 'retain-old-volume', 'wait-quiet']));
+      const start = list.findIndex(({ pointOfNoReturn }) => pointOfNoReturn !== undefined);
+      const until = start < 0 ? list : list.slice(0, start);
+      const lasting = until.filter(({ effect, undo }) => effect !== 'read' && undo === null);
+      expect(lasting.map(({ id }) => id).filter((id) => id !== 'save-definitions')).toEqual([]);
+    },
+  );
+
+  it('name each workload that they stop, and say how', () => {
+    const job = { ...consumer, kind: 'CronJob', name: 'Nightly', means: { kind: 'suspend' }, replicas: null } as const;
+    const held = stepsOf(proceeding({ seen: { consumers: [consumer, job] } }).work).filter(({ id }) =>
+      /^hold/.test(id),
+    );
+    expect(held.map(({ id, title, target, undo }) => [id, title, target, undo?.kind])).toEqual([
+      ['hold-statefulset-db', 'Scale the workload to 0', 'StatefulSet production/db', 'put-back'],
+      ['hold-cronjob-nightly', 'Suspend the workload', 'CronJob production/Nightly', 'put-back'],
+    ]);
+  });
+});

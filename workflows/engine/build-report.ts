@@ -1,0 +1,120 @@
+import type { DrillPhase, DrillProblem, DrillReport, EarlierDrill } from '../../contracts/recovery/drill.ts';
+import type { Report, ReportHead } from '../../contracts/recovery/report.ts';
+import type { Problem } from '../../contracts/recovery/result.ts';
+import { hashJson } from '../../lib/canonical-json.ts';
+import type { JournalState } from './journal.ts';
+import type { ReportAddition } from './scenario.ts';
+
+export interface ReportTargets {
+  readonly recoveryTimeSeconds: number | null;
+  readonly recoveryPointSeconds: number | null;
+}
+
+/** Builds the report from the journal. The recovery time runs from the start of the recovery to the end of its verification; a drill measures its own. */
+export function buildReport(
+  head: ReportHead,
+  journal: JournalState,
+  targets: ReportTargets,
+  now: number,
+  { timeline: ofParts = [], recoveryPoint = journal.plan?.recoveryPoint, ...addition }: ReportAddition = {},
+): Report {
+  const { plan, verifiedAt, startedAt } = journal;
+  const drill = drillReport(head, journal);
+  const timeline = [...journal.timeline, ...ofParts].sort((left, right) => left.at - right.at);
+  return {
+    version: 1,
+    ...head,
+    target: journal.target,
+    startedAt: new Date(startedAt).toISOString(),
+    endedAt: journal.result === null ? null : new Date(now).toISOString(),
+    result: journal.result,
+    times: {
+      recoveryTimeSeconds:
+        drill !== null ? drill.recoveryTimeSeconds : verifiedAt === null ? null : (verifiedAt - startedAt) / 1000,
+      recoveryTimePredictedSeconds: plan?.recoveryTimeSeconds ?? null,
+      recoveryTimeTargetSeconds: targets.recoveryTimeSeconds,
+      recoveryPointSeconds: drill !== null ? drill.recoveryPointSeconds : (recoveryPoint?.seconds ?? null),
+      recoveryPointBasis: drill?.recoveryPointBasis ?? recoveryPoint?.basis ?? null,
+      recoveryPointTargetSeconds: targets.recoveryPointSeconds,
+    },
+    plan,
+    steps: journal.steps,
+    evidence: journal.evidence,
+    decisions: timeline.filter((entry) => entry.actor !== null),
+    timeline,
+    problems: journal.problems,
+    undone: journal.undone,
+    left: journal.left,
+    ...addition,
+    ...(journal.restoredFrom !== undefined && { restoredFrom: journal.restoredFrom }),
+    ...(drill !== null && { drill }),
+  };
+}
+
+type Found = Pick<DrillProblem, 'severity' | 'code' | 'target' | 'message' | 'next'> & { readonly about: string };
+
+/** What the report says of a drill alone; null of any other recovery. Pure. */
+export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal: JournalState): DrillReport | null {
+  const { drill, startedAt } = journal;
+  if (drill === undefined) return null;
+  const owner = contacts[0] ?? null;
+  const started = new Date(startedAt).toISOString();
+  const problems = found(journal).map(({ about, ...problem }): DrillProblem => {
+    const id = problemId(about, drill.backup);
+    return { id, owner, ...problem, openSince: openSince(id, drill.previous) ?? started };
+  });
+  return { ...drill, phases: phasesOf(journal), problems: [...new Map(problems.map((one) => [one.id, one])).values()] };
+}
+
+/** Claims that were not proved, what else went wrong, and why it was refused. */
+function found({ evidence, problems, result }: JournalState): readonly Found[] {
+  const open = evidence.filter(({ outcome }) => outcome !== 'proved');
+  const unproved = open.map(
+    ({ claim, target, outcome, detail, next }): Found => ({
+      about: `${claim} ${target}`,
+      severity: outcome === 'disproved' ? 'high' : 'medium',
+      code: 'claim-unproved',
+      target,
+      message: `"${claim}" is ${outcome}: ${detail}`,
+      next: next ?? 'Check it by hand; the evidence says what was seen and by which call.',
+    }),
+  );
+  const others = problems
+    .filter(({ code }) => code !== 'claim-unproved')
+    .map(
+      (problem: Problem): Found => ({
+        about: `${problem.code} ${problem.target}`,
+        severity: problem.code === 'step-skipped' ? 'low' : 'high',
+        ...problem,
+      }),
+    );
+  if (result?.status !== 'refused') return [...unproved, ...others];
+  const { reason, message, next } = result;
+  return [
+    { about: reason, severity: 'high', code: reason, target: 'the drill itself', message, next },
+    ...unproved,
+    ...others,
+  ];
+}
+
+/**
+ * Numbers, the name of the backup and ids of the run differ from drill to drill, and are no part of a problem. Twelve digits of a digest are
+ * enough for the some hundred problems that a cluster can have.
+ */
+function problemId(about: string, backup: string | null): string {
+  const lasting = (backup === null ? about : about.replaceAll(backup, 'the backup'))
+    .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '')
+    .replaceAll(/(^|\s)\d+(?=\s|$)/g, '$1');
+  return hashJson(lasting).slice(0, 12);
+}
+
+/** Since when the drills before this one have found it without a break. */
+function openSince(id: string, previous: readonly EarlierDrill[]): string | null {
+  return previous[0]?.problems.find((problem) => problem.id === id)?.openSince ?? null;
+}
+
+function phasesOf({ steps }: JournalState): readonly DrillPhase[] {
+  return steps.flatMap(({ id, title, startedAt, endedAt }) =>
+    startedAt === null || endedAt === null ? [] : [{ id, title, seconds: (endedAt - startedAt) / 1000 }],
+  );
+}

@@ -1,0 +1,122 @@
+/**
+ * What a recovery records outside Temporal, so that another run can finish it (docs/survival.md). What must hold:
+ * 1. No step that changes anything begins before the checkpoint says so: whoever takes over repeats at most one of them.
+ * 2. The checkpoint says when undoing has begun: nobody goes forward from effects that were taken back.
+ * 3. A run that was superseded neither goes on nor undoes anything: its effects belong to its successor.
+ */
+import { ApplicationFailure } from '@temporalio/workflow';
+import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
+import type { CheckpointPlace, SaveCheckpointInput } from '../../../activities/storage/checkpoints/contract.ts';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import type { RecoveryInput, RunSettings } from '../../../contracts/recovery/input.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import type { Problem } from '../../../contracts/recovery/result.ts';
+import type { Code } from '../../../errors/codes.ts';
+import { isOutageAccepted } from '../bucket-outage.ts';
+import { type Execution, untilSettled } from '../execute.ts';
+import { doing } from '../journal.ts';
+import { closingActivities, saveCheckpoint } from '../retries.ts';
+import type { Step } from '../scenario.ts';
+import type { UndoRecord } from '../undo-stack.ts';
+
+export interface Basis {
+  /** The recovery id that the effects carry: that of the run which made the plan. */
+  readonly effectsOf: string;
+  readonly input: RecoveryInput;
+  readonly plan: Plan;
+  readonly work: unknown;
+  readonly outcomeScope?: OutcomeScope;
+}
+
+export interface Position {
+  /** How many steps are through. Unless the run is undoing, the next one may have begun. */
+  readonly through: number;
+  readonly skipped: readonly string[];
+  readonly undoing: boolean;
+  readonly memory: unknown;
+  readonly undo: UndoRecord;
+  readonly problems: readonly Problem[];
+}
+
+/** Goes with the first checkpoint of a run. */
+export type Opening = Pick<SaveCheckpointInput, 'basis' | 'supersedes'>;
+
+interface Run extends Pick<Execution, 'gate' | 'journal'> {
+  readonly cluster: string;
+  readonly identity: RecoveryIdentity;
+}
+
+const title = 'Saving of the checkpoint';
+
+export function placeOf({ cluster, identity }: Run, { region, artefactBucket }: RunSettings): CheckpointPlace {
+  return { region, bucket: artefactBucket, cluster, workflowId: identity.workflowId };
+}
+
+export function supersededFailure(): ApplicationFailure {
+  const type: Code = 'run-superseded';
+  return ApplicationFailure.nonRetryable(
+    'a run on another Temporal has taken this recovery over, or discarded it',
+    type,
+  );
+}
+
+export class Checkpoints {
+  readonly #run: Run;
+  readonly #place: CheckpointPlace;
+  readonly #live: Pick<Position, 'memory' | 'undo'>;
+  #opening: Opening;
+  #superseded = false;
+
+  constructor(run: Run, settings: RunSettings, live: Pick<Position, 'memory' | 'undo'>, opening: Opening) {
+    this.#run = run;
+    this.#place = placeOf(run, settings);
+    this.#live = live;
+    this.#opening = opening;
+  }
+
+  get superseded(): boolean {
+    return this.#superseded;
+  }
+
+  /** Whether the first checkpoint is behind it. Continue-as-new waits for that: it does not carry the basis. */
+  get opened(): boolean {
+    return this.#opening.basis === undefined || this.#run.journal.state.checkpoints !== 'kept';
+  }
+
+  /** Before a step, or with null after the last. One that cannot be saved waits for an operator, who may go on without any. */
+  async before(step: Step | null): Promise<void> {
+    const { journal, gate } = this.#run;
+    const harmless = step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined;
+    if (journal.state.checkpoints !== 'kept' || (harmless && this.opened)) return;
+    doing(title);
+    const save = () => this.#save(this.#position(false));
+    if ((await untilSettled('checkpoint', title, ['retry', 'skip', 'abort'], this.#run, save)) === null) {
+      journal.state.checkpoints = 'given-up';
+      journal.note('Going on without checkpoints: should Temporal be lost before the end, discard the last one');
+    }
+    if (this.#superseded) throw supersededFailure();
+    if (step !== null) await gate.pass();
+  }
+
+  async undoing(): Promise<void> {
+    if (this.#run.journal.state.checkpoints === 'kept') await this.#save(this.#position(true));
+  }
+
+  async end(): Promise<void> {
+    await this.#save(null, closingActivities(isOutageAccepted(this.#run.journal.state)).saveCheckpoint);
+  }
+
+  #position(undoing: boolean): string {
+    const { steps, problems } = this.#run.journal.state;
+    const skipped = steps.filter(({ state }) => state === 'skipped').map(({ id }) => id);
+    const through = skipped.length + steps.filter(({ state }) => state === 'done').length;
+    return JSON.stringify({ ...this.#live, through, skipped, undoing, problems } satisfies Position);
+  }
+
+  async #save(position: string | null, save = saveCheckpoint): Promise<void> {
+    if (this.#superseded) return;
+    const outcome = await save({ ...this.#place, ...this.#run.identity, ...this.#opening, position });
+    this.#superseded = outcome === 'superseded';
+    this.#opening = {};
+  }
+}

@@ -1,0 +1,150 @@
+import { isCancellation, patched } from '@temporalio/workflow';
+import type { FoundCheckpoint, LostRun } from '../../../activities/storage/checkpoints/contract.ts';
+import type { Admitted, RecoveryInput, RunSettings } from '../../../contracts/recovery/input.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { hashJson } from '../../../lib/canonical-json.ts';
+import { AbortRequested, failureFacts } from '../failure.ts';
+import { doing } from '../journal.ts';
+import { attempt } from '../plan-and-approve.ts';
+import { haveSameSteps, planOf } from '../plan-of.ts';
+import type { RecoveryRun } from '../recovery-run.ts';
+import { findLostRun, saveCheckpoint } from '../retries.ts';
+import type { Scenario, Step } from '../scenario.ts';
+import type { UndoStack } from '../undo-stack.ts';
+import { type Basis, type Opening, type Position, placeOf } from './checkpoints.ts';
+
+export interface TakenOver {
+  /** Recovery id of the lost run. */
+  readonly from: string;
+  readonly basis: Basis;
+  readonly position: Position;
+}
+
+const title = 'Search for a lost run';
+
+/**
+ * Offers to finish the run that had this workflow id when Temporal's store was lost; null where there is none. A person is always asked: only
+ * a person can know that the other Temporal is gone, and that nobody has repaired anything by hand since.
+ */
+export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  { input, settings }: Admitted<Input>,
+  run: RecoveryRun,
+): Promise<TakenOver | { result: RecoveryResult } | null> {
+  const found = await firstLook(run, settings);
+  if (found === null && input.discardCheckpoint !== undefined) {
+    run.journal.note(`\`discardCheckpoint\` has no effect: checkpoint ${input.discardCheckpoint} was not found`);
+  }
+  if (found === null) return null;
+  if (found.kind === 'unreadable' && found.code !== undefined) return { result: run.ending(found.code, found.reason) };
+  if (input.discardCheckpoint === found.checkpointId) return input.dryRun ? null : discard(found, run, settings);
+  if (found.kind === 'unreadable') return unusable(found, found.reason, run);
+  const basis: Basis = JSON.parse(found.basis);
+  const position: Position = JSON.parse(found.position);
+  if (!givesSameSteps(scenario, basis, run, settings)) {
+    return unusable(found, `run ${found.recoveryId} was planned by a release of Rekindle with other steps`, run);
+  }
+  const plan = takeOverPlan(found, basis, position);
+  run.journal.adopt(plan);
+  for (const step of run.journal.state.steps.slice(0, position.through)) {
+    step.state = position.skipped.includes(step.id) ? 'skipped' : 'done';
+    step.detail = 'by the lost run';
+  }
+  if (input.dryRun) return { result: { status: 'planned', planHash: plan.hash, summary: plan.summary } };
+  run.journal.enter('awaiting-approval');
+  const refused = await run.askFor();
+  if (refused !== null) return { result: run.ending(refused.code, refused.message) };
+  run.journal.enter('assessing');
+  const again = await attempt(run, 'lost-run', title, () => findLostRun(placeOf(run, settings)));
+  if ('ended' in again) return { result: again.ended };
+  if (again.value?.checkpointId === found.checkpointId) return { from: found.recoveryId, basis, position };
+  const alive = `run ${found.recoveryId} is not lost: its checkpoint changed while this run waited for approval`;
+  return { result: run.ending('scope-held', alive) };
+}
+
+/** Puts the run where the lost one stood. Throws where that one was undoing, so that this one goes the same way. */
+export function resume({ from, position }: TakenOver, steps: readonly Step[], undo: UndoStack, run: RecoveryRun): void {
+  run.journal.state.problems.push(...position.problems);
+  if (position.undoing) throw new AbortRequested(`lost run ${from}`, 'it had begun to undo its steps');
+  const begun = steps[position.through];
+  if (begun !== undefined) undo.begin(begun);
+}
+
+/** A run that has taken over hands on the original plan, so that it can be taken over in its turn. */
+export function openingOf(run: RecoveryRun, input: RecoveryInput, work: unknown, taken: TakenOver | null): Opening {
+  if (taken !== null) return { basis: JSON.stringify(taken.basis), supersedes: taken.from };
+  const { plan, outcomeScope } = run.journal.state;
+  return { basis: JSON.stringify({ effectsOf: run.identity.recoveryId, input, plan, work, outcomeScope }) };
+}
+
+/** A bucket that does not answer must not prevent a recovery that can do without it; `agree` asks a person. */
+async function firstLook(run: RecoveryRun, settings: RunSettings): Promise<FoundCheckpoint | null> {
+  run.journal.enter('assessing');
+  doing(title);
+  try {
+    const found = await findLostRun(placeOf(run, settings));
+    run.journal.state.checkpoints = 'kept';
+    return found;
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    const { code, message } = failureFacts(error);
+    run.journal.note(
+      `${title} failed with ${code}: ${message}. It is not known whether there is one, and this run saves no checkpoints`,
+    );
+    if (patched('unknown-lost-run-asks')) run.journal.state.lostRunUnknown = true;
+    return null;
+  }
+}
+
+async function discard(found: FoundCheckpoint, run: RecoveryRun, settings: RunSettings) {
+  const lost = found.kind === 'lost' ? { supersedes: found.recoveryId } : { discards: found.checkpointId };
+  const answer = await attempt(run, 'checkpoint', 'Discarding of the checkpoint', () =>
+    saveCheckpoint({ ...placeOf(run, settings), ...run.identity, ...lost, position: null }),
+  );
+  if ('ended' in answer) return { result: answer.ended };
+  run.journal.note(`Checkpoint ${found.checkpointId} discarded: what its run left behind is not put back`);
+  return null;
+}
+
+function unusable(found: FoundCheckpoint, reason: string, run: RecoveryRun) {
+  return { result: run.ending('checkpoint-unusable', `${reason}; ${howToDiscard(found)}`) };
+}
+
+function howToDiscard({ checkpointId }: FoundCheckpoint): string {
+  return `to plan from the present state instead, start again with "discardCheckpoint": "${checkpointId}"`;
+}
+
+function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  { effectsOf, plan, work }: Basis,
+  run: RecoveryRun,
+  settings: RunSettings,
+): boolean {
+  try {
+    const context = { ...run.context(settings), recoveryId: effectsOf };
+    const steps = scenario.steps(work as Work, scenario.memory(work as Work), context);
+    return haveSameSteps(planOf(scenario.slug, work, plan, steps), plan);
+  } catch {
+    return false; // the work has a shape that this release does not know
+  }
+}
+
+/** The lost run's plan, with a hash that covers how far it came. Pure. */
+function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undoing }: Position): Plan {
+  const rest = plan.steps.slice(through);
+  const what = undoing ? 'finish undoing it' : `continue at ${rest[0]?.id ?? 'its verification'}`;
+  return {
+    ...plan,
+    hash: hashJson({ plan: plan.hash, checkpoint: lost.checkpointId }),
+    summary: `Take over lost run ${lost.recoveryId} and ${what}: ${plan.summary}`,
+    recoveryTimeSeconds: rest.reduce((sum, { expectedSeconds }) => sum + expectedSeconds, 0),
+    approvalBecause: `this Temporal does not know run ${lost.recoveryId}, last seen at ${lost.savedAt}: make sure that its workers are stopped, and that nobody has repaired the target since`,
+    warnings: [
+      `this is the plan of the lost run, whatever the input of this one says; ${howToDiscard(lost)}`,
+      `preconditions and data loss are those from before ${lost.savedAt}: a step that replaces data also discards what was written since`,
+      `effects keep the recovery id ${effectsOf}`,
+      ...plan.warnings,
+    ],
+  };
+}

@@ -1,0 +1,65 @@
+import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
+import type { JournalState } from './journal.ts';
+import type { Step } from './scenario.ts';
+
+/**
+ * Remaining seconds; null without a plan, while a person is awaited, or at the end. A step that repeats by waves (`launch-1`,
+ * `launch-2`, ...) is expected to take what those before it took; any other what the plan says. Pure.
+ */
+export function etaSeconds(state: JournalState, now: number): number | null {
+  if (state.plan === null || state.standstill !== null || state.result !== null) return null;
+  const taken = new Map<string, number[]>();
+  for (const { id, state: end, startedAt, endedAt } of state.steps) {
+    if (end !== 'done' || startedAt === null || endedAt === null) continue;
+    const alike = taken.get(stemOf(id)) ?? [];
+    alike.push((endedAt - startedAt) / 1000);
+    taken.set(stemOf(id), alike);
+  }
+  const planned = new Map(state.plan.steps.map(({ id, expectedSeconds }) => [id, expectedSeconds]));
+  return state.steps.reduce((sum, { id, state: standing, startedAt }) => {
+    if (standing !== 'pending' && standing !== 'running') return sum;
+    const expected = meanOf(taken.get(stemOf(id))) ?? planned.get(id) ?? 0;
+    const elapsed = standing === 'running' && startedAt !== null ? (now - startedAt) / 1000 : 0;
+    return sum + Math.max(0, expected - elapsed);
+  }, 0);
+}
+
+/** By how many seconds the running step is late against its expectation; 0 where it is in time, or nothing runs. Pure. */
+export function lateSeconds(state: JournalState, now: number): number {
+  if (state.plan === null || state.standstill !== null || state.result !== null) return 0;
+  const planned = new Map(state.plan.steps.map(({ id, expectedSeconds }) => [id, expectedSeconds]));
+  const late = state.steps
+    .filter(({ state: standing, startedAt }) => standing === 'running' && startedAt !== null)
+    .map(({ id, startedAt }) => (now - (startedAt ?? now)) / 1000 - (planned.get(id) ?? 0));
+  return Math.max(0, ...late);
+}
+
+function stemOf(id: string): string {
+  return id.replace(/-\d+$/, '');
+}
+
+function meanOf(values: readonly number[] | undefined): number | null {
+  return values === undefined ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
+/** Of each step over the drills that came to their last question, seconds: one that missed its target is the most informative. Pure. */
+export function medians(drills: readonly EarlierDrill[]): Readonly<Record<string, number>> {
+  const found = new Map<string, number[]>();
+  const measured = drills.filter(({ recoveryTimeSeconds }) => recoveryTimeSeconds !== null);
+  for (const { id, seconds } of measured.flatMap(({ phases }) => phases)) {
+    found.set(id, [...(found.get(id) ?? []), seconds]);
+  }
+  return Object.fromEntries([...found].map(([id, all]) => [id, median(all)]));
+}
+
+function median(all: readonly number[]): number {
+  const sorted = all.toSorted((left, right) => left - right);
+  const middle = Math.floor(sorted.length / 2);
+  const upper = sorted[middle] ?? 0;
+  return Math.ceil(sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? upper) + upper) / 2);
+}
+
+/** What drills have measured is expected of a step, before what the scenario assumes. Pure. */
+export function asRehearsed(step: Step, measured: Readonly<Record<string, number>> = {}): Step {
+  return { ...step, expectedSeconds: measured[step.id] ?? step.expectedSeconds };
+}

@@ -1,0 +1,91 @@
+import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/workflow';
+import type { Evidence } from '../../contracts/recovery/result.ts';
+import { findAdvice } from '../../errors/advice.ts';
+import { type Code, entryOf, isCode } from '../../errors/codes.ts';
+
+export interface FailureFacts {
+  readonly code: Code;
+  readonly message: string;
+  readonly next: string;
+  /** Whether the code ends a run that has changed nothing, as a refusal or because there is nothing to do. */
+  readonly ends: boolean;
+}
+
+/** Reads the registered code out of what an activity call threw. A time-out without an inner cause is `unavailable`. */
+export function failureFacts(error: unknown): FailureFacts {
+  const inner = innermost(error);
+  const code = codeOf(inner);
+  const entry = entryOf(code);
+  const message =
+    inner instanceof TimeoutFailure ? timedOut(inner) : inner instanceof Error ? inner.message : String(inner);
+  const advice = inner instanceof ApplicationFailure ? findAdvice(inner.details) : undefined;
+  return { code, message, next: advice ?? entry.next, ends: entry.kind !== 'failure' };
+}
+
+/** Temporal's own words name none of its limits: what the activity reported last says more. */
+function timedOut({ timeoutType, lastHeartbeatDetails: seen }: TimeoutFailure): string {
+  const last = typeof seen === 'string' && seen !== '' ? `; the last that was seen: ${seen}` : '';
+  return `${overrun[timeoutType ?? ''] ?? 'it did not end in its time'}${last}`;
+}
+
+const overrun: Readonly<Record<string, string>> = {
+  HEARTBEAT: 'the worker that did it gave no more sign of life',
+  SCHEDULE_TO_START: 'no worker took it in time',
+};
+
+function innermost(error: unknown): unknown {
+  let current = error;
+  while (current instanceof Error && current.cause instanceof Error && !registered(current)) current = current.cause;
+  return current;
+}
+
+function registered(error: Error): boolean {
+  return error instanceof ApplicationFailure && isCode(error.type);
+}
+
+function codeOf(error: unknown): Code {
+  if (error instanceof ApplicationFailure && isCode(error.type)) return error.type;
+  if (error instanceof TimeoutFailure) return 'unavailable';
+  if (error instanceof ActivityFailure) return 'unavailable';
+  return 'internal';
+}
+
+/**
+ * Thrown by a step that ends the recovery without asking a person: everything is taken back as after a cancel. A code that is a refusal makes the
+ * result `refused`, any other `partial`. For what nobody waits for, such as a drill: a real recovery asks.
+ */
+export class EndedByStep extends Error {
+  override readonly name = 'EndedByStep';
+  readonly code: Code;
+  readonly target: string;
+  readonly next: string;
+  /** What was checked until then. */
+  readonly evidence: readonly Evidence[];
+
+  constructor({ code, target, message, next = entryOf(code).next, evidence = [] }: EndOfStep) {
+    super(message);
+    this.code = code;
+    this.target = target;
+    this.next = next;
+    this.evidence = evidence;
+  }
+}
+
+interface EndOfStep {
+  readonly code: Code;
+  readonly target: string;
+  readonly message: string;
+  readonly next?: string;
+  readonly evidence?: readonly Evidence[];
+}
+
+/** Thrown by the engine when an operator decided `abort`. Never leaves the engine. */
+export class AbortRequested extends Error {
+  override readonly name = 'AbortRequested';
+  readonly actor: string;
+
+  constructor(actor: string, message: string) {
+    super(message);
+    this.actor = actor;
+  }
+}

@@ -1,0 +1,247 @@
+import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
+import type { ActorProof } from '../../contracts/recovery/actor-proof.ts';
+import type { DrillRecord } from '../../contracts/recovery/drill.ts';
+import type { Plan } from '../../contracts/recovery/plan.ts';
+import type {
+  OperatorRequest,
+  Phase,
+  Standstill,
+  StepProgress,
+  StepState,
+  TimelineEntry,
+} from '../../contracts/recovery/progress.ts';
+import type { Evidence, Problem, RecoveryResult } from '../../contracts/recovery/result.ts';
+import { shownLine } from '../../lib/shown-text.ts';
+
+/**
+ * Everything a recovery knows of itself, as JSON: it is shown by queries, becomes the report, and travels through
+ * continue-as-new. Times are milliseconds since the epoch, workflow time.
+ */
+export interface JournalState {
+  phase: Phase;
+  standstill: Standstill;
+  readonly startedAt: number;
+  executionStartedAt: number | null;
+  verifiedAt: number | null;
+  plan: Plan | null;
+  target: string;
+  steps: StepProgress[];
+  evidence: Evidence[];
+  problems: Problem[];
+  timeline: TimelineEntry[];
+  undone: string[];
+  left: string[];
+  operatorRequest: OperatorRequest | null;
+  result: RecoveryResult | null;
+  /** Keys of the restore points that were restored and verified. */
+  restoredFrom?: readonly string[];
+  /** What the outcome check covers; absent if the scenario has none. */
+  outcomeScope?: OutcomeScope;
+  /** Of drills alone. */
+  drill?: DrillRecord;
+  /** Ids of the messages that were taken. */
+  takenMessages?: string[];
+  /** How many notices were given to the notifications; absent: none. */
+  notices?: number;
+  /** Proofs that were used: each counts for one act. Absent: none. */
+  proofs?: string[];
+  /** How often each plan was proposed, by hash. */
+  planRounds?: Record<string, number>;
+  /** Absent: the run has never saved any. */
+  checkpoints?: 'kept' | 'given-up';
+  /** The checkpoints could not be read: a lost run may have left the target half changed. */
+  lostRunUnknown?: true;
+  /** An operator decided to continue without the artefact bucket. */
+  bucketOutageAccepted?: true;
+  /** One sentence for each thing that was saved outside the artefact bucket. */
+  savedElsewhere?: readonly string[];
+  /** The recovery id that the effects carry, where they were taken over from a lost run. */
+  effectsOf?: string;
+}
+
+/** Longest timeline kept; a mass recovery names waves, not nodes, so this is never met by design. */
+const timelineLimit = 2_000;
+/** Entries up to which lines from outside are taken: however many come, what the recovery itself has to say finds room. */
+const heardLimit = 500;
+const longestHeard = 2_000;
+
+export function newJournal(now: number): JournalState {
+  return {
+    phase: 'admitting',
+    standstill: null,
+    startedAt: now,
+    executionStartedAt: null,
+    verifiedAt: null,
+    plan: null,
+    target: '',
+    steps: [],
+    evidence: [],
+    problems: [],
+    timeline: [],
+    undone: [],
+    left: [],
+    operatorRequest: null,
+    result: null,
+  };
+}
+
+/** Writes the journal; notifies its listener after each change so that details and attributes follow. */
+export class Journal {
+  readonly state: JournalState;
+  readonly #now: () => number;
+  readonly #changed: () => void;
+  #proof: ActorProof | null = null;
+  readonly #answers = new WeakSet<TimelineEntry>();
+
+  constructor(state: JournalState, now: () => number, changed: () => void) {
+    this.state = state;
+    this.#now = now;
+    this.#changed = changed;
+  }
+
+  /** Milliseconds since the epoch, workflow time. */
+  now(): number {
+    return this.#now();
+  }
+
+  /** Has the listener look again, after a change of something else that it shows. */
+  refresh(): void {
+    this.#changed();
+  }
+
+  note(what: string, actor: string | null = null): void {
+    this.#append(what, actor);
+    this.#changed();
+  }
+
+  /** Notes an approval, a rejection or an operator's decision. */
+  noteAnswer(what: string, actor: string): void {
+    this.#answers.add(this.#append(what, actor));
+    this.#changed();
+  }
+
+  /** The last answer among the timeline entries from index `from` on. */
+  findAnswer(from: number): TimelineEntry | undefined {
+    return this.state.timeline.slice(from).findLast((entry) => this.#answers.has(entry));
+  }
+
+  /** Notes that a plan was proposed, by this recovery or by a child recovery. */
+  notePlan(hash: string, what: string): void {
+    const { planRounds = {} } = this.state;
+    this.state.planRounds = { ...planRounds, [hash]: (planRounds[hash] ?? 0) + 1 };
+    this.note(`Plan ${hash.slice(0, 12)}: ${what}`);
+  }
+
+  #append(what: string, actor: string | null): TimelineEntry {
+    const proved = actor === null || this.#proof === null ? {} : { actorProof: this.#proof };
+    const entry = { at: this.#now(), what, actor, ...proved };
+    if (this.state.timeline.length < timelineLimit) this.state.timeline.push(entry);
+    return entry;
+  }
+
+  /** What is noted of an actor while `work` runs, which is synchronous, has this proof. */
+  provedBy<T>(proof: ActorProof, work: () => T): T {
+    this.#proof = proof;
+    try {
+      return work();
+    } finally {
+      this.#proof = null;
+    }
+  }
+
+  /** A line from outside, kept once however often it is sent. What is none is ignored: an error would end the recovery. */
+  hear(line: unknown): void {
+    if (typeof line !== 'string' || line.length > longestHeard || this.state.timeline.length >= heardLimit) return;
+    const what = shownLine(line).trim();
+    if (what !== '' && this.state.timeline.every((entry) => entry.what !== what)) this.note(what);
+  }
+
+  enter(phase: Phase): void {
+    this.state.phase = phase;
+    this.#changed();
+  }
+
+  stand(standstill: Standstill): void {
+    this.state.standstill = standstill;
+    this.#changed();
+  }
+
+  adopt(plan: Plan): void {
+    this.state.plan = plan;
+    this.state.steps = plan.steps.map(({ id, title, target }) => ({
+      id,
+      title,
+      target,
+      state: 'pending',
+      startedAt: null,
+      endedAt: null,
+      detail: '',
+    }));
+    this.notePlan(plan.hash, plan.summary);
+  }
+
+  step(id: string): StepProgress {
+    const step = this.state.steps.find((candidate) => candidate.id === id);
+    if (step === undefined) throw new Error(`no step ${id} in the plan`);
+    return step;
+  }
+
+  begin(id: string): void {
+    const step = this.step(id);
+    step.state = 'running';
+    step.startedAt ??= this.#now();
+    this.#changed();
+  }
+
+  detail(id: string, detail: string): void {
+    this.step(id).detail = detail;
+    this.#changed();
+  }
+
+  end(id: string, state: Exclude<StepState, 'pending' | 'running'>, detail: string): void {
+    const step = this.step(id);
+    step.state = state;
+    step.endedAt = this.#now();
+    step.detail = detail;
+    this.note(`${step.title}: ${detail}`);
+  }
+}
+
+interface CurrentStep {
+  rekindleStep?: string;
+  rekindleWait?: string | null;
+  rekindleCluster?: string;
+}
+
+/** Modules are shared by all runs on a worker; the global object is each run's own. */
+function ofThisRun(): CurrentStep {
+  return globalThis as CurrentStep;
+}
+
+/** Names what the recovery is doing; each activity that starts from now on carries it as its summary in the Temporal UI. */
+export function doing(what: string): void {
+  ofThisRun().rekindleStep = what;
+  reportWait(null);
+}
+
+export function currentStep(): string | null {
+  return ofThisRun().rekindleStep ?? null;
+}
+
+/** Names the cluster that the workflow acts on. Activities whose input names no cluster call AWS with its role. */
+export function setCurrentCluster(cluster: string): void {
+  ofThisRun().rekindleCluster = cluster;
+}
+
+export function getCurrentCluster(): string | undefined {
+  return ofThisRun().rekindleCluster;
+}
+
+/** What workflow code is waiting for. Shown until the next report or step. */
+export function reportWait(detail: string | null): void {
+  ofThisRun().rekindleWait = detail;
+}
+
+export function currentWait(): string | null {
+  return ofThisRun().rekindleWait ?? null;
+}

@@ -1,0 +1,40 @@
+import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
+import {
+  ChildWorkflowCancellationType,
+  getExternalWorkflowHandle,
+  ParentClosePolicy,
+  startChild,
+} from '@temporalio/workflow';
+import {
+  type Notice,
+  type NotificationSettings,
+  type NotificationsInput,
+  noticeSignal,
+  notificationsWorkflowId,
+  notificationsWorkflowType,
+} from '../../../contracts/notifications/contract.ts';
+
+/**
+ * Gives a notice to the workflow that brings those of its recovery to people. `open`: that is begun, unless it is there already, as after a reset.
+ * Afterwards the notice is in Temporal's store.
+ */
+export async function handNotice(notice: Notice, settings: NotificationSettings, open: boolean): Promise<void> {
+  const { workflowId, recoveryId } = notice.recovery;
+  const id = notificationsWorkflowId({ recoveryId });
+  const input: NotificationsInput = { recovery: { workflowId, recoveryId }, settings, first: notice };
+  if (open) {
+    try {
+      await startChild(notificationsWorkflowType, {
+        workflowId: id,
+        args: [input],
+        parentClosePolicy: ParentClosePolicy.ABANDON,
+        cancellationType: ChildWorkflowCancellationType.ABANDON,
+        staticSummary: `Tells people about ${workflowId}`,
+      });
+      return;
+    } catch (error) {
+      if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
+    }
+  }
+  await getExternalWorkflowHandle(id).signal(noticeSignal, notice);
+}

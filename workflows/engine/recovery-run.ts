@@ -1,0 +1,301 @@
+import { CancellationScope, workflowInfo } from '@temporalio/workflow';
+import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
+import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
+import type { Acted } from '../../contracts/recovery/messages.ts';
+import type { Plan } from '../../contracts/recovery/plan.ts';
+import type { Progress, Standstill } from '../../contracts/recovery/progress.ts';
+import type { FourEyes } from '../../contracts/recovery/questions.ts';
+import type { Report } from '../../contracts/recovery/report.ts';
+import { type PartResult, partReport } from '../../contracts/recovery/report.ts';
+import type { RecoveryResult } from '../../contracts/recovery/result.ts';
+import { type Code, entryOf } from '../../errors/codes.ts';
+import { createBucketOutage } from './bucket-outage.ts';
+import { buildReport } from './build-report.ts';
+import type { Checkpoints } from './checkpoints/checkpoints.ts';
+import { etaSeconds, lateSeconds } from './eta.ts';
+import type { EndedByStep } from './failure.ts';
+import { noteAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
+import { showInTemporalUi } from './interceptors/live-page.ts';
+import {
+  currentStep,
+  currentWait,
+  Journal,
+  type JournalState,
+  newJournal,
+  reportWait,
+  setCurrentCluster,
+} from './journal.ts';
+import { Listing } from './listing.ts';
+import { type Announced, Announcements } from './notifications/announcements.ts';
+import { Parts } from './parts.ts';
+import { renderDetails } from './render/details.ts';
+import type { ReportAddition, ScenarioContext } from './scenario.ts';
+import { Acting, proofOf } from './steering/acting.ts';
+import { Answers, TakenMessages } from './steering/answers.ts';
+import { Gate } from './steering/gate.ts';
+import type { UndoStack } from './undo-stack.ts';
+import { problemsOf } from './verify.ts';
+
+/** One running recovery: its journal, its gate, its scope of cancellation, and what the outside sees of them. */
+export class RecoveryRun {
+  readonly identity: RecoveryIdentity;
+  readonly journal: Journal;
+  readonly gate: Gate;
+  readonly answers: Answers;
+  readonly messages: TakenMessages;
+  readonly announcements: Announcements;
+  readonly acting: Acting;
+  /** Cancelled by the `cancel` update; also cancelled when the workflow is. */
+  readonly scope = new CancellationScope();
+  undo: UndoStack | null = null;
+  checkpoints: Checkpoints | null = null;
+  scopes: readonly string[] = [];
+  settings: RunSettings | null = null;
+  /** What the scenario adds to the report; set once it has something to add. */
+  addition: () => ReportAddition = () => ({});
+  readonly #parts = new Parts();
+  readonly #listing = new Listing();
+  /** The cluster whose lease holds the scopes. */
+  leased: string;
+  readonly #slug: string;
+  #input: RecoveryInput;
+  #cancelledBy: Acted | null = null;
+
+  constructor(slug: string, input: RecoveryInput, carried: JournalState | null) {
+    const { workflowId, firstExecutionRunId } = workflowInfo();
+    this.identity = { workflowId, recoveryId: firstExecutionRunId };
+    this.#slug = slug;
+    this.#input = input;
+    this.leased = input.cluster;
+    this.journal = new Journal(carried ?? newJournal(Date.now()), Date.now, () => this.#publish());
+    this.gate = new Gate(this.journal);
+    const { parent } = workflowInfo();
+    const whole = parent === undefined ? null : { workflowId: parent.workflowId, recoveryId: parent.runId };
+    this.acting = new Acting(this.identity, this.journal, () => this.settings, whole);
+    this.answers = new Answers(this.gate, this.#parts, this.journal, this.acting);
+    this.announcements = new Announcements(this.journal, () => this.#announced());
+    this.journal.state.takenMessages ??= [];
+    this.messages = new TakenMessages(firstExecutionRunId, this.journal.state.takenMessages);
+    noteAbandonedAttempts((message) => this.journal.note(message));
+    showInTemporalUi(() => renderDetails(this.progress()));
+  }
+
+  get cluster(): string {
+    return this.#input.cluster;
+  }
+
+  admit(admitted: Admitted<RecoveryInput>, target: string, leased: string = admitted.input.cluster): void {
+    this.#input = admitted.input;
+    this.leased = leased;
+    setCurrentCluster(leased);
+    this.settings = admitted.settings;
+    this.journal.state.target = target;
+    this.#publish();
+  }
+
+  /** Who vouches for the requester. A part of another recovery was started by that, which nobody can pretend. */
+  requesterProof(): ActorProof {
+    const { requestedBy: actor = '', requesterAccount: account, requestProof } = this.#input;
+    if (workflowInfo().parent !== undefined) return 'server';
+    const act = { verb: 'start', workflowId: this.identity.workflowId, recoveryId: null, actor, account } as const;
+    return proofOf(this.settings?.actorKeys ?? [], act, requestProof, this.journal.state.startedAt);
+  }
+
+  context(settings: RunSettings): ScenarioContext {
+    return {
+      ...this.identity,
+      recoveryId: this.journal.state.effectsOf ?? this.identity.recoveryId,
+      settings,
+      bucketOutage: createBucketOutage(this.journal, this.gate),
+      requestedBy: this.#input.requestedBy ?? null,
+      requester: () => this.#getRequester(),
+      isPart: workflowInfo().parent !== undefined,
+      paused: () => this.gate.paused,
+      partBegun: (workflowId) => this.#parts.begun(workflowId),
+      partEnded: (workflowId) => {
+        this.#parts.ended(workflowId);
+        this.journal.refresh();
+      },
+      approvalOf: (plan) => this.askFor(plan),
+      plan: () => this.journal.state.plan,
+      report: (detail) => {
+        reportWait(detail);
+        const running = this.journal.state.steps.find(({ state }) => state === 'running');
+        if (running !== undefined) this.journal.detail(running.id, detail);
+        // Reported in a loop, it is one entry.
+        else if (this.journal.state.timeline.at(-1)?.what !== detail) this.journal.note(detail);
+      },
+      record: (drill, target = this.journal.state.target) => {
+        this.journal.state.drill = drill;
+        this.journal.state.target = target;
+      },
+    };
+  }
+
+  /** Asks a person for a plan, by default for that of the recovery; null once it is approved, else why it may not be carried out. */
+  async askFor(plan?: Plan): Promise<{ readonly code: Code; readonly message: string } | null> {
+    const { approvalTimeoutSeconds: seconds = 0 } = this.settings ?? {};
+    const approval = await this.gate.approval(seconds, this.#getFourEyes(), plan);
+    if (approval === null) return { code: 'approval-timed-out', message: `nobody approved within ${seconds} s` };
+    if (approval.decision === 'approve') return null;
+    return { code: 'approval-rejected', message: `rejected by ${approval.actor}` };
+  }
+
+  /** The end of a run that changes nothing: what the code stands for decides whether it is a refusal. */
+  ending(code: Code, message: string, next: string = entryOf(code).next): RecoveryResult {
+    const status = entryOf(code).kind === 'nothing-to-do' ? 'nothing-to-do' : 'refused';
+    this.journal.note(`${status === 'refused' ? 'Refused' : 'Nothing to do'}: ${code}: ${message}`);
+    return { status, reason: code, message, next };
+  }
+
+  /** The end of a run by one of its steps, after everything was taken back. */
+  endedBy({ code, target, message, next, evidence }: EndedByStep): RecoveryResult {
+    const { state } = this.journal;
+    const stopped = state.steps.find((step) => step.state === 'running');
+    if (stopped !== undefined) this.journal.end(stopped.id, 'failed', message);
+    state.evidence.push(...evidence);
+    if (entryOf(code).kind === 'refusal' && state.problems.length === 0) return this.ending(code, message, next);
+    state.problems.push({ code, target, message, next }, ...problemsOf(evidence));
+    return { status: 'partial', problems: [...state.problems] };
+  }
+
+  over(): boolean {
+    const { phase } = this.journal.state;
+    return phase === 'reporting' || phase === 'done';
+  }
+
+  cancel(acted: Acted): void {
+    this.#cancelledBy ??= acted;
+    this.journal.note(`Cancel asked for${acted.comment ? `: ${acted.comment}` : ''}`, acted.actor);
+    this.scope.cancel();
+  }
+
+  hear(line: unknown): void {
+    if (!this.over()) this.journal.hear(line);
+  }
+
+  cancelReason(): string {
+    const by = this.#cancelledBy;
+    return by === null
+      ? 'cancelled through Temporal'
+      : `cancelled by ${by.actor}${by.comment ? `: ${by.comment}` : ''}`;
+  }
+
+  progress(): Progress {
+    const { state } = this.journal;
+    const now = Date.now();
+    const { question } = this.answers;
+    const asks = question !== null;
+    return {
+      ...this.identity,
+      runId: workflowInfo().runId,
+      slug: this.#slug,
+      cluster: this.cluster,
+      target: state.target,
+      phase: state.phase,
+      standstill: this.#standstill(),
+      startedAt: state.startedAt,
+      elapsedSeconds: (now - state.startedAt) / 1000,
+      etaSeconds: asks ? null : etaSeconds(state, now),
+      lateSeconds: asks ? 0 : lateSeconds(state, now),
+      plan: question?.kind === 'approval' ? question.plan : state.plan,
+      planRounds: state.planRounds ?? {},
+      ...this.#describeCurrentStep(),
+      steps: state.steps,
+      evidence: state.evidence,
+      operatorRequest: question?.kind === 'decision' ? question.request : null,
+      timeline: state.timeline,
+      result: state.result,
+    };
+  }
+
+  report(): Report {
+    const input = this.#input;
+    const head = {
+      ...this.identity,
+      slug: this.#slug,
+      cluster: input.cluster,
+      runId: workflowInfo().runId,
+      requestedBy: input.requestedBy ?? null,
+      ...(input.requestedBy !== undefined && { requesterProof: this.requesterProof() }),
+      reason: input.reason ?? null,
+      incident: input.incident ?? null,
+      dryRun: input.dryRun ?? false,
+      contacts: this.settings?.contacts ?? [],
+    };
+    const targets = this.settings?.targets ?? { recoveryTimeSeconds: null, recoveryPointSeconds: null };
+    return buildReport(head, this.journal.state, targets, Date.now(), this.addition());
+  }
+
+  /** The result; with what the one report of the whole needs, where another recovery started this one. */
+  forStarter(result: RecoveryResult): PartResult {
+    if (workflowInfo().parent === undefined) return result;
+    const { startedAt, verifiedAt, plan, timeline } = this.journal.state;
+    return { ...result, report: partReport({ startedAt, verifiedAt, plan, timeline }) };
+  }
+
+  /** Where proof is required, an unauthenticated requester may be the approver under another name. */
+  #isRequesterTrusted(): boolean {
+    return this.settings?.requireProof !== true || this.requesterProof() === 'server';
+  }
+
+  #getRequester(): Pick<RecoveryInput, 'requestedBy' | 'requesterAccount'> {
+    const { requestedBy, requesterAccount } = this.#input;
+    const account = this.#isRequesterTrusted() ? requesterAccount : unverifiedAccount;
+    return {
+      ...(requestedBy !== undefined && { requestedBy }),
+      ...(account !== undefined && { requesterAccount: account }),
+    };
+  }
+
+  #getFourEyes(): FourEyes | null {
+    if (this.settings?.fourEyes !== true) return null;
+    if (!this.#isRequesterTrusted()) return { requestedBy: null };
+    const { requestedBy = null, requesterAccount = null } = this.#input;
+    return { requestedBy, ...(this.settings.comparesAccounts && { requesterAccount }) };
+  }
+
+  #describeCurrentStep(): Pick<Progress, 'currentStep' | 'waits'> {
+    const [step, detail] = [currentStep(), currentWait()];
+    const { phase, standstill } = this.journal.state;
+    if (step === null || phase === 'done' || standstill !== null) return {};
+    return {
+      currentStep: step,
+      waits: detail === null ? [] : [{ workflowId: this.identity.workflowId, step, detail }],
+    };
+  }
+
+  /** What people are asked in a part is waited for by the whole. */
+  #standstill(): Standstill {
+    const { standstill } = this.journal.state;
+    const { question } = this.answers;
+    if (standstill !== null || question === null) return standstill;
+    return question.kind === 'approval' ? 'awaiting-approval' : 'needs-operator';
+  }
+
+  #announced(): Announced {
+    const { dryRun = false, incident = null } = this.#input;
+    const { question } = this.gate;
+    const { target } = this.journal.state;
+    return {
+      recovery: { ...this.identity, scenario: this.#slug, cluster: this.cluster, target, incident },
+      dryRun,
+      approvalTimeoutSeconds: this.settings?.approvalTimeoutSeconds ?? 0,
+      asked: question?.kind === 'approval' ? question.plan : this.journal.state.plan,
+      settings: this.settings?.notifications,
+    };
+  }
+
+  /** Called at each change of the journal. */
+  #publish(): void {
+    this.answers.changed();
+    this.announcements.changed();
+    const { phase, result, target } = this.journal.state;
+    if (phase === 'admitting') return;
+    this.#listing.write({
+      ...{ scenario: this.#slug, cluster: this.cluster, target, phase, waitingFor: this.#standstill() },
+      ...{ result: result?.status ?? null, incident: this.#input.incident ?? null },
+    });
+  }
+}

@@ -1,0 +1,109 @@
+import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
+import { markdown, markdownLine } from '../../../lib/shown-text.ts';
+import { resultLine, table } from './markdown.ts';
+
+/** Steps that the page shows at once, and how many of them lie behind the current one. */
+const mostSteps = 40;
+const stepsBehind = 10;
+
+const marks: Readonly<Record<string, string>> = {
+  pending: '·',
+  running: '▶',
+  done: '✔',
+  skipped: '↷',
+  failed: '✖',
+  undone: '↶',
+  left: '■',
+};
+
+/** The live page of the Temporal UI: an operator must be able to follow and steer a recovery from it alone. Pure. */
+export function renderDetails(progress: Progress): string {
+  const { plan, operatorRequest: parked } = progress;
+  const lines = [
+    markdown`### ${progress.slug}: ${progress.target || progress.cluster}`,
+    '',
+    progress.result === null
+      ? markdown`**${progress.standstill ?? progress.phase}** after ${Math.round(progress.elapsedSeconds)} s${latest(progress)}`
+      : resultLine(progress.result),
+    '',
+  ];
+  if (plan !== null) {
+    lines.push(
+      markdown`Plan \`${plan.hash}\`: ${plan.summary}`,
+      '',
+      markdown`Data loss: ${plan.recoveryPoint.basis}`,
+      '',
+    );
+    lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- ${loss}`), '');
+    if (plan.approvalBecause !== undefined) lines.push(markdown`Needs an approval: ${plan.approvalBecause}`, '');
+    const unmet = plan.preconditions
+      .filter(({ met }) => !met)
+      .map((one) => `not met: ${one.name}: ${explainPrecondition(one)}`);
+    lines.push(...[...plan.warnings, ...unmet].map((warning) => markdown`- ⚠ ${warning}`), '');
+  }
+  if (progress.standstill === 'awaiting-approval' && plan !== null) {
+    const { workflowId, recoveryId } = progress;
+    lines.push('Approve it from a terminal:', '', `\`rekindle approve ${workflowId} --plan ${plan.hash}\``, '');
+    lines.push('In the Temporal UI the update `approve` does the same:', '');
+    lines.push(example({ actor: 'you', decision: 'approve', planHash: plan.hash, recoveryId }), '');
+  }
+  if (parked !== null) {
+    lines.push(
+      markdown`**${parked.title}** stopped: \`${parked.code}\` ${parked.message}`,
+      '',
+      markdownLine(parked.next),
+      '',
+    );
+    const decide = `rekindle decide ${progress.workflowId}`;
+    lines.push('Decide from a terminal:', '', ...parked.allowed.map((decision) => `- \`${decide} ${decision}\``), '');
+    lines.push('Without codec keys the update `decide` does the same:', '');
+    lines.push(example({ actor: 'you', decision: 'retry', stepId: parked.stepId }), '');
+  }
+  if (progress.standstill === 'paused') lines.push(`Go on: \`rekindle resume ${progress.workflowId}\``, '');
+  if (progress.steps.length > 0) {
+    const { first, steps } = aroundTheCurrent(progress.steps);
+    const rows = steps.map((step) => [
+      // In a narrow column the mark would stand alone on a line.
+      `${marks[step.state] ?? ''}\u00a0${step.state}`,
+      step.title,
+      step.target,
+      step.detail,
+    ]);
+    if (steps.length < progress.steps.length) {
+      const all = `rekindle show ${progress.workflowId}`;
+      lines.push(
+        `Steps ${first + 1} to ${first + steps.length} of ${progress.steps.length}; \`${all}\` lists all.`,
+        '',
+      );
+    }
+    lines.push(...table(['state', 'step', 'target', 'detail'], rows), '');
+  }
+  if (progress.evidence.length > 0) {
+    const rows = progress.evidence.map((item) => [item.outcome, item.claim, item.target, item.detail]);
+    lines.push(...table(['outcome', 'claim', 'target', 'seen'], rows), '');
+  }
+  return lines.join('\n');
+}
+
+/** `first` counts from 0. */
+function aroundTheCurrent(all: readonly StepProgress[]): {
+  readonly first: number;
+  readonly steps: readonly StepProgress[];
+} {
+  const current = all.findIndex(({ state }) => state === 'running' || state === 'pending');
+  const behind = (current === -1 ? all.length : current) - stepsBehind;
+  const first = Math.max(0, Math.min(behind, all.length - mostSteps));
+  return { first, steps: all.slice(first, first + mostSteps) };
+}
+
+/** Before there are steps the timeline is all that shows what is waited for. */
+function latest({ phase, timeline }: Progress): string {
+  const last = timeline.at(-1);
+  return phase === 'assessing' && last !== undefined ? `: ${last.what}` : '';
+}
+
+/** Within a paragraph, which breaks its lines at spaces: the page cuts the lines of a block off. */
+function example(value: unknown): string {
+  return `\`${JSON.stringify(value, null, 1).replaceAll(/\n */g, ' ')}\``;
+}

@@ -1,0 +1,252 @@
+import {
+  ApplicationFailure,
+  allHandlersFinished,
+  CancellationScope,
+  ContinueAsNew,
+  condition,
+  continueAsNew,
+  isCancellation,
+  workflowInfo,
+} from '@temporalio/workflow';
+import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
+import type { RecoveryResult } from '../../contracts/recovery/result.ts';
+import { memoLimits } from '../../contracts/recovery/search-attributes.ts';
+import { reportFolder } from '../../contracts/recovery/stored-report.ts';
+import { checkFormat, formats } from '../../errors/formats.ts';
+import { isOutageAccepted, withSavedLocations } from './bucket-outage.ts';
+import type { ContinueAsNewState } from './carry.ts';
+import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
+import { openingOf, resume, type TakenOver, takeOver } from './checkpoints/take-over.ts';
+import { executeSteps } from './execute.ts';
+import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
+import { doing } from './journal.ts';
+import { listRestoredFrom } from './listing.ts';
+import { verifyOutcome } from './outcome.ts';
+import { attempt, planAndApprove } from './plan-and-approve.ts';
+import { RecoveryRun } from './recovery-run.ts';
+import { renderReport } from './render/report.ts';
+import { acquireScopes, admitRecovery, closingActivities, releaseScopes } from './retries.ts';
+import type { Scenario } from './scenario.ts';
+import { listen } from './steering/listen.ts';
+import { UndoStack } from './undo-stack.ts';
+import { problemsOf, verifyAll } from './verify.ts';
+
+/**
+ * The lifecycle that every scenario shares: assess, plan, approve, execute, verify, report. What must hold:
+ * 1. Nothing is changed before a plan was made, and, where approval is required, before that very plan was approved.
+ * 2. Every undo is registered before its step; every put-back runs at any end.
+ * 3. A cancel, from whatever side, ends in a declared state and a result, never in a bare cancellation.
+ * 4. A step out of retries waits for a person; it never ends the run by itself.
+ * 5. Handlers are registered before the first await and finished before the end.
+ */
+export async function runRecovery<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  input: Input,
+  carry?: ContinueAsNewState,
+): Promise<RecoveryResult> {
+  // This fails the workflow task, not the workflow, so a worker of the newer release can continue the recovery.
+  checkFormat('recovery-state', `workflow ${workflowInfo().workflowId}`, carry);
+  const run = new RecoveryRun(scenario.slug, input, carry?.journal ?? null);
+  listen(run);
+  try {
+    const result = await run.scope.run(() => lifecycle(scenario, input, run, carry));
+    return run.forStarter(await CancellationScope.nonCancellable(() => close(run, result)));
+  } catch (error) {
+    if (error instanceof ContinueAsNew) throw error;
+    return run.forStarter(await CancellationScope.nonCancellable(() => closeAfter(run, error)));
+  }
+}
+
+async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  input: Input,
+  run: RecoveryRun,
+  carry: ContinueAsNewState | undefined,
+): Promise<RecoveryResult> {
+  let admitted: Admitted<Input>;
+  let work: Work;
+  let memory: Memory;
+  let taken: TakenOver | null = null;
+  if (carry === undefined) {
+    const answer = await attempt(run, 'admit', 'Admission', () =>
+      admitRecovery({ slug: scenario.slug, input: input as unknown as Record<string, unknown> }),
+    );
+    if ('ended' in answer) return answer.ended;
+    admitted = answer.value as Admitted<Input>;
+    run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
+    const lost =
+      scenario.checkpointed && admitted.settings.checkpoints ? await takeOver(scenario, admitted, run) : null;
+    if (lost !== null && 'result' in lost) return lost.result;
+    taken = lost;
+    if (taken === null) {
+      // Only a workflow starts children, so nobody who merely starts recoveries gets around the approval by this.
+      const isPart = workflowInfo().parent !== undefined;
+      const agreed = await planAndApprove(scenario, admitted, run, {
+        isPart,
+        agreed: isPart && input.approval === 'automatic',
+      });
+      if ('result' in agreed) return agreed.result;
+      work = agreed.work;
+      memory = scenario.memory(work);
+    } else {
+      work = taken.basis.work as Work;
+      memory = taken.position.memory as Memory;
+      run.journal.state.effectsOf = taken.basis.effectsOf;
+      if (taken.basis.outcomeScope !== undefined) run.journal.state.outcomeScope = taken.basis.outcomeScope;
+    }
+  } else {
+    admitted = carry.admitted as Admitted<Input>;
+    run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
+    work = carry.work as Work;
+    memory = carry.memory as Memory;
+    run.scopes = carry.scopes;
+  }
+
+  run.addition = () => scenario.report?.(work, memory, run.journal.state.startedAt) ?? {};
+  const steps = scenario.steps(work, memory, run.context(admitted.settings));
+  const undo = new UndoStack(
+    carry?.undo ?? taken?.position.undo ?? { registered: [], committed: null },
+    steps,
+    run.journal,
+  );
+  if (carry === undefined) {
+    const refused = await claimScopes(scenario.scopes(work), run);
+    if (refused !== null) return refused;
+  }
+  // Only with the scopes in hand are the effects of a lost run this one's to undo.
+  run.undo = undo;
+  if (run.journal.state.checkpoints !== undefined) {
+    const opening = carry === undefined ? openingOf(run, admitted.input, work, taken) : {};
+    run.checkpoints = new Checkpoints(run, admitted.settings, { memory, undo: undo.record }, opening);
+  }
+  if (taken !== null) resume(taken, steps, undo, run);
+
+  run.journal.enter('executing');
+  run.journal.state.executionStartedAt ??= Date.now();
+  await executeSteps(steps, {
+    journal: run.journal,
+    gate: run.gate,
+    undo,
+    checkpoints: run.checkpoints,
+    betweenSteps: async () => {
+      if (!workflowInfo().continueAsNewSuggested || run.checkpoints?.opened === false) return;
+      await condition(allHandlersFinished);
+      await run.announcements.handedOver();
+      const next: ContinueAsNewState = {
+        version: formats['recovery-state'].current,
+        journal: run.journal.state,
+        admitted,
+        work,
+        memory,
+        undo: undo.record,
+        scopes: run.scopes,
+      };
+      await continueAsNew<(input: Input, carry: ContinueAsNewState) => Promise<RecoveryResult>>(input, next);
+    },
+  });
+
+  run.journal.enter('verifying');
+  await run.gate.pass();
+  doing('Verify');
+  const evidence = await verifyAll(scenario.verify(work, memory, run.context(admitted.settings)), run.gate);
+  run.journal.state.evidence.push(...evidence);
+  const { evidence: allEvidence, problems, plan } = run.journal.state;
+  problems.push(...problemsOf(evidence));
+  const before = allEvidence.length - evidence.length;
+  await verifyOutcome(run, 'after-change');
+  run.journal.state.verifiedAt = Date.now();
+  const passed = evidence.filter(({ outcome }) => outcome === 'proved').length;
+  run.journal.note(`Verified: ${passed} of ${allEvidence.length - before} claims proved`);
+  if (problems.length > 0) return { status: 'partial', problems: [...problems] };
+  const restoredFrom = (scenario.restoredFrom?.(work, memory) ?? []).slice(0, memoLimits.points);
+  if (restoredFrom.length > 0) run.journal.state.restoredFrom = restoredFrom;
+  listRestoredFrom(restoredFrom);
+  return { status: 'recovered', summary: plan?.summary ?? '' };
+}
+
+async function claimScopes(scopes: readonly string[], run: RecoveryRun): Promise<RecoveryResult | null> {
+  const { leased: cluster } = run;
+  // What changes nothing in the cluster is in nobody's way.
+  if (scopes.length === 0) return null;
+  // From here on the scopes are released at the end, also when the answer to the claim was lost.
+  run.scopes = scopes;
+  const answer = await attempt(run, 'scope', 'Claim of the scope', () =>
+    acquireScopes({ cluster, scopes: [...scopes], holder: run.identity, ...withinOthers() }),
+  );
+  if ('ended' in answer) return answer.ended;
+  if (answer.value.granted) return null;
+  return run.ending('scope-held', `${answer.value.heldBy} works on an overlapping part of ${cluster}`);
+}
+
+/** The recoveries that started this one: what they hold, they hold for their parts. */
+function withinOthers(): { readonly within?: readonly string[] } {
+  const { parent, root } = workflowInfo();
+  const ids = new Set([parent, root].flatMap((one) => one?.workflowId ?? []));
+  return ids.size === 0 ? {} : { within: [...ids] };
+}
+
+/** The end of a run that was cancelled, aborted or broken: undoes what may be undone, then closes. */
+async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryResult> {
+  run.journal.enter('undoing');
+  const { checkpoints } = run;
+  if (checkpoints !== null) await soft(run, 'Saving of the checkpoint', () => checkpoints.undoing());
+  const error = checkpoints?.superseded ? supersededFailure() : cause;
+  if (!checkpoints?.superseded) await run.undo?.unwind();
+  const { undone, left } = run.journal.state;
+  if (isCancellation(error) || error instanceof AbortRequested) {
+    const reason = error instanceof AbortRequested ? `aborted by ${error.actor}: ${error.message}` : run.cancelReason();
+    run.journal.note(reason);
+    return close(run, { status: 'cancelled', reason, undone: [...undone], left: [...left] });
+  }
+  if (error instanceof EndedByStep) return close(run, run.endedBy(error));
+  const { code, message } = failureFacts(error);
+  run.journal.note(`Failed: ${code}: ${message}`);
+  await close(run, null);
+  throw ApplicationFailure.create({
+    type: code,
+    message,
+    nonRetryable: true,
+    ...(error instanceof Error && { cause: error }),
+  });
+}
+
+/** Releases the scopes, saves the report, and lets every handler finish. A report that cannot be saved stays readable in the history. */
+async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome: R): Promise<R> {
+  const result = withSavedLocations(outcome, run.journal.state);
+  run.journal.state.result = result;
+  run.journal.enter('reporting');
+  run.announcements.ended(result);
+  const { leased: cluster } = run;
+  if (run.scopes.length > 0) {
+    await soft(run, 'Release of the scope', () =>
+      releaseScopes({ cluster, scopes: [...run.scopes], holder: run.identity }),
+    );
+  }
+  await run.announcements.settled();
+  if (run.settings !== null) {
+    const { region, artefactBucket: bucket } = run.settings;
+    const report = run.report();
+    const prefix = reportFolder(run.identity);
+    await soft(run, 'Saving of the report', async () => {
+      const json = JSON.stringify(report, null, 2);
+      const { saveReport } = closingActivities(isOutageAccepted(run.journal.state));
+      const saved = await saveReport({ region, bucket, prefix, json, markdown: renderReport(report) });
+      run.journal.note(`Report saved: ${saved.markdownUri}`);
+    });
+  }
+  const { checkpoints } = run;
+  if (checkpoints !== null) await soft(run, 'Closing of the checkpoint', () => checkpoints.end());
+  run.journal.enter('done');
+  await condition(allHandlersFinished);
+  return result;
+}
+
+async function soft(run: RecoveryRun, title: string, call: () => Promise<unknown>): Promise<void> {
+  doing(title);
+  try {
+    await call();
+  } catch (error) {
+    const { code, message, next } = failureFacts(error);
+    run.journal.note(`${title} failed with ${code}: ${message}. ${next}`);
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * What people answer to a recovery: to itself, or to one that it started. A part tells whoever started it what people are asked there, and
+ * takes the answers that come back that way. What must hold:
+ * 1. An answer is checked where it is given, so that the person hears at once what is wrong with it, and once more where it is taken.
+ * 2. One that is not taken is named in the timeline, and the question is asked again: it is never lost in between.
+ */
+import { CancellationScope, getExternalWorkflowHandle, patched, workflowInfo } from '@temporalio/workflow';
+import type { Approval, OperatorDecision, SingleUse } from '../../../contracts/recovery/messages.ts';
+import { answerSignal, type PartAnswer, type Question, questionSignal } from '../../../contracts/recovery/questions.ts';
+import type { Journal } from '../journal.ts';
+import type { ForPart, Parts } from '../parts.ts';
+import type { Acting } from './acting.ts';
+import type { Gate } from './gate.ts';
+
+export class Answers {
+  readonly #gate: Gate;
+  readonly #parts: Parts;
+  readonly #journal: Journal;
+  readonly #acting: Acting;
+  #told = '';
+
+  constructor(gate: Gate, parts: Parts, journal: Journal, acting: Acting) {
+    this.#acting = acting;
+    this.#gate = gate;
+    this.#parts = parts;
+    this.#journal = journal;
+  }
+
+  /** What a person is asked now, here or in a part; null while nobody is. */
+  get question(): Question | null {
+    return this.#gate.question ?? this.#parts.question;
+  }
+
+  checkApproval(approval: Approval): void {
+    if (this.#parts.approval(approval) === null) this.#gate.checkApproval(approval);
+    this.#acting.demandProof(approval);
+  }
+
+  async approve(approval: Approval): Promise<string> {
+    const { decision, actor, planHash } = approval;
+    const said = `${decision === 'approve' ? 'approved' : 'rejected'} by ${actor}`;
+    const handed = this.#parts.approval(approval);
+    if (handed === null) this.#acting.by('approve', approval, () => this.#gate.approve(approval));
+    else {
+      const what = `${decision === 'approve' ? 'Approved' : 'Rejected'} plan ${planHash.slice(0, 12)}`;
+      await this.#acting.by('approve', approval, () => this.#hand(handed, what));
+    }
+    return handed === null ? said : `${said}; handed on to ${handed.workflowId}`;
+  }
+
+  checkDecision(decision: OperatorDecision): void {
+    if (this.#parts.decision(decision) === null) this.#gate.checkDecision(decision);
+  }
+
+  async decide(decision: OperatorDecision): Promise<string> {
+    const said = `${decision.decision} of ${decision.stepId} by ${decision.actor}`;
+    const handed = this.#parts.decision(decision);
+    if (handed === null) this.#acting.by('decide', decision, () => this.#gate.decide(decision));
+    else {
+      const what = `Decided ${decision.decision} for ${decision.stepId}`;
+      await this.#acting.by('decide', decision, () => this.#hand(handed, what));
+    }
+    return said;
+  }
+
+  /** A part asks something else, or nothing any more. */
+  hear(said: unknown): void {
+    if (!this.#parts.hear(said)) return;
+    const { from, question } = said;
+    if (question?.kind === 'approval') {
+      this.#journal.notePlan(question.plan.hash, `${from} asks for an approval`);
+    } else if (question?.kind === 'decision') {
+      const { title, code, message } = question.request;
+      this.#journal.note(`${from}: ${title} needs an operator: ${code}: ${message}`);
+    } else {
+      this.#journal.refresh();
+    }
+  }
+
+  /** An answer that was given to the recovery that started this one. An error would end the recovery. */
+  async take(answer: PartAnswer): Promise<void> {
+    try {
+      if (answer.since !== undefined && answer.since !== this.question?.since) {
+        throw new Error('it was given to another question');
+      }
+      if ('planHash' in answer) {
+        this.checkApproval(answer);
+        await this.approve(answer);
+      } else {
+        this.checkDecision(answer);
+        await this.decide(answer);
+      }
+    } catch (error) {
+      this.#journal.note(`An answer was not taken: ${error instanceof Error ? error.message : 'it is none'}`);
+      this.#tell(this.question);
+    }
+  }
+
+  /** Called after every change of the journal. */
+  changed(): void {
+    const { question } = this;
+    const told = question === null ? '' : `${subjectOf(question)} ${question.since}`;
+    if (told === this.#told) return;
+    this.#told = told;
+    this.#tell(question);
+  }
+
+  /** What is noted is noted before the first wait, while it is known who vouches for the actor. */
+  async #hand(handed: ForPart<PartAnswer>, what: string): Promise<void> {
+    const { workflowId, answer } = handed;
+    this.#parts.answered(handed);
+    this.#journal.noteAnswer(`${what}: handed on to ${workflowId}`, answer.actor);
+    await getExternalWorkflowHandle(workflowId).signal(answerSignal, answer);
+  }
+
+  /** Whoever started this one may have ended since, or be of a version that does not listen: then people answer here. */
+  #tell(question: Question | null): void {
+    const { parent, workflowId: from } = workflowInfo();
+    if (parent === undefined || !patched('questions-are-passed-on')) return;
+    const send = () => getExternalWorkflowHandle(parent.workflowId).signal(questionSignal, { from, question });
+    CancellationScope.nonCancellable(send).catch(() => {});
+  }
+}
+
+function subjectOf(question: Question): string {
+  return question.kind === 'approval' ? question.plan.hash : question.request.stepId;
+}
+
+interface Marked {
+  readonly singleUse?: SingleUse;
+}
+
+/**
+ * Whoever may read the Temporal namespace can record an encrypted message and send it again; without a key they cannot change it. So a
+ * message names its recovery and its purpose, and is taken once. One without a mark is from a client of an earlier version, from the
+ * Temporal UI, or was sent where no codec keys are configured.
+ */
+export class TakenMessages {
+  readonly #recoveryId: string;
+  readonly #ids: string[];
+
+  /** `ids` grows with every message, and is to be kept with the recovery. */
+  constructor(recoveryId: string, ids: string[]) {
+    this.#recoveryId = recoveryId;
+    this.#ids = ids;
+  }
+
+  /** Why the message must not act, as a sentence for its sender; null: it may. `name`: as what it arrived. */
+  objection(name: string, { singleUse }: Marked): string | null {
+    if (singleUse === undefined) return null;
+    const { recoveryId, message, id } = singleUse;
+    if (recoveryId !== this.#recoveryId) return 'this message was made for another recovery of the same target';
+    if (message !== name) return `this message was made to ${message}, not to ${name}`;
+    return this.#ids.includes(id) ? 'this message was taken before; send a new one' : null;
+  }
+
+  take({ singleUse }: Marked): void {
+    if (singleUse !== undefined) this.#ids.push(singleUse.id);
+  }
+}

@@ -1,0 +1,222 @@
+import { condition } from '@temporalio/workflow';
+import { type Account, serviceIssuer, unverifiedAccount } from '../../../contracts/recovery/actor-proof.ts';
+import type { Acted, Approval, OperatorDecision } from '../../../contracts/recovery/messages.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import type { Decision, OperatorRequest } from '../../../contracts/recovery/progress.ts';
+import type { FourEyes, Question } from '../../../contracts/recovery/questions.ts';
+import { shownLine } from '../../../lib/shown-text.ts';
+import { AbortRequested, failureFacts } from '../failure.ts';
+import type { Journal } from '../journal.ts';
+
+/** Where a recovery waits for people: pause, approval, a step out of retries. Deterministic; validators are synchronous. */
+export class Gate {
+  readonly #journal: Journal;
+  readonly #until: typeof condition;
+  #pausedBy: string | null = null;
+  #approval: Approval | null = null;
+  /** The plan that waits for its approval. */
+  #awaited: Extract<Question, { kind: 'approval' }> | null = null;
+  #decision: OperatorDecision | null = null;
+
+  constructor(journal: Journal, until: typeof condition = condition) {
+    this.#journal = journal;
+    this.#until = until;
+  }
+
+  get paused(): boolean {
+    return this.#pausedBy !== null;
+  }
+
+  pause(actor: string): void {
+    this.#pausedBy = actor;
+    this.#journal.note('Paused: the running step finishes, the next one waits', actor);
+  }
+
+  resume(actor: string): void {
+    this.#pausedBy = null;
+    this.#journal.note('Resumed', actor);
+  }
+
+  /** What a person is asked here; null while nobody is. */
+  get question(): Question | null {
+    if (this.#awaited !== null) return this.#awaited;
+    const { operatorRequest: request } = this.#journal.state;
+    return request === null ? null : { kind: 'decision', since: request.since, request };
+  }
+
+  /** Returns at once unless paused; then waits for the resume. */
+  async pass(): Promise<void> {
+    if (!this.paused) return;
+    this.#journal.stand('paused');
+    await this.#until(() => !this.paused);
+    this.#journal.stand(null);
+  }
+
+  /** Throws a sentence for the sender when the approval does not fit what is asked now. */
+  checkApproval(approval: Approval): void {
+    const { standstill, phase } = this.#journal.state;
+    requireWords(approval);
+    if (this.#awaited === null) throw new Error(`no approval is awaited: the recovery is ${standstill ?? phase}`);
+    requireFitting(approval, this.#awaited);
+  }
+
+  approve(approval: Approval): void {
+    this.#approval = approval;
+    const verb = approval.decision === 'approve' ? 'Approved' : 'Rejected';
+    this.#journal.noteAnswer(
+      `${verb} plan ${approval.planHash.slice(0, 12)}${withComment(approval.comment)}`,
+      approval.actor,
+    );
+  }
+
+  /** Waits for the approval of a plan, by default the one in the journal; null when the time is over. */
+  async approval(
+    timeoutSeconds: number,
+    fourEyes: FourEyes | null,
+    plan: Plan | null = this.#journal.state.plan,
+  ): Promise<Approval | null> {
+    if (plan === null) throw new Error('there is no plan to be approved');
+    this.#approval = null;
+    this.#awaited = { kind: 'approval', since: this.#journal.now(), plan, fourEyes };
+    this.#journal.stand('awaiting-approval');
+    let answered = false;
+    try {
+      answered = await this.#until(() => this.#approval !== null, timeoutSeconds * 1000);
+    } finally {
+      this.#awaited = null;
+    }
+    this.#journal.stand(null);
+    return answered ? this.#approval : null;
+  }
+
+  checkDecision(decision: OperatorDecision): void {
+    const request = this.#journal.state.operatorRequest;
+    requireWords(decision);
+    if (request === null) throw new Error('no decision is awaited: no step is parked');
+    requireAllowed(decision, request);
+  }
+
+  decide(decision: OperatorDecision): void {
+    this.#decision = decision;
+    this.#journal.noteAnswer(
+      `Decided ${decision.decision} for ${decision.stepId}${withComment(decision.comment)}`,
+      decision.actor,
+    );
+  }
+
+  /** Parks until an operator decides. `abort` throws AbortRequested; the others are returned. */
+  async park(stepId: string, title: string, error: unknown, allowed: readonly Decision[]): Promise<'retry' | 'skip'> {
+    const { code, message, next } = failureFacts(error);
+    this.#decision = null;
+    this.#journal.note(`${title} needs an operator: ${code}: ${message}`);
+    this.#journal.state.operatorRequest = {
+      stepId,
+      title,
+      code,
+      message,
+      next,
+      since: Date.now(),
+      allowed,
+    };
+    this.#journal.stand('needs-operator');
+    await this.#until(() => this.#decision !== null);
+    const { decision, actor } = this.#decision as unknown as OperatorDecision;
+    this.#journal.state.operatorRequest = null;
+    this.#journal.stand(null);
+    if (decision === 'abort') throw new AbortRequested(actor, `${title}: ${message}`);
+    return decision;
+  }
+}
+
+/** Throws a sentence for the sender unless the approval is one of the plan that is asked for, by somebody who may give it. */
+export function requireFitting(
+  approval: Approval,
+  { plan, fourEyes }: Pick<Extract<Question, { kind: 'approval' }>, 'plan' | 'fourEyes'>,
+): void {
+  const { decision, planHash } = approval;
+  if (decision !== 'approve' && decision !== 'reject') {
+    throw new Error(`decision: got ${JSON.stringify(decision)}, allowed are "approve" and "reject"`);
+  }
+  if (planHash !== plan.hash) {
+    throw new Error(`planHash: got ${planHash}, the plan now is ${plan.hash}; read it again before you approve`);
+  }
+  if (decision === 'approve' && fourEyes !== null) checkFourEyes(approval, fourEyes);
+}
+
+/** Throws a sentence for the sender unless the decision is about the parked step, and one that it allows. */
+export function requireAllowed({ decision, stepId }: OperatorDecision, request: OperatorRequest): void {
+  if (stepId !== request.stepId) {
+    throw new Error(`stepId: got ${JSON.stringify(stepId)}, the parked step is "${request.stepId}"`);
+  }
+  if (!request.allowed.includes(decision)) {
+    throw new Error(`decision: got ${JSON.stringify(decision)}, allowed are ${request.allowed.join(', ')}`);
+  }
+}
+
+const longest = { actor: 200, comment: 2_000 };
+
+/** Who acts and what they say goes into the timeline and every report, so both are texts of a bounded length. */
+export function requireWords(acted: unknown): asserts acted is Acted {
+  const { actor, comment } = (acted ?? {}) as { readonly actor?: unknown; readonly comment?: unknown };
+  if (typeof actor !== 'string' || shownLine(actor).trim() === '') {
+    throw new Error('actor: missing; say who acts, for example {"actor": "jo@example.com"}');
+  }
+  if (actor.length > longest.actor) throw new Error(`actor: longer than ${longest.actor} characters`);
+  if (comment === undefined || comment === null) return;
+  if (typeof comment !== 'string') throw new Error('comment: expected a text');
+  if (comment.length > longest.comment) throw new Error(`comment: longer than ${longest.comment} characters`);
+}
+
+function withComment(comment: string | undefined): string {
+  return comment ? ` (${comment})` : '';
+}
+
+/**
+ * Throws a message for the approver unless they are another person than the requester. Pure.
+ *
+ * Two accounts of one identity provider are compared by their immutable ids. An account cannot be compared with a static token, a typed name or an
+ * account of another provider, so those pairs are refused. Without any account, only names can be compared.
+ */
+export function checkFourEyes({ actor, account }: Acted, { requestedBy, requesterAccount }: FourEyes): void {
+  if (requestedBy === null || requesterAccount?.issuer === unverifiedAccount.issuer) {
+    throw new Error(
+      'it is not known who asked for this recovery, and a second person must approve; start it again with requestedBy',
+    );
+  }
+  const [requester, approver] = [findPerson(requesterAccount), findPerson(account)];
+  const sameIssuer = requester !== null && requester.issuer === approver?.issuer;
+  const names = [actor, ...(approver?.aliases ?? [])].map(normalizeName);
+  if (names.includes(normalizeName(requestedBy)) || (sameIssuer && requester.subject === approver.subject)) {
+    throw new Error(`${shownLine(actor)} asked for this recovery; the inventory wants another person to approve it`);
+  }
+  // A run of release 0.1.0 did not record the account. Any person differs from a service or a schedule.
+  if (requesterAccount === undefined || requesterAccount?.issuer === serviceIssuer) return;
+  if (sameIssuer || (requester === null && (approver === null || requestedBy.startsWith('schedule ')))) return;
+  const fix =
+    requester === null
+      ? 'Approve with a static token or --actor, or cancel the recovery and start it from a login'
+      : 'Approve from a login at the same identity provider';
+  throw new Error(
+    `four-eyes approval cannot verify that ${describe(actor, approver)} and the requester ${describe(requestedBy, requester)} are two people. ${fix}. ` +
+      'An administrator can also set `account` or `service` for the token: see docs/identity.md',
+  );
+}
+
+/** Null for a service, and for an account that is missing or malformed: an Update can carry any JSON. */
+function findPerson(account: Account | null | undefined): Account | null {
+  const { issuer, subject, aliases } = account ?? {};
+  if (typeof issuer !== 'string' || typeof subject !== 'string' || issuer === serviceIssuer) return null;
+  return { issuer, subject, aliases: [aliases].flat().filter((alias) => typeof alias === 'string') };
+}
+
+function describe(name: string, account: Account | null): string {
+  return shownLine(`${name} (${account === null ? 'static token or typed name' : `account at ${account.issuer}`})`);
+}
+
+/** Case, spaces and invisible characters do not make another name. */
+function normalizeName(name: string): string {
+  return name
+    .normalize('NFKC')
+    .replaceAll(/[^\p{L}\p{N}\p{P}]/gu, '')
+    .toLowerCase();
+}

@@ -1,0 +1,112 @@
+import type { UpdateDefinition } from '@temporalio/common';
+import { setHandler, workflowInfo } from '@temporalio/workflow';
+import { type Delivered, deliveredSignal } from '../../../contracts/notifications/contract.ts';
+import {
+  type Acted,
+  approveUpdate,
+  cancelUpdate,
+  decideUpdate,
+  holdSignal,
+  noteSignal,
+  pauseUpdate,
+  progressQuery,
+  reportMarkdownQuery,
+  reportQuery,
+  resumeUpdate,
+} from '../../../contracts/recovery/messages.ts';
+import type { Progress } from '../../../contracts/recovery/progress.ts';
+import { answerSignal, questionSignal } from '../../../contracts/recovery/questions.ts';
+import type { Report } from '../../../contracts/recovery/report.ts';
+import { renderReport } from '../render/report.ts';
+import type { Acting } from './acting.ts';
+import type { Answers, TakenMessages } from './answers.ts';
+import { type Gate, requireWords } from './gate.ts';
+
+export interface Listened {
+  readonly gate: Gate;
+  readonly answers: Answers;
+  readonly messages: TakenMessages;
+  readonly acting: Pick<Acting, 'by'>;
+  progress(): Progress;
+  report(): Report;
+  over(): boolean;
+  cancel(acted: Acted): void;
+  hear(line: unknown): void;
+  readonly announcements: { delivered(answer: Delivered): void };
+}
+
+/** Registers every handler; called before the first await of the workflow. Each update answers with a sentence for the sender. */
+export function listen(recovery: Listened): void {
+  const { gate, answers, messages, acting } = recovery;
+  const stillOpen = (acted: Acted) => {
+    requireWords(acted);
+    if (recovery.over()) throw new Error('the recovery is over; `rekindle report` shows how it ended');
+  };
+  const ofThisRecovery = (given: string | undefined) => {
+    const { recoveryId } = recovery.progress();
+    if ((given ?? recoveryId) !== recoveryId) throw new Error('recoveryId: this message was made for another recovery');
+  };
+  const answer = <Message extends Acted>(
+    update: UpdateDefinition<string, [Message]>,
+    check: (message: Message) => void,
+    act: (message: Message) => string | Promise<string>,
+  ) =>
+    setHandler(
+      update,
+      (message) => {
+        messages.take(message);
+        return act(message);
+      },
+      {
+        validator: (message) => {
+          check(message);
+          const objection = messages.objection(update.name, message);
+          if (objection !== null) throw new Error(objection);
+        },
+      },
+    );
+
+  setHandler(progressQuery, () => recovery.progress());
+  setHandler(reportQuery, () => recovery.report());
+  setHandler(reportMarkdownQuery, () => renderReport(recovery.report()));
+  answer(
+    approveUpdate,
+    (approval) => {
+      ofThisRecovery(approval.recoveryId);
+      answers.checkApproval(approval);
+    },
+    (approval) => answers.approve(approval),
+  );
+  answer(
+    decideUpdate,
+    (decision) => {
+      ofThisRecovery(decision.recoveryId);
+      answers.checkDecision(decision);
+    },
+    (decision) => answers.decide(decision),
+  );
+  setHandler(questionSignal, (said) => answers.hear(said));
+  setHandler(answerSignal, (given) => answers.take(given));
+  answer(pauseUpdate, stillOpen, (acted) => {
+    if (!gate.paused) acting.by('pause', acted, () => gate.pause(acted.actor));
+    return 'paused: the running step finishes, the next one waits';
+  });
+  answer(resumeUpdate, stillOpen, (acted) => {
+    if (gate.paused) acting.by('resume', acted, () => gate.resume(acted.actor));
+    return 'resumed';
+  });
+  answer(cancelUpdate, stillOpen, (acted) => {
+    acting.by('cancel', acted, () => recovery.cancel(acted));
+    return 'cancelling: what may be undone is being undone';
+  });
+  setHandler(holdSignal, (held) => {
+    // An error would end the recovery.
+    if (messages.objection(holdSignal.name, held) !== null) return;
+    messages.take(held);
+    if (held.by !== null && !gate.paused) gate.pause(held.by);
+    if (held.by === null && gate.paused)
+      gate.resume(workflowInfo().parent?.workflowId ?? 'the recovery that it is a part of');
+  });
+  setHandler(deliveredSignal, (answer) => recovery.announcements.delivered(answer));
+  setHandler(noteSignal, (line) => recovery.hear(line));
+}

@@ -1,0 +1,55 @@
+import { isCancellation, patched } from '@temporalio/workflow';
+import type { Evidence, Problem } from '../../contracts/recovery/result.ts';
+import { failureFacts } from './failure.ts';
+import type { Check } from './scenario.ts';
+import type { Gate } from './steering/gate.ts';
+
+interface Outcome {
+  readonly check: Check;
+  readonly evidence: Evidence;
+  /** The error, if the check could not run because the worker's login needs an operator. */
+  readonly loginFailure?: unknown;
+}
+
+/**
+ * Runs every check, all at once. A check without an answer is `unknown`, never a success. With a gate, a failed login waits for an
+ * operator: `retry` repeats the affected checks, and `skip` leaves them `unknown`.
+ */
+export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<readonly Evidence[]> {
+  let outcomes = await Promise.all(checks.map(verifyOne));
+  while (gate !== undefined) {
+    const failure = outcomes.find(({ loginFailure }) => loginFailure !== undefined)?.loginFailure;
+    if (failure === undefined || !patched('verify-waits-for-login')) break;
+    if ((await gate.park('verify', 'Verification', failure, ['retry', 'skip'])) === 'skip') break;
+    await gate.pass();
+    outcomes = await Promise.all(outcomes.map((one) => (one.loginFailure === undefined ? one : verifyOne(one.check))));
+  }
+  return outcomes.map(({ evidence }) => evidence);
+}
+
+async function verifyOne(check: Check): Promise<Outcome> {
+  try {
+    return { check, evidence: await check.run() };
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    const { code, message } = failureFacts(error);
+    const { claim, target } = check;
+    return {
+      check,
+      evidence: { claim, target, outcome: 'unknown', detail: `${code}: ${message}`, source: 'none' },
+      ...((code === 'unauthenticated' || code === 'kubeconfig-unusable') && { loginFailure: error }),
+    };
+  }
+}
+
+/** One problem for each claim that is not proved. Pure. */
+export function problemsOf(evidence: readonly Evidence[]): Problem[] {
+  return evidence
+    .filter(({ outcome }) => outcome !== 'proved')
+    .map(({ claim, target, outcome, detail, next }) => ({
+      code: 'claim-unproved',
+      target,
+      message: `"${claim}" is ${outcome}: ${detail}`,
+      next: next ?? 'Check it by hand; the evidence says what was seen and by which call.',
+    }));
+}

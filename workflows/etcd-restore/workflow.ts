@@ -1,9 +1,0 @@
-import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import type { Carry } from '../recovery/carry.ts';
-import { runRecovery } from '../recovery/run-recovery.ts';
-import type { EtcdRestoreInput } from './contract.ts';
-import { scenario } from './part.ts';
-
-export async function etcdRestore(input: EtcdRestoreInput, carry?: Carry): Promise<RecoveryResult> {
-  return runRecovery(scenario, input, carry);
-}

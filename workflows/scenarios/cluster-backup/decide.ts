@@ -1,0 +1,216 @@
+import type { BackupPolicyFacts } from '../../../activities/admission/contract.ts';
+import type { ScopeClaim, VeleroInstallation } from '../../../activities/velero/backup/contract.ts';
+import { ebsDriver } from '../../../contracts/ebs-driver.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recovery/plan.ts';
+import { refuse } from '../../engine/scenario.ts';
+import { pathOf } from '../../shared/restore-points/found-point.ts';
+import { coverageLine, coverageOf, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
+import { judgeHealth, listVersionWarnings } from '../../shared/velero/judge-health.ts';
+import type { ClusterBackupInput } from './contract.ts';
+import {
+  backupSpec,
+  copyConditions,
+  scheduleName,
+  toolConditions,
+  volumePolicy,
+  volumePolicyName,
+} from './copy-conditions.ts';
+import type { BackupFacts, BackupWork, ClaimRoute, KastenWork } from './model.ts';
+
+/** What is backed up and how, or why Velero is not trusted with it. Pure. */
+export function decide(
+  { input: { cluster, restoreTest }, settings: { region } }: Admitted<ClusterBackupInput>,
+  facts: BackupFacts,
+  now: number,
+): Verdict<BackupWork> {
+  const { policy, health, installation, standing } = facts;
+  const verdict = judgeHealth(health, { cluster, location: null, access: 'write' });
+  if (verdict.kind === 'ill') return refuse(verdict.code, verdict.message);
+  if (installation === null || standing === null) return refuse('velero-down', `the Velero of ${cluster} was not read`);
+  const unknown = (policy.namespaces ?? []).filter((name) => !standing.namespaces.includes(name));
+  if (unknown.length > 0) {
+    const message = `policy ${policy.name}: ${cluster} has no namespace ${unknown.join(', ')}`;
+    return refuse('namespace-unknown', message);
+  }
+  const { location } = verdict;
+  const claims = claimsInScope(policy, standing.claims).map((claim) =>
+    routeOf(claim, installation, policy.fileSystemVolumes),
+  );
+  const tested = claims.find((claim) => pathOf(claim) === restoreTest);
+  if (restoreTest !== undefined && tested === undefined)
+    return refuse(
+      'invalid-input',
+      `restoreTest: ${restoreTest} is no claim that policy ${policy.name} saves; name one that it does`,
+    );
+  if (policy.moveSnapshotData && !(installation.csiFeature && installation.nodeAgent?.ready)) {
+    const lacking = installation.csiFeature ? 'a ready node agent' : 'Velero to run with --features=EnableCSI';
+    return refuse(
+      'precondition-unmet',
+      `moveSnapshotData of policy ${policy.name} needs ${lacking}`,
+      'Install Velero with `--features=EnableCSI --use-node-agent`, or remove `moveSnapshotData` from the policy.',
+    );
+  }
+  const spec = backupSpec(policy, location.name, installation);
+  const { name, schedule } = policy;
+  return {
+    kind: 'proceed',
+    reason: `Velero ${health.server?.version} answers, ${location.name} is ${location.phase} and was validated lately`,
+    work: {
+      cluster,
+      region,
+      veleroNamespace: policy.veleroNamespace,
+      policy: name,
+      backupPrefix: `rekindle-${name}`,
+      spec,
+      volumePolicy: { name: volumePolicyName(name), text: volumePolicy(policy, installation) },
+      schedule: {
+        name: scheduleName(name),
+        spec: schedule === null ? null : { schedule, template: spec, useOwnerReferencesInBackup: false },
+      },
+      namespaces: policy.namespaces ?? [],
+      claims,
+      ...(policy.keepLastGood && { keepHours: policy.ttlHours }),
+      ...((policy.restoreTest || tested !== undefined) && { restoreTest: { claim: restoreTest ?? null } }),
+      ...(policy.require?.includes('other-region') && { offsiteHours: policy.ttlHours }),
+      ...(policy.require?.includes('object-lock') && {
+        locked: { region: location.region ?? region, bucket: location.bucket },
+      }),
+    },
+    draft: draft(facts, claims, coverageOf({ ...facts, standing }, now), location.bucket, listVersionWarnings(verdict)),
+  };
+}
+
+function draft(
+  facts: BackupFacts,
+  claims: readonly ClaimRoute[],
+  coverage: readonly NamespaceCoverage[],
+  bucket: string,
+  versionWarnings: readonly Precondition[],
+): PlanDraft {
+  const { policy, installation, standing } = facts;
+  const scope = policy.namespaces === null ? 'all namespaces' : policy.namespaces.join(', ');
+  const oldest = coverage.filter(({ claims: count, backup }) => count > 0 || backup !== null);
+  const ages = oldest.map(({ ageSeconds }) => ageSeconds);
+  const uncovered = oldest.filter(({ backup }) => backup === null).map(({ namespace }) => namespace);
+  const known = ages.filter((seconds) => seconds !== null);
+  const broken = installation?.brokenRepositories ?? [];
+  return {
+    summary: `backup of ${scope} of the cluster by policy ${policy.name} into s3://${bucket}, kept ${policy.ttlHours} h`,
+    recoveryPoint: {
+      ifLostNow: true,
+      seconds: uncovered.length > 0 || known.length === 0 ? null : Math.max(...known),
+      basis:
+        uncovered.length > 0
+          ? `no completed backup holds ${uncovered.join(', ')}`
+          : known.length === 0
+            ? 'there is no backup yet'
+            : 'the oldest of the newest backups of each namespace',
+    },
+    preconditions: [
+      ...coverage.map(coverageCondition),
+      ...copyConditions(facts),
+      ...toolConditions(facts),
+      ...broken.map(repositoryCondition),
+      ...versionWarnings,
+    ],
+    warnings: [
+      ...claims
+        .filter(({ route }) => route === 'none')
+        .map(({ namespace, name, why }) => `Claim ${namespace}/${name} will not be protected: ${why}.`),
+      ...(standing?.schedules ?? [])
+        .filter(({ phase }) => phase === 'FailedValidation')
+        .map(({ name }) => `Schedule ${name} makes no backups: Velero finds it invalid.`),
+      'Velero cannot cancel a backup: one that has begun runs to its end.',
+    ],
+  };
+}
+
+/** The coverage report as it stands before the backup: with the plan, and no part of its hash, because ages grow. */
+function coverageCondition(coverage: NamespaceCoverage): Precondition {
+  const { namespace, backup, overdueSince, unprotected } = coverage;
+  return {
+    name: `coverage of namespace ${namespace}`,
+    blocking: false,
+    fix: `Include namespace ${namespace} and its PVCs in a backup policy, and check that the policy's schedule runs.`,
+    met: backup !== null && overdueSince === null && unprotected.length === 0,
+    detail: coverageLine(coverage),
+  };
+}
+
+function repositoryCondition({ name, phase, message }: { name: string; phase: string; message: string }): Precondition {
+  return {
+    name: `repository ${name}`,
+    blocking: false,
+    fix: `Check the credentials and bucket of BackupRepository ${name} with \`velero repo get\`.`,
+    met: false,
+    detail: `${phase}: ${message}`,
+  };
+}
+
+/** What the plan hash covers. Pure. */
+export function identifyPlan(work: BackupWork | KastenWork): unknown {
+  if ('runs' in work) return work;
+  return { ...work, claims: work.claims.map(({ why: _why, ...claim }) => claim) };
+}
+
+/** Whether a policy takes a namespace. */
+function inScope(policy: Pick<BackupPolicyFacts, 'namespaces'>, namespace: string): boolean {
+  return policy.namespaces === null || policy.namespaces.includes(namespace);
+}
+
+/** The claims that the policy is meant to save. */
+export function claimsInScope(policy: BackupPolicyFacts, claims: readonly ScopeClaim[]): readonly ScopeClaim[] {
+  return claims.filter(
+    ({ namespace, component }) =>
+      inScope(policy, namespace) && (component === null || !policy.excludedComponents.includes(component)),
+  );
+}
+
+/** How Velero, as it is installed, is going to save a claim. Pure. */
+export function routeOf(claim: ScopeClaim, installation: VeleroInstallation, fileSystemVolumes: boolean): ClaimRoute {
+  const { namespace, name, volume } = claim;
+  const to = (route: ClaimRoute['route'], why: string | null = null): ClaimRoute => ({ namespace, name, route, why });
+  if (volume === null) return to('none', `it is ${claim.phase}: there is no volume`);
+  const why = snapshotObstacle(volume.backedBy, installation);
+  if (why === null) return to(snapshotMethod(volume.backedBy, installation));
+  const files = fileObstacle(claim, installation, fileSystemVolumes);
+  return files === null ? to('file-system') : to('none', `${why}; ${files}`);
+}
+
+type BackedBy = NonNullable<ScopeClaim['volume']>['backedBy'];
+
+/** With the CSI feature every CSI volume goes that way; without it the plugin of AWS takes those of EBS. */
+function snapshotMethod(backedBy: BackedBy, { csiFeature }: VeleroInstallation): 'csi-snapshot' | 'native-snapshot' {
+  return backedBy.kind === 'csi' && csiFeature ? 'csi-snapshot' : 'native-snapshot';
+}
+
+function snapshotObstacle(backedBy: BackedBy, installation: VeleroInstallation): string | null {
+  const { csiFeature, snapshotDrivers, volumeLocations } = installation;
+  const ofAws = volumeLocations.some(({ provider }) => provider === 'aws' || provider === 'velero.io/aws');
+  const noPlace = ofAws ? null : 'Velero has no VolumeSnapshotLocation of AWS';
+  switch (backedBy.kind) {
+    case 'in-tree-ebs':
+      return noPlace;
+    case 'csi':
+      if (csiFeature) {
+        return snapshotDrivers.includes(backedBy.driver)
+          ? null
+          : `no VolumeSnapshotClass of ${backedBy.driver} that Velero takes`;
+      }
+      return backedBy.driver === ebsDriver
+        ? noPlace
+        : `Velero runs without the feature EnableCSI, which snapshots of ${backedBy.driver} need`;
+    case 'other':
+      return `a ${backedBy.plugin} volume has no snapshots`;
+  }
+}
+
+function fileObstacle({ mounted }: ScopeClaim, { nodeAgent }: VeleroInstallation, wanted: boolean): string | null {
+  if (!wanted) return 'the policy wants no file-system backup';
+  if (nodeAgent === null) return 'no node agent for a file-system backup';
+  if (nodeAgent.ready < nodeAgent.wanted) {
+    return `the node agent is ready on ${nodeAgent.ready} of ${nodeAgent.wanted} nodes: a file-system backup may miss it`;
+  }
+  return mounted ? null : 'no running pod mounts it, so there is nothing for a file-system backup to read';
+}

@@ -1,0 +1,93 @@
+import type { KastenPolicyFacts } from '../../../../activities/kasten/contract.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
+import type { ClusterBackupInput } from '../contract.ts';
+import type { KastenFacts, KastenRun, KastenWork } from '../model.ts';
+
+/** Whether the policies of K10 do what the inventory takes them for, and nothing else. Pure. */
+export function decideKasten(
+  { input }: Pick<Admitted<ClusterBackupInput>, 'input'>,
+  facts: KastenFacts,
+  now: number,
+): Verdict<KastenWork> {
+  const { name, ttlHours } = facts.policy;
+  const namespaces = facts.policy.namespaces ?? [];
+  if (input.restoreTest !== undefined)
+    return {
+      kind: 'refuse',
+      code: 'option-not-supported',
+      message: `restoreTest needs Velero, and policy ${name} is one of K10`,
+    };
+  const runs: KastenRun[] = [];
+  const preconditions: Precondition[] = [];
+  for (const [index, { cluster, policy, seen }] of facts.runs.entries()) {
+    if (seen.kind === 'silence')
+      return { kind: 'refuse', code: 'kasten-down', message: `K10 in ${cluster} could not be read (${seen.because})` };
+    const { policies = [] } = seen.answer;
+    const found = policies.find((one) => one.name === policy);
+    const needed = index > 0 ? ['import'] : ['backup', ...(facts.runs.length > 1 ? ['export'] : [])];
+    const flaw =
+      found === undefined
+        ? `does not exist; there is: ${
+            policies
+              .slice(0, 10)
+              .map((one) => one.name)
+              .join(', ') || 'none'
+          }`
+        : flawOf(found, needed);
+    if (found === undefined || flaw !== null)
+      return { kind: 'refuse', code: 'kasten-policy-unusable', message: `K10 policy ${policy} in ${cluster} ${flaw}` };
+    runs.push({ cluster, policy, digest: found.digest, actions: found.actions });
+    if (found.overdueSince !== null)
+      preconditions.push({
+        name: `K10 policy ${policy} keeps its frequency`,
+        blocking: false,
+        fix: `Check in Kasten K10 whether policy ${policy} is paused or its runs fail.`,
+        met: false,
+        detail: `overdue since ${found.overdueSince}`,
+      });
+  }
+  const seconds = oldestAge(facts, namespaces, now);
+  return {
+    kind: 'proceed',
+    reason: 'K10 answers, and has validated its policies',
+    work: { policy: name, namespaces, ttlHours, runs },
+    draft: {
+      summary: `${runs.map(({ actions, cluster }) => `${actions.join(' and ')} in ${cluster}`).join(', then ')} of ${namespaces.join(', ')} by K10, kept ${ttlHours} h`,
+      recoveryPoint: {
+        ifLostNow: true,
+        seconds,
+        basis:
+          seconds === null
+            ? 'a namespace has no restore point yet'
+            : 'the oldest of the newest restore points of each namespace',
+      },
+      preconditions,
+      warnings: [
+        ...(runs[0]?.actions.includes('export')
+          ? []
+          : ["The policy exports nothing: its restore points are lost with the cluster's storage."]),
+        'A run that has begun is not cancelled.',
+      ],
+    },
+  };
+}
+
+function flawOf({ valid, actions }: KastenPolicyFacts, needed: readonly string[]): string | null {
+  if (!valid) return 'has not been validated by K10';
+  const lacking = needed.find((action) => !actions.includes(action));
+  if (lacking !== undefined) return `has no ${lacking} action`;
+  // An import policy may also restore what it imports, over whatever runs there.
+  const other = actions.find((action) => !needed.includes(action) && action !== 'export');
+  return other === undefined ? null : `also has a ${other} action, which a backup must not start`;
+}
+
+function oldestAge({ runs: [own] }: KastenFacts, namespaces: readonly string[], now: number): number | null {
+  const points =
+    own?.seen.kind === 'answer' ? own.seen.answer.points.filter((one) => isUsablePoint(one) && !one.imported) : [];
+  const oldest = Math.min(
+    ...namespaces.map((name) => Date.parse(points.find(({ namespace }) => namespace === name)?.takenAt ?? '')),
+  );
+  return Number.isFinite(oldest) ? Math.max(0, Math.round((now - oldest) / 1000)) : null;
+}

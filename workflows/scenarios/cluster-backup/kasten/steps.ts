@@ -1,0 +1,73 @@
+/** One RunAction for each policy; what counts is the restore points that each cluster lists afterwards. */
+import type { ActionState, KastenPoint } from '../../../../activities/kasten/contract.ts';
+import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
+import { listKastenPoints } from '../../../shared/restore-points/proxies.ts';
+import type { BackupMemory, KastenRun, KastenWork } from '../model.ts';
+import { limits, startKastenRun, watchKastenRun } from '../proxies.ts';
+import { check, type Judged } from '../safeguards.ts';
+
+export function kastenSteps(
+  { runs, ttlHours }: KastenWork,
+  memory: BackupMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+): readonly Step[] {
+  return runs.map(({ cluster, policy: fullName, digest, actions }, index) => ({
+    id: index === 0 ? 'kasten-backup' : 'kasten-import',
+    title: `Run the policy of K10: ${actions.join(', ')}`,
+    target: `policy ${fullName} in ${cluster}`,
+    ...{ effect: 'create', expectedSeconds: 120, skippable: index > 0, undo: null },
+    run: async () => {
+      const [namespace = '', policy = ''] = fullName.split('/');
+      const action = { cluster, namespace, name: `rekindle-${recoveryId}-${index + 1}` };
+      const startedAt = await startKastenRun({ ...action, policy, digest, ttlHours, recoveryId, workflowId });
+      memory.startedAt ??= startedAt;
+      const ended = await watchKastenRun({ ...action, limitSeconds: limits.backup });
+      memory.runs = { ...memory.runs, [index]: ended };
+      return `RunAction ${action.name} is ${ended.state}`;
+    },
+  }));
+}
+
+export function kastenChecks({ runs, namespaces }: KastenWork, memory: BackupMemory): readonly Check[] {
+  return runs.map((run, index) =>
+    check(`${run.actions.join(' and ')} by K10 in ${run.cluster}`, 'RunAction; LIST restorepointcontents', async () => {
+      const { points } = await listKastenPoints({ cluster: run.cluster });
+      const recent = points.filter(({ takenAt }) => secondOf(takenAt) >= secondOf(memory.startedAt));
+      return judgeRun(run, memory.runs?.[index], namespaces, recent);
+    }),
+  );
+}
+
+const secondOf = (time: string | null | undefined) => Math.floor(Date.parse(time ?? '') / 1000);
+
+/** `recent`: the points whose data is no older than the run. `Complete` alone proves nothing: the policy may select other namespaces. Pure. */
+export function judgeRun(
+  { policy, actions }: KastenRun,
+  action: ActionState | undefined,
+  namespaces: readonly string[],
+  recent: readonly KastenPoint[],
+): Judged {
+  const next = 'Read the run in K10’s dashboard, and compare the selector of the policy with the inventory.';
+  if (!action?.ended) return { outcome: 'unknown', detail: 'the end of the RunAction was not seen', next };
+  const isOfRun = (point: KastenPoint) =>
+    actions.includes('import')
+      ? point.imported
+      : point.policy === policy && !point.imported && (point.exported || !actions.includes('export'));
+  const made = recent.filter((point) => isUsablePoint(point) && isOfRun(point) && namespaces.includes(point.namespace));
+  const lacking = namespaces.filter((name) => !made.some(({ namespace }) => namespace === name));
+  const faults = [
+    ...(action.state === 'Complete' ? [] : [`the RunAction is ${action.state}`]),
+    ...action.problems,
+    ...(lacking.length === 0 ? [] : [`no usable new restore point of ${lacking.slice(0, 20).join(', ')}`]),
+  ];
+  if (faults.length > 0) return { outcome: 'disproved', detail: faults.join('; '), next };
+  if (made.length === 0) return { outcome: 'unknown', detail: 'no namespace was named to look for', next };
+  return {
+    outcome: 'proved',
+    detail: `restore points ${made
+      .slice(0, 20)
+      .map(({ content }) => content)
+      .join(', ')}; their content was not read`,
+  };
+}

@@ -1,0 +1,39 @@
+import { proxyActivities } from '@temporalio/workflow';
+import type { InventoryActivities } from '../../../activities/admission/contract.ts';
+import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
+import type { KastenActivities } from '../../../activities/kasten/contract.ts';
+import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
+import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
+import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
+import { changing, reading, waiting } from '../../engine/retries.ts';
+
+/** Limits of the waits, seconds, each with its reason. */
+export const limits = {
+  /** A server that runs answers within a second or two, unless it is busy with a large backup. */
+  health: 15,
+  /** One look of the wait: after it the run says how far the backup is. */
+  look: 15,
+  /** Velero's own limit for what its plugins do after a backup. */
+  backup: 4 * 3_600,
+  /** A first snapshot of a large volume takes hours; a day-to-day one, minutes. */
+  snapshots: 4 * 3_600,
+} as const;
+
+const margin = 15;
+
+export const { readBackupPolicy } = proxyActivities<InventoryActivities>(reading);
+export const { readVeleroHealth } = proxyActivities<VeleroActivities>(reading);
+export const { readVeleroInstallation, readBackupStanding, readSavedVolumes, readBackupOutcome, readRestoreTests } =
+  proxyActivities<BackupActivities>(reading);
+export const { findSnapshots } = proxyActivities<Ec2Activities>(reading);
+export const { ensureVolumePolicy, ensureBackupSchedule, keepLastCopies, recordRestoreTest } =
+  proxyActivities<BackupActivities>(changing);
+export const { createBackup } = proxyActivities<VeleroActivities>(changing);
+/** Not repeated by Temporal: the next look is the repeat, and says what was seen in between. */
+export const { waitBackup } = proxyActivities<VeleroActivities>({
+  ...waiting(limits.look + margin),
+  retry: { maximumAttempts: 1 },
+});
+export const { readBucketProtection } = proxyActivities<S3Activities>(reading);
+export const { startKastenRun } = proxyActivities<KastenActivities>(changing);
+export const { watchKastenRun } = proxyActivities<KastenActivities>(waiting(limits.backup + margin));

@@ -1,0 +1,114 @@
+/** One claim a day is restored from the new backup into a scratch namespace, mounted, and removed again. Readiness reads the result. */
+import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
+import type { Staging } from '../../../activities/volume-staging/contract.ts';
+import { asked } from '../../engine/retries.ts';
+import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
+import { pathOf } from '../../shared/restore-points/found-point.ts';
+import { findClaimCopies, findMissingStagingRights, readClaimShape } from '../../shared/volumes/proxies.ts';
+import { stageCopy, stagingAllowed, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
+import type { BackupMemory, BackupWork } from './model.ts';
+import { readRestoreTests, recordRestoreTest } from './proxies.ts';
+import { check, savedClaims } from './safeguards.ts';
+
+/** Less than a day, so that a daily backup that ends early is still tested. */
+const restMs = 20 * 3_600_000;
+
+/** The claim whose test lies furthest back; null where one of them was tested today. Pure; `now` in milliseconds since the epoch. */
+export function nextSample(claims: readonly string[], tests: readonly RestoreTest[], now: number): string | null {
+  const times = new Map(tests.map(({ claim, at }) => [claim, Date.parse(at)] as const).filter(([, at]) => at <= now));
+  const last = (claim: string) => times.get(claim) ?? 0;
+  if (claims.some((claim) => now - last(claim) < restMs)) return null;
+  return claims.toSorted((one, other) => last(one) - last(other))[0] ?? null;
+}
+
+export function restoreTestStep(work: BackupWork, memory: BackupMemory, context: ScenarioContext): Step[] {
+  const { cluster, veleroNamespace, restoreTest } = work;
+  if (restoreTest === undefined) return [];
+  const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
+  const attempt = async (
+    backup: string,
+    saved: SavedVolume | undefined,
+  ): Promise<Pick<RestoreTest, 'outcome' | 'detail'>> => {
+    const staging =
+      saved === undefined ? `${backup} has no usable copy of it` : await stagingOf(cluster, backup, saved);
+    if (typeof staging === 'string') return { outcome: 'unknown', detail: staging };
+    const allowed = stagingAllowed(await findMissingStagingRights({ cluster, kind: staging.from.kind }));
+    if (!allowed.met) return { outcome: 'unknown', detail: allowed.detail };
+    memory.staged = true;
+    const { outcome, detail } = await stageCopy({ ...place, ...staging }, context);
+    return outcome === 'filled'
+      ? { outcome: 'proved', detail: `${detail}; mounted by a pod, not opened by its application` }
+      : { outcome: 'disproved', detail };
+  };
+  const run = async () => {
+    let unreadable = '';
+    if (memory.tested === undefined) {
+      const saved = savedClaims(memory);
+      // A backup also holds the PersistentVolumes of namespaces outside of its policy.
+      const own = work.claims.map(pathOf).filter((one) => saved.has(one));
+      const stored = restoreTest.claim === null ? await readRestoreTests({ cluster, veleroNamespace }) : [];
+      unreadable = stored.flatMap((one) => ('unreadable' in one ? `; ${one.unreadable}` : [])).join('');
+      const claim =
+        restoreTest.claim ??
+        nextSample(
+          own,
+          stored.filter((one) => 'claim' in one),
+          Date.now(),
+        );
+      if (claim === null) return `no test is due${unreadable}`;
+      const backup = memory.outcome?.backup.name ?? '';
+      // A test that cannot be made must not park the run: that would hold up the next backup.
+      const tried = await asked(() => attempt(backup, saved.get(claim)));
+      const found = tried.kind === 'answer' ? tried.answer : ({ outcome: 'unknown', detail: tried.because } as const);
+      memory.tested = { claim, backup, at: new Date().toISOString(), ...found };
+    }
+    await recordRestoreTest({ ...place, veleroNamespace, test: memory.tested });
+    return `${memory.tested.claim}: ${memory.tested.detail}${unreadable}`;
+  };
+  const removal = stagingUndo(place);
+  const undo = { ...removal, run: async () => (memory.staged ? removal.run() : 'none was created') };
+  return [
+    {
+      id: 'restore-test',
+      title: 'Restore one claim into a scratch namespace',
+      target: restoreTest.claim ?? 'the claim whose last test lies furthest back',
+      ...{ effect: 'create', expectedSeconds: stagingSeconds(0), skippable: true, undo, run },
+    },
+  ];
+}
+
+/** Or why it cannot be tested. */
+async function stagingOf(
+  cluster: string,
+  backup: string,
+  { namespace, claim, method, moved, handle }: SavedVolume,
+): Promise<Staging | string> {
+  const shape = await readClaimShape({ cluster, namespace, claim });
+  // Files of a local volume go into an emptyDir: a test must not use up a spare disk.
+  const where = { claim, volume: shape?.volume ?? null, like: null, zones: [] };
+  if (method !== 'file-system') {
+    if (shape === null || handle === null)
+      return 'snapshots are tested only for CSI volumes with a file system, whose class has no free PersistentVolume';
+    if (!moved) return { ...where, from: { kind: 'snapshot', driver: shape.driver, snapshotHandle: handle } };
+  }
+  const {
+    copies: [copy],
+    unusable,
+    unread,
+  } = await findClaimCopies({ cluster, namespace, claim, backup });
+  if (copy !== undefined) return { ...where, from: copy.from };
+  return ['no usable upload was found', ...unusable.map(({ why }) => why), ...unread].join('; ');
+}
+
+export function restoreTestChecks({ tested }: BackupMemory): Check[] {
+  if (tested === undefined) return [];
+  const { claim, outcome, detail } = tested;
+  const next = `Fix the cause, then start cluster-backup with \`restoreTest: ${claim}\`.`;
+  return [
+    check(`restore test of claim ${claim}`, 'a scratch namespace', async () => ({
+      outcome,
+      detail,
+      ...(outcome !== 'proved' && { next }),
+    })),
+  ];
+}

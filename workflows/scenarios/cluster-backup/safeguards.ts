@@ -1,0 +1,153 @@
+/** What a policy asks beyond one good backup: that the last copy stays, that one lies elsewhere, that the bucket can lock it. */
+
+import { sleep } from '@temporalio/workflow';
+import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
+import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
+import type { ClusterBackups } from '../../shared/restore-points/contract.ts';
+import { pathOf } from '../../shared/restore-points/found-point.ts';
+import { seeBackups } from '../../shared/restore-points/see-backups.ts';
+import { unsavedBecause } from '../../shared/velero/coverage.ts';
+import type { BackupMemory, BackupWork } from './model.ts';
+import { findSnapshots, keepLastCopies, limits, readBucketProtection } from './proxies.ts';
+
+export type Judged = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
+
+const mostNamed = 20;
+
+/** The usable copies in the new backup, by `namespace/claim`. Pure. */
+export function savedClaims({ outcome, completedSnapshots }: BackupMemory): ReadonlyMap<string, SavedVolume> {
+  const usable = outcome?.volumes.filter(
+    (one) => unsavedBecause(one, outcome.backup.name, completedSnapshots) === null,
+  );
+  return new Map(usable?.map((one) => [`${one.namespace}/${one.claim}`, one]));
+}
+
+function claimsLeft({ claims }: BackupWork, { gone }: BackupMemory): string[] {
+  return claims.map(pathOf).filter((claim) => !gone.includes(claim));
+}
+
+export function keepStep(work: BackupWork, memory: BackupMemory, { recoveryId, workflowId }: ScenarioContext): Step[] {
+  const { cluster, veleroNamespace, policy, keepHours } = work;
+  if (keepHours === undefined) return [];
+  const run = async () => {
+    const { name: newest = '', phase } = memory.outcome?.backup ?? {};
+    const saved = savedClaims(memory);
+    const lacks = { whole: phase !== 'Completed', claims: claimsLeft(work, memory).filter((one) => !saved.has(one)) };
+    if (!lacks.whole && lacks.claims.length === 0) return 'the new backup lacks nothing';
+    const until = new Date(Date.now() + keepHours * 3_600_000).toISOString();
+    const kept = await keepLastCopies({
+      cluster,
+      veleroNamespace,
+      recoveryId,
+      workflowId,
+      policy,
+      newest,
+      until,
+      ...lacks,
+    });
+    return kept.length === 0
+      ? 'no earlier backup holds what the new one lacks'
+      : `kept until ${until}: ${kept.join(', ')}`;
+  };
+  return [
+    {
+      id: 'keep-last-copies',
+      title: 'Postpone the expiry of backups that hold what the new one lacks',
+      target: `earlier backups of policy ${policy}`,
+      ...{ effect: 'change', expectedSeconds: 1, skippable: true, undo: null, run },
+    },
+  ];
+}
+
+export function check(target: string, source: string, judge: () => Promise<Judged>): Check {
+  const about = { claim: 'restored', target, source } as const;
+  return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
+}
+
+export function requiredChecks(work: BackupWork, memory: BackupMemory): Check[] {
+  const { cluster, offsiteHours, locked } = work;
+  const claims = claimsLeft(work, memory);
+  const checks: Check[] = [];
+  if (offsiteHours !== undefined && claims.length > 0) {
+    const see = () => seeBackups({ cluster, namespace: null, claim: null, proofs: null }, () => {});
+    checks.push(
+      check('copies in another region', 'restore points of all tools', async () =>
+        judgeOffsite(claims, await see(), offsiteHours),
+      ),
+    );
+  }
+  if (locked !== undefined) {
+    const judge = async () => judgeLock(await readBucketProtection(locked));
+    checks.push(check(`object lock of s3://${locked.bucket}`, 'S3 GetObjectLockConfiguration', judge));
+  }
+  return checks;
+}
+
+/** Velero asks for no lock itself: only a default retention protects what it writes. Pure. */
+export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<typeof readBucketProtection>>): Judged {
+  if (objectLock && retentionDays !== undefined)
+    return { outcome: 'proved', detail: `new objects are locked for ${retentionDays} days` };
+  return {
+    outcome: 'disproved',
+    detail: objectLock ? 'it has no default retention, so no backup is locked' : 'it is not enabled',
+    next: 'Enable object lock on the bucket, with a default retention.',
+  };
+}
+
+/** Pure. */
+export function judgeOffsite(
+  claims: readonly string[],
+  { points, exposed, exposedOmitted, unread }: Pick<ClusterBackups, 'points' | 'exposed' | 'exposedOmitted' | 'unread'>,
+  hours: number,
+): Judged {
+  const young = points.filter(
+    ({ usable, domain, ageSeconds }) => usable && domain === 'elsewhere' && (ageSeconds ?? Infinity) <= hours * 3_600,
+  );
+  const safe = new Set(young.map(({ claim }) => claim));
+  // Their copies there may be those of another claim.
+  for (const { claim } of exposed) safe.delete(claim);
+  const lacking = claims.filter((claim) => !safe.has(claim));
+  const detail = `${claims.length - lacking.length} of ${claims.length} claims have one that was made within ${hours} h`;
+  if (lacking.length === 0) return { outcome: exposedOmitted === 0 ? 'proved' : 'unknown', detail };
+  return {
+    outcome: unread.length === 0 ? 'disproved' : 'unknown',
+    detail: [`${detail}; none found of ${lacking.slice(0, mostNamed).join(', ')}`, ...unread.slice(0, 3)].join(
+      '; not read: ',
+    ),
+    next: 'Copy snapshots to a region that `snapshotCopies` names, or use `moveSnapshotData` with a bucket in another region.',
+  };
+}
+
+const firstPauseMs = 5_000;
+const longestPauseMs = 60_000;
+
+/**
+ * Of the snapshots that the backup names, those that EC2 has as completed, once none is pending any more or the limit is over.
+ * CreateSnapshot answers as soon as EC2 has begun the copy, and Velero's plugin does not wait for its end: right after a backup a
+ * snapshot of a volume with much new data is `pending`, for minutes or hours.
+ */
+export async function settledSnapshots(
+  region: string,
+  volumes: readonly SavedVolume[],
+  context: ScenarioContext,
+): Promise<string[]> {
+  const snapshotHandles = snapshotsOf(volumes);
+  if (snapshotHandles.length === 0) return [];
+  const deadline = Date.now() + limits.snapshots * 1000;
+  for (let pause = firstPauseMs; ; pause = Math.min(longestPauseMs, pause * 1.5)) {
+    const { candidates } = await findSnapshots({ region, snapshotHandles });
+    const pending = candidates.filter(({ state }) => state === 'pending');
+    if (pending.length === 0 || Date.now() >= deadline) {
+      return candidates.filter(({ state }) => state === 'completed').map(({ snapshotId }) => snapshotId);
+    }
+    context.report(`${pending.length} of ${snapshotHandles.length} snapshots are still pending in EC2`);
+    await sleep(pause);
+  }
+}
+
+/** The snapshots of EC2 among the handles, each once, in an order of their own. Pure. */
+export function snapshotsOf(volumes: readonly SavedVolume[]): string[] {
+  return ebsSnapshots(volumes.map(({ handle }) => handle));
+}

@@ -1,0 +1,164 @@
+import { isCancellation } from '@temporalio/workflow';
+import type { BackupSummary } from '../../../activities/velero/api/contract.ts';
+import type { BackupStanding, SavedVolume } from '../../../activities/velero/backup/contract.ts';
+import { marks } from '../../../contracts/marks.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import type { BackupMemory, BackupWork, ClaimRoute } from './model.ts';
+import {
+  createBackup,
+  ensureBackupSchedule,
+  ensureVolumePolicy,
+  limits,
+  readBackupOutcome,
+  readBackupStanding,
+  readVeleroHealth,
+  waitBackup,
+} from './proxies.ts';
+import { restoreTestStep } from './restore-test.ts';
+import { keepStep, settledSnapshots } from './safeguards.ts';
+
+/** Backups of one run: a second restart of Velero in one backup is no accident any more. */
+const mostAttempts = 3;
+
+/** The name of an attempt's Backup: a repeat finds its own object, another run never has the same. */
+function backupName({ backupPrefix }: BackupWork, recoveryId: string, attempt: number): string {
+  return `${backupPrefix}-${recoveryId.slice(0, 13)}-${attempt}`;
+}
+
+export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioContext): readonly Step[] {
+  const { cluster, veleroNamespace, policy, volumePolicy, schedule } = work;
+  const { recoveryId, workflowId } = context;
+  const place = { cluster, veleroNamespace, recoveryId, workflowId };
+  const common = { skippable: false, undo: null } as const;
+  return [
+    {
+      ...common,
+      id: 'volume-policy',
+      title: 'Configure Velero for each kind of volume',
+      target: `ConfigMap ${veleroNamespace}/${volumePolicy.name}`,
+      effect: 'change',
+      expectedSeconds: 1,
+      run: async () => (await ensureVolumePolicy({ ...place, policy, ...volumePolicy })).outcome,
+    },
+    {
+      ...common,
+      id: 'schedule',
+      title: schedule.spec === null ? 'See to it that the policy has no Schedule' : 'Bring the Schedule to the policy',
+      target: `Schedule ${veleroNamespace}/${schedule.name}`,
+      effect: schedule.spec === null ? 'delete' : 'change',
+      expectedSeconds: 1,
+      skippable: true,
+      run: async () => (await ensureBackupSchedule({ ...place, policy, ...schedule })).outcome,
+    },
+    {
+      ...common,
+      id: 'backup',
+      title: 'Take the backup',
+      target: `${work.backupPrefix} of ${cluster}`,
+      effect: 'create',
+      expectedSeconds: 60,
+      run: () => takeBackup(work, memory, context),
+    },
+    {
+      ...common,
+      id: 'judge',
+      title: 'Read what the backup holds, and look for its snapshots in EC2',
+      target: `the content of the backup`,
+      effect: 'read',
+      expectedSeconds: 5,
+      run: async () => {
+        const name = backupName(work, recoveryId, memory.attempt);
+        const outcome = await readBackupOutcome({ ...place, name });
+        memory.outcome = outcome;
+        memory.completedSnapshots = await settledSnapshots(work.region, outcome.volumes, context);
+        // Claims come and go between the plan and the backup: one that the backup lacks may be there no more.
+        if (notHeld(work.claims, outcome.volumes).length > 0) {
+          memory.gone = goneSince(
+            work.claims,
+            outcome.volumes,
+            await readBackupStanding({ cluster: place.cluster, veleroNamespace: place.veleroNamespace }),
+          );
+        }
+        return `${outcome.items} items of ${outcome.namespaces.length} namespaces, ${outcome.volumes.length} volumes`;
+      },
+    },
+    ...keepStep(work, memory, context),
+    ...restoreTestStep(work, memory, context),
+  ];
+}
+
+/** One that a restarted server gave up is followed by another, under another name. */
+async function takeBackup(work: BackupWork, memory: BackupMemory, context: ScenarioContext): Promise<string> {
+  const { cluster, veleroNamespace, policy, spec } = work;
+  const { recoveryId, workflowId } = context;
+  for (;;) {
+    const name = backupName(work, recoveryId, memory.attempt);
+    await createBackup({
+      ...{ cluster, veleroNamespace, recoveryId, workflowId, name, spec },
+      labels: { [marks.backupPolicy]: policy },
+    });
+    const summary = await awaitBackup({ cluster, veleroNamespace, name, recoveryId, workflowId }, context);
+    if (!summary.abandoned || memory.attempt >= mostAttempts) {
+      const given = memory.attempt === 1 ? '' : `, after ${memory.attempt - 1} that a restart of Velero ended`;
+      return `${name}: ${summary.phase}${given}`;
+    }
+    memory.attempt += 1;
+  }
+}
+
+/** Claims of the plan that the backup has nothing of. Pure. */
+export function notHeld(claims: readonly ClaimRoute[], volumes: readonly SavedVolume[]): readonly ClaimRoute[] {
+  const held = new Set(volumes.map(({ namespace, claim }) => `${namespace}/${claim}`));
+  return claims.filter(({ namespace, name }) => !held.has(`${namespace}/${name}`));
+}
+
+/**
+ * Of the claims that the backup has nothing of, those that are no longer there: they were deleted since the plan, so that nothing of
+ * theirs is left unprotected. As `namespace/name`. Pure.
+ */
+export function goneSince(
+  claims: readonly ClaimRoute[],
+  volumes: readonly SavedVolume[],
+  now: Pick<BackupStanding, 'claims'>,
+): readonly string[] {
+  const there = new Set(now.claims.map(({ namespace, name }) => `${namespace}/${name}`));
+  return notHeld(claims, volumes)
+    .map(({ namespace, name }) => `${namespace}/${name}`)
+    .filter((claim) => !there.has(claim));
+}
+
+interface AwaitedBackup {
+  readonly cluster: string;
+  readonly veleroNamespace: string;
+  readonly name: string;
+  readonly recoveryId: string;
+  readonly workflowId: string;
+}
+
+/**
+ * Waits for the end of a backup, in looks that each say how far it is. When two looks see the same, Velero is asked whether it is
+ * there at all: a backup whose server died does not end before another server starts.
+ */
+async function awaitBackup(backup: AwaitedBackup, context: ScenarioContext): Promise<BackupSummary> {
+  const { cluster, veleroNamespace, name } = backup;
+  const deadline = Date.now() + limits.backup * 1000;
+  let last = '';
+  for (;;) {
+    try {
+      return await waitBackup({ cluster, veleroNamespace, name, limitSeconds: limits.look });
+    } catch (error) {
+      if (isCancellation(error)) throw error;
+      const { code, message } = failureFacts(error);
+      // A worker that died in the look is `unavailable`: the next one looks again.
+      if ((code !== 'not-yet' && code !== 'unavailable') || Date.now() > deadline) throw error;
+      context.report(message === last ? await standstill(backup, message) : message);
+      last = message;
+    }
+  }
+}
+
+async function standstill({ name: _name, ...place }: AwaitedBackup, message: string): Promise<string> {
+  const { server } = await readVeleroHealth({ ...place, limitSeconds: limits.health });
+  return server === null ? `${message}; Velero does not answer: the backup goes on when its server is back` : message;
+}

@@ -1,0 +1,74 @@
+import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
+import type { Foreseen } from '../../engine/preview-plan.ts';
+import type { ClusterFacts, ClusterWork, SeenPart } from './model.ts';
+import { words } from './model.ts';
+import { type Part, startOf } from './parts.ts';
+
+type Planned = SeenPart & { readonly foreseen: { readonly kind: 'planned' } };
+
+/** What an operator reads before approving: what each recovery does, loses and warns of. Pure. */
+export function draftOf(
+  work: Pick<ClusterWork, 'layers' | 'checkedNamespaces' | 'approval'>,
+  facts: ClusterFacts,
+): PlanDraft {
+  const parts = facts.layers.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
+  const planned = parts.filter((seen): seen is Planned => seen.foreseen.kind === 'planned');
+  const later = work.layers.filter((one) => one.parts === null).map(({ layer }) => words[layer]);
+  const asks = planned.flatMap(({ part, foreseen: { plan } }) =>
+    plan.approvalBecause === undefined ? [] : [`${startOf(part).workflowId}: ${plan.approvalBecause}`],
+  );
+  return {
+    summary: [
+      ...planned.map(({ foreseen }) => foreseen.plan.summary),
+      ...(later.length === 0 ? [] : [`then look at the ${later.join(', ')} and recover what is lost`]),
+      ...(work.checkedNamespaces.length === 0
+        ? []
+        : [`then check the data by what the inventory names for ${work.checkedNamespaces.join(', ')}`]),
+    ].join('; '),
+    recoveryPoint: recoveryPointOf(planned, later),
+    preconditions: [],
+    warnings: [
+      ...later.map((layer) => `${layer}: planned once the control plane is back; what is lost there is not known yet`),
+      ...parts.flatMap(({ part, foreseen }) => (foreseen.kind === 'refused' ? [leftLine(part, foreseen)] : [])),
+      ...planned.flatMap(({ part, foreseen }) =>
+        foreseen.plan.warnings.map((warning) => `${startOf(part).workflowId}: ${warning}`),
+      ),
+    ],
+    ...(work.approval === 'each' && { approvedByStep: true }),
+    ...(asks.length > 0 && work.approval !== 'each' && { approvalBecause: asks.join('; ') }),
+  };
+}
+
+/** Why it stays lost, and what becomes of the others. */
+function leftLine(part: Part, { code, message }: Extract<Foreseen, { kind: 'refused' }>): string {
+  const others = standsUnder(part)
+    ? 'the recovery will stop there and ask whether the layers above go on without it'
+    : 'the others are recovered all the same, and the result will be `partial`';
+  return `${startOf(part).workflowId} cannot be recovered and is left as it is (${code}: ${message}); ${others}`;
+}
+
+function standsUnder({ slug }: Part): boolean {
+  return slug === 'etcd-restore' || slug === 'node-replacement';
+}
+
+/** The worst of all; unknown where a single one is, or is still to be planned. */
+function recoveryPointOf(planned: readonly Planned[], later: readonly string[]): RecoveryPoint {
+  const points = planned.map(({ part, foreseen }) => ({
+    id: startOf(part).workflowId,
+    ...foreseen.plan.recoveryPoint,
+  }));
+  const known = points.flatMap(({ seconds }) => seconds ?? []);
+  const complete = later.length === 0 && known.length === points.length;
+  return {
+    seconds: complete ? Math.max(0, ...known) : null,
+    basis: complete
+      ? 'the recovery that loses most; each is listed below'
+      : later.length === 0
+        ? 'not known of each recovery; what is known is listed below'
+        : 'what the upper layers lose is known once they are planned',
+    losses: points.flatMap(({ id, basis, losses = [] }) => [
+      `${id}: ${basis}`,
+      ...losses.map((loss) => `${id}: ${loss}`),
+    ]),
+  };
+}

@@ -1,0 +1,53 @@
+/** The scenarios that recover a layer, as this one sees them: what each would do, and how it is started. */
+
+import { type Foreseen, previewPlan } from '../../engine/preview-plan.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import * as etcdContract from '../etcd-restore/contract.ts';
+import { scenario as etcdRestore } from '../etcd-restore/part.ts';
+import * as namespaceContract from '../namespace-restore/contract.ts';
+import { scenario as namespaceRestore } from '../namespace-restore/part.ts';
+import * as nodeContract from '../node-replacement/contract.ts';
+import { scenario as nodeReplacement } from '../node-replacement/part.ts';
+import * as volumeContract from '../volume-rebind/contract.ts';
+import { scenario as volumeRebind } from '../volume-rebind/part.ts';
+
+/** A recovery of its own within this one. `rank`: those of lower numbers go first, equal ones side by side. */
+export type Part = { readonly rank: number } & (
+  | { readonly slug: 'etcd-restore'; readonly input: etcdContract.EtcdRestoreInput }
+  | { readonly slug: 'node-replacement'; readonly input: nodeContract.NodeReplacementInput }
+  | { readonly slug: 'volume-rebind'; readonly input: volumeContract.VolumeRebindInput }
+  | { readonly slug: 'namespace-restore'; readonly input: namespaceContract.NamespaceRestoreInput }
+);
+
+export function foreseePart(part: Part, context: ScenarioContext): Promise<Foreseen> {
+  switch (part.slug) {
+    case 'etcd-restore':
+      return previewPlan(etcdRestore, part.input, context);
+    case 'node-replacement':
+      return previewPlan(nodeReplacement, part.input, context);
+    case 'volume-rebind':
+      return previewPlan(volumeRebind, part.input, context);
+    case 'namespace-restore':
+      return previewPlan(namespaceRestore, part.input, context);
+  }
+}
+
+/** What a part brings back, as its own recovery names it. Pure. */
+export function subjectOf(part: Part): { readonly claim?: string; readonly namespaces?: readonly string[] } {
+  if (part.slug === 'volume-rebind') return { claim: `${part.input.namespace}/${part.input.pvc}` };
+  return part.slug === 'namespace-restore' ? { namespaces: part.input.namespaces ?? [] } : {};
+}
+
+/** As a client would start it. Pure. */
+export function startOf(part: Part): { readonly workflowType: string; readonly workflowId: string } {
+  switch (part.slug) {
+    case 'etcd-restore':
+      return { workflowType: etcdContract.workflowType, workflowId: etcdContract.workflowId(part.input) };
+    case 'node-replacement':
+      return { workflowType: nodeContract.workflowType, workflowId: nodeContract.workflowId(part.input) };
+    case 'volume-rebind':
+      return { workflowType: volumeContract.workflowType, workflowId: volumeContract.workflowId(part.input) };
+    case 'namespace-restore':
+      return { workflowType: namespaceContract.workflowType, workflowId: namespaceContract.workflowId(part.input) };
+  }
+}

@@ -1,0 +1,73 @@
+import type { ReportLayer, ReportPoint } from '../../../contracts/recovery/report.ts';
+import type { ReportAddition } from '../../engine/scenario.ts';
+import type { Layer } from './contract.ts';
+import type { ClusterMemory, ClusterWork, EndedPart } from './model.ts';
+
+/** The times of each layer and what each claim and namespace lost, by the words of their own recoveries. Pure. */
+export function reportOf({ layers, well }: ClusterWork, memory: ClusterMemory, startedAt: number): ReportAddition {
+  const points = pointsOf(memory);
+  const open = layers.some(({ layer }) => !memory.through.includes(layer));
+  return {
+    timeline: memory.timeline,
+    layers: [
+      ...well.map((layer): ReportLayer => ({ layer, outcome: 'well', ...untimed, recoveries: [] })),
+      ...layers.map(({ layer }) => layerOf(layer, memory, startedAt)),
+    ],
+    recoveryPoints: points,
+    ...(!open && points.length > 0 && { recoveryPoint: worstOf(points) }),
+  };
+}
+
+const untimed = { recoveryTimeSeconds: null, ownSeconds: null } as const;
+
+function layerOf(layer: Layer, { ended, through, times }: ClusterMemory, startedAt: number): ReportLayer {
+  const own = Object.entries(ended).filter(([, one]) => one.layer === layer);
+  const back = own.filter(([, { status }]) => status === 'recovered');
+  const done = own.every(([, { status }]) => status === 'recovered' || status === 'nothing-to-do');
+  const outcome = !through.includes(layer) ? 'open' : !done ? 'partial' : back.length > 0 ? 'recovered' : 'well';
+  const time = times[layer];
+  const proved = outcome === 'well' || time === undefined ? null : time.provedAt;
+  return {
+    layer,
+    outcome,
+    recoveryTimeSeconds: proved === null ? null : (proved - startedAt) / 1000,
+    ownSeconds: proved === null || time === undefined ? null : (proved - time.startedAt) / 1000,
+    recoveries: own.map(([workflowId, { status, seconds }]) => ({ workflowId, status, recoveryTimeSeconds: seconds })),
+  };
+}
+
+/** Claims first, then namespaces: one is as old as the oldest of what came back in it. */
+function pointsOf({ ended }: ClusterMemory): readonly ReportPoint[] {
+  const parts = Object.values(ended).filter(({ status }) => status !== 'nothing-to-do');
+  const ground = parts
+    .filter(({ layer }) => layer === 'control-plane')
+    .map((one): ReportPoint => ({ of: 'control plane', name: 'etcd', ...pointOf(one) }));
+  const claims = parts.flatMap((one): readonly ReportPoint[] =>
+    one.claim === undefined ? [] : [{ of: 'claim', name: one.claim, ...pointOf(one) }],
+  );
+  const restored = parts.flatMap((one) =>
+    (one.namespaces ?? []).map((name): ReportPoint => ({ of: 'namespace', name, ...pointOf(one) })),
+  );
+  const names = [...claims.map(({ name }) => name.slice(0, name.indexOf('/'))), ...restored.map(({ name }) => name)];
+  const namespaces = [...new Set(names)].sort().map((name): ReportPoint => {
+    const inside = claims.filter((claim) => claim.name.startsWith(`${name}/`));
+    return { of: 'namespace', name, ...worstOf([...inside, ...restored.filter((one) => one.name === name)]) };
+  });
+  return [...ground, ...claims, ...namespaces];
+}
+
+function pointOf({ status, detail, recoveryPoint }: EndedPart): Pick<ReportPoint, 'seconds' | 'basis'> {
+  if (status !== 'recovered' && status !== 'partial') return { seconds: null, basis: `not recovered: ${detail}` };
+  return recoveryPoint ?? { seconds: null, basis: 'its recovery did not say' };
+}
+
+/** One that is not known makes the whole unknown. */
+function worstOf(points: readonly ReportPoint[]): Pick<ReportPoint, 'seconds' | 'basis'> {
+  const [first, ...others] = points;
+  if (first === undefined) return { seconds: null, basis: 'nothing came back' };
+  const worst = others.reduce((sofar, one) => {
+    if (sofar.seconds === null || one.seconds === null) return sofar.seconds === null ? sofar : one;
+    return one.seconds > sofar.seconds ? one : sofar;
+  }, first);
+  return { seconds: worst.seconds, basis: points.length === 1 ? worst.basis : `${worst.name}: ${worst.basis}` };
+}

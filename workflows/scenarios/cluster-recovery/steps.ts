@@ -1,0 +1,262 @@
+import { ApplicationFailure, CancellationScope, CancelledFailure, isCancellation } from '@temporalio/workflow';
+import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
+import { detailOf } from '../../../contracts/recovery/result.ts';
+import type { Code } from '../../../errors/codes.ts';
+import { hashJson } from '../../../lib/canonical-json.ts';
+import { runChildRecovery } from '../../engine/child-recovery.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import { type ActivityCall, logActivities } from '../../engine/legacy/activity-log.ts';
+import { findLegacyLayerHash, isReplayingLegacyPlan } from '../../engine/legacy/legacy-plans.ts';
+import { parentChecksOutcome } from '../../engine/outcome.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { type Asked, groundOf, see } from './assess.ts';
+import type { Layer } from './contract.ts';
+import { leftParts, needsPerson, plannedParts } from './decide.ts';
+import { draftOf } from './draft.ts';
+import type { ClusterMemory, ClusterWork, EndedPart, LayerWork, PlannedPart, SeenPart } from './model.ts';
+import { words } from './model.ts';
+import { type Part, startOf, subjectOf } from './parts.ts';
+
+/** What the recovery of a layer takes that is not planned yet, seconds; only a guess for the ETA. */
+const unknownSeconds = 300;
+
+/** A step for each layer, from the ground up. Its recoveries are runs of their own, with their own undos and reports. */
+export function steps(work: ClusterWork, memory: ClusterMemory, context: ScenarioContext): readonly Step[] {
+  return work.layers.map(
+    (layer): Step => ({
+      id: layer.layer,
+      title: `Recover the ${words[layer.layer]}`,
+      target: targetOf(layer),
+      effect: layer.parts?.length === 0 ? 'read' : 'change',
+      expectedSeconds: expectedOf(layer),
+      skippable: true,
+      undo: {
+        kind: 'revert',
+        title: `Recovery of the ${words[layer.layer]}`,
+        run: async () => declared(layer.layer, memory),
+      },
+      run: () => recover(layer, work, memory, context),
+    }),
+  );
+}
+
+/** Safe to run again: what a former attempt recovered has nothing to do any more. */
+async function recover(
+  { layer, parts, left }: LayerWork,
+  work: ClusterWork,
+  memory: ClusterMemory,
+  context: ScenarioContext,
+): Promise<string> {
+  const startedAt = memory.times[layer]?.startedAt ?? Date.now();
+  memory.times[layer] = { startedAt, provedAt: null };
+  // Whoever agrees to a layer by itself agrees to what is lost of it by then; the approval of the whole covers no plan that nobody has seen.
+  const look = parts === null || work.approval === 'each';
+  const assessLayer = async () => see(layer, await groundOf(askedOf(work), context), context);
+  const { result: seen, calls } = look ? await logActivities(assessLayer) : { result: null, calls: [] };
+  const open = seen === null ? (parts ?? []) : plannedParts(seen);
+  for (const { part, workflowId, code, next } of seen === null ? left : leftParts(seen)) {
+    memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, next };
+  }
+  const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || needsPerson(seen));
+  const plan = asks ? await keepLegacyHash(planOfLayer(layer, seen), { layer, work, calls }, context) : null;
+  const refused = plan === null ? null : await context.approvalOf(plan);
+  if (refused === null) await runParts(layer, open, { memory, context, agreed: asks || work.approval === 'whole' });
+  for (const { part } of refused === null ? [] : open) {
+    const detail = `${refused?.code}: ${refused?.message}`;
+    const next = 'Start the recovery again when it is wanted.';
+    memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
+  }
+  if (CancellationScope.current().consideredCancelled)
+    throw new CancelledFailure(`cancelled while the ${words[layer]} were recovered`);
+  requireSolid(layer, memory);
+  if (!memory.through.includes(layer)) memory.through.push(layer);
+  memory.times[layer] = { startedAt, provedAt: Date.now() };
+  const ended = endedIn(layer, memory);
+  if (ended.length === 0) return 'nothing is lost';
+  return ended.map(([workflowId, { status }]) => `${workflowId}: ${status}`).join('; ');
+}
+
+/** A layer that release 0.1.0 asked about keeps the hash that its approver was given. */
+async function keepLegacyHash(
+  plan: Plan,
+  {
+    layer,
+    work,
+    calls,
+  }: { readonly layer: Layer; readonly work: ClusterWork; readonly calls: readonly ActivityCall[] },
+  context: ScenarioContext,
+): Promise<Plan> {
+  const hash = isReplayingLegacyPlan() ? await findLegacyLayerHash(layer, askedOf(work), context, calls) : null;
+  return hash === null ? plan : { ...plan, hash };
+}
+
+function notRun(layer: Layer, part: Part) {
+  return { layer, ...subjectOf(part), status: 'refused', seconds: null, recoveryPoint: null } as const;
+}
+
+function askedOf({ cluster, namespaces }: ClusterWork): Asked {
+  return { cluster, ...(namespaces !== null && { namespaces }) };
+}
+
+function targetOf({ parts, left }: LayerWork): string {
+  if (parts === null) return 'what is lost by then';
+  return [
+    ...parts.map(({ part }) => startOf(part).workflowId),
+    ...left.map(({ workflowId }) => `${workflowId} (left)`),
+  ].join(', ');
+}
+
+/** Those of one rank run side by side. */
+function expectedOf({ parts }: LayerWork): number {
+  if (parts === null) return unknownSeconds;
+  const longest = new Map<number, number>();
+  for (const { part, expectedSeconds } of parts) {
+    longest.set(part.rank, Math.max(longest.get(part.rank) ?? 0, expectedSeconds));
+  }
+  return [...longest.values()].reduce((sum, seconds) => sum + seconds, 0);
+}
+
+/** What a cancelled recovery says of a layer: a recovery that ended stays; one that was cancelled declared its own state. */
+function declared(layer: Layer, memory: ClusterMemory): string | { readonly left: string } {
+  const ended = endedIn(layer, memory);
+  const left = ended.flatMap(([workflowId, { status, stays = [] }]) => {
+    if (status === 'cancelled') return stays.map((line) => `${workflowId}: ${line}`);
+    return status === 'refused' || status === 'nothing-to-do' ? [] : [`${workflowId}: ${status}`];
+  });
+  const undone = ended.flatMap(([workflowId, one]) => (one.undone ?? []).map((line) => `${workflowId}: ${line}`));
+  if (left.length > 0) return { left: [...left, ...undone.map((line) => `taken back: ${line}`)].join('; ') };
+  return undone.length === 0 ? 'nothing was changed' : undone.join('; ');
+}
+
+function endedIn(layer: Layer, { ended }: ClusterMemory): readonly (readonly [string, EndedPart])[] {
+  return Object.entries(ended).filter(([, one]) => one.layer === layer);
+}
+
+/** One layer as a plan of its own, for whoever approves it when its turn comes. Its hash is that of the plans of its recoveries. Pure. */
+export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
+  const parts = plannedParts(seen);
+  const { summary, ...draft } = draftOf(
+    { layers: [{ layer, parts, left: [] }], checkedNamespaces: [], approval: 'whole' },
+    { layers: [{ layer, kind: 'seen', parts: seen }] },
+  );
+  const steps = parts.map(({ part, expectedSeconds }) => ({
+    id: startOf(part).workflowId,
+    title: `Run ${part.slug}`,
+    target: startOf(part).workflowId,
+    effect: 'change' as const,
+    undo: 'declared by its own recovery',
+    expectedSeconds,
+    pointOfNoReturn: null,
+  }));
+  return {
+    ...draft,
+    summary: `${words[layer]}: ${summary}`,
+    hash: hashJson({ layer, parts: parts.map(({ planHash }) => planHash) }),
+    steps,
+    // Those of one priority run side by side; this is what the longest takes.
+    recoveryTimeSeconds: Math.max(0, ...parts.map(({ expectedSeconds }) => expectedSeconds)),
+  };
+}
+
+interface Run {
+  readonly memory: ClusterMemory;
+  readonly context: ScenarioContext;
+  /** Whether a person has agreed to the plans of these parts. */
+  readonly agreed: boolean;
+}
+
+/** Entries of the parts in the one report; each part has all of its own in the report of its own. */
+const mostEntries = 1_000;
+
+/** Recoveries that run at the same time; the others of their rank follow. */
+const sideBySide = 20;
+
+/** Runs the parts to their ends, those of one rank side by side. How each ended is in the memory; none makes this throw. */
+async function runParts(layer: Layer, parts: readonly PlannedPart[], run: Run): Promise<void> {
+  const ranks = [...new Set(parts.map(({ part }) => part.rank))].sort((left, right) => left - right);
+  for (const rank of ranks) {
+    const open = parts.filter(({ part }) => part.rank === rank);
+    for (let from = 0; from < open.length; from += sideBySide) {
+      const some = open.slice(from, from + sideBySide);
+      run.context.report(`Under way: ${some.map(({ part }) => startOf(part).workflowId).join(', ')}`);
+      await Promise.all(some.map((planned) => runPart(layer, planned, run)));
+    }
+  }
+}
+
+async function runPart(layer: Layer, planned: PlannedPart, run: Run): Promise<void> {
+  const { memory, context } = run;
+  const { workflowType, workflowId } = startOf(planned.part);
+  const before = memory.ended[workflowId];
+  const subject = { layer, ...subjectOf(planned.part), seconds: null, recoveryPoint: null } as const;
+  let ended: EndedPart;
+  try {
+    // A workload may need several child recoveries before it works.
+    const child = { workflowType, workflowId, input: inputOf(planned, run), memo: parentChecksOutcome };
+    const result = await runChildRecovery(child, context);
+    ended = { ...subject, ...told(result), ...measured(result.report) };
+    remember(workflowId, result.report, memory);
+  } catch (error) {
+    if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'it was not started any more' };
+    else if (runsAlready(error)) ended = { ...subject, ...heldByAnother };
+    else {
+      const { code, message, next } = failureFacts(error);
+      ended = { ...subject, status: 'failed', detail: `${code}: ${message}`, next };
+    }
+  }
+  // A repeat finds nothing to do where the first attempt recovered.
+  if (before?.status === 'recovered' && ended.status === 'nothing-to-do') return;
+  memory.ended[workflowId] = ended;
+}
+
+/** The SDK does not export the class to workflows. */
+function runsAlready(error: unknown): boolean {
+  return error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
+}
+
+const heldByAnother = {
+  status: 'refused',
+  detail: 'scope-held: somebody else started this very recovery, and it still runs',
+  next: 'Let it end, or cancel it, and decide `retry` here or start this recovery again.',
+} as const;
+
+function measured(report: PartReport | undefined): Partial<Pick<EndedPart, 'seconds' | 'recoveryPoint'>> {
+  if (report === undefined) return {};
+  const { startedAt, verifiedAt, recoveryPoint } = report;
+  return { seconds: verifiedAt === null ? null : (verifiedAt - startedAt) / 1000, recoveryPoint };
+}
+
+function remember(workflowId: string, report: PartReport | undefined, { timeline }: ClusterMemory): void {
+  const room = Math.max(0, mostEntries - timeline.length);
+  const entries = (report?.timeline ?? []).slice(0, room);
+  timeline.push(...entries.map((entry) => ({ ...entry, what: `${workflowId}: ${entry.what}` })));
+}
+
+/** Where a person has agreed, it was to the very plan of that hash: with other facts the part asks again, and the others go on. */
+function inputOf({ part: { input }, planHash }: PlannedPart, { agreed, context }: Run): RecoveryInput {
+  const { workflowId } = context;
+  const asked = { ...input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
+  return { ...asked, ...(agreed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
+}
+
+function told(result: PartResult): Pick<EndedPart, 'status' | 'detail' | 'next' | 'undone' | 'stays'> {
+  const ended = { status: result.status, detail: detailOf(result) };
+  if (result.status === 'refused') return { ...ended, next: result.next };
+  if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
+  const [first] = result.status === 'partial' ? result.problems : [];
+  return { ...ended, ...(first !== undefined && { next: first.next }) };
+}
+
+/** What the layers above stand on must be proved. Volumes and namespaces carry nobody but themselves: each that is left is a problem by name. */
+export function requireSolid(layer: Layer, { ended }: ClusterMemory): void {
+  if (layer !== 'control-plane' && layer !== 'nodes') return;
+  const accepted: readonly EndedPart['status'][] =
+    layer === 'nodes' ? ['recovered', 'nothing-to-do', 'partial'] : ['recovered', 'nothing-to-do'];
+  const weak = Object.entries(ended).filter(([, one]) => one.layer === layer && !accepted.includes(one.status));
+  if (weak.length === 0) return;
+  const type: Code = 'child-not-recovered';
+  const message = weak.map(([workflowId, { status, detail }]) => `${workflowId} ended ${status}: ${detail}`).join('; ');
+  throw ApplicationFailure.create({ type, message: `${words[layer]}: ${message}`, nonRetryable: true });
+}

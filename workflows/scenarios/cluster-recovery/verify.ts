@@ -1,0 +1,62 @@
+import type { Claim, Evidence } from '../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { checkNamed } from '../../shared/database-checks/check-recovered.ts';
+import type { Layer } from './contract.ts';
+import type { ClusterMemory, ClusterWork, EndedPart } from './model.ts';
+import { words } from './model.ts';
+
+/** What the recovery of a layer proves of it. */
+const claims: Readonly<Record<Layer, Claim>> = {
+  'control-plane': 'restored',
+  nodes: 'ready',
+  data: 'bound',
+  applications: 'restored',
+};
+
+/** Each part by the word of its own recovery, which proved its claims one by one; its report has them. */
+export function checks(work: ClusterWork, memory: ClusterMemory, context: ScenarioContext): readonly Check[] {
+  const { layers, well } = work;
+  const ended = Object.entries(memory.ended).map(([workflowId, one]) =>
+    check(claims[one.layer], workflowId, () => outcomeOf(one)),
+  );
+  const silent = layers
+    .filter(({ layer }) => !Object.values(memory.ended).some((one) => one.layer === layer))
+    .map(({ layer }) =>
+      check(claims[layer], words[layer], () =>
+        memory.through.includes(layer)
+          ? { outcome: 'proved', detail: 'nothing was lost when its turn came' }
+          : { outcome: 'unknown', detail: 'it was skipped', next: 'Start the recovery again.' },
+      ),
+    );
+  const fine = well.map((layer) =>
+    check(claims[layer], words[layer], () => ({ outcome: 'proved', detail: 'nothing was lost when it was planned' })),
+  );
+  return [...fine, ...ended, ...silent, ...namedData(work, memory, context)];
+}
+
+/** What the inventory names of the data that no part has checked: it was never lost, and everything that runs on it was restarted. */
+function namedData(
+  { cluster, checkedNamespaces: namespaces }: ClusterWork,
+  { ended }: ClusterMemory,
+  { recoveryId, settings: { region, artefactBucket: bucket } }: ScenarioContext,
+): readonly Check[] {
+  if (namespaces.length === 0) return [];
+  const parts = Object.values(ended).filter(({ status }) => status === 'recovered' || status === 'partial');
+  const checked = {
+    claims: parts.flatMap(({ claim }) => claim ?? []),
+    namespaces: parts.flatMap((one) => one.namespaces ?? []),
+  };
+  const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'the checks of the inventory' } as const;
+  const data = { cluster, recoveryId, namespaces, checked, baselines: { region, bucket } };
+  return [{ ...about, run: async () => ({ ...about, ...(await checkNamed(data)) }) }];
+}
+
+function check(claim: Claim, target: string, judge: () => Pick<Evidence, 'outcome' | 'detail' | 'next'>): Check {
+  return { claim, target, run: async () => ({ claim, target, source: 'its own recovery', ...judge() }) };
+}
+
+function outcomeOf({ status, detail, next }: EndedPart): Pick<Evidence, 'outcome' | 'detail' | 'next'> {
+  if (status === 'recovered' || status === 'nothing-to-do')
+    return { outcome: 'proved', detail: `${status}: ${detail}` };
+  return { outcome: 'disproved', detail: `${status}: ${detail}`, ...(next !== undefined && { next }) };
+}

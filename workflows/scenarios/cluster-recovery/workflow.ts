@@ -1,0 +1,48 @@
+import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import type { ContinueAsNewState } from '../../engine/carry.ts';
+import { runRecovery } from '../../engine/run-recovery.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { ClusterRecoveryInput, Layer } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { ClusterFacts, ClusterMemory, ClusterWork } from './model.ts';
+import { reportOf } from './report.ts';
+import { steps } from './steps.ts';
+import { checks } from './verify.ts';
+
+/** Its parts act within them, and nobody else gets in between two layers. Namespaces that are named can be apart from all others. */
+function scopesOf({ layers, namespaces }: ClusterWork): readonly string[] {
+  const ofAll = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
+  return ofAll || namespaces === null ? [''] : namespaces.map((name) => `namespaces/${name}`);
+}
+
+/** Layers that the operator left out are left out of the outcome check too. */
+function getOutcomeScope({ layers, namespaces }: ClusterRecoveryInput, facts: ClusterFacts): OutcomeScope {
+  const includes = (layer: Layer) => layers?.includes(layer) ?? true;
+  const scope = { namespaces: namespaces ?? null };
+  if (includes('applications')) return { ...scope, criticalNamespaces: facts.criticalNamespaces ?? [] };
+  return includes('data') ? scope : { ...scope, infrastructureOnly: true };
+}
+
+/** A cluster comes back from the ground up, each layer by its own scenario, and the next only once the former is proved. */
+const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterWork, ClusterMemory> = {
+  slug: 'cluster-recovery',
+  target: ({ cluster }) => `cluster ${cluster}`,
+  assess,
+  decide,
+  identify: identifyPlan,
+  scopes: scopesOf,
+  memory: () => ({ ended: {}, through: [], times: {}, timeline: [] }),
+  steps,
+  verify: checks,
+  outcomeScope: getOutcomeScope,
+  report: reportOf,
+};
+
+export async function clusterRecovery(
+  input: ClusterRecoveryInput,
+  carry?: ContinueAsNewState,
+): Promise<RecoveryResult> {
+  return runRecovery(scenario, input, carry);
+}

@@ -1,0 +1,30 @@
+import type { SurveyedConfig } from '../../../activities/storage/config-archives/contract.ts';
+import { findNewerFormatAfter } from '../../../contracts/etcd-snapshots.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import type { ConfigBackupInput } from './contract.ts';
+import type { ConfigFacts } from './model.ts';
+import { planConfigRestore, readConfigSettings, surveyConfig } from './proxies.ts';
+
+/** What is configured, what was saved, and for a restore how the cluster differs from the archive. */
+export async function assess(
+  { input: { cluster, restore }, settings }: Admitted<ConfigBackupInput>,
+  { recoveryId, workflowId }: ScenarioContext,
+): Promise<ConfigFacts> {
+  const place = { cluster, region: settings.region, bucket: settings.artefactBucket, recoveryId, workflowId };
+  const own = await readConfigSettings({ cluster });
+  const survey = await surveyConfig(place);
+  const newest = latest(survey);
+  const archive = restore?.archive === 'latest' ? newest : (restore?.archive ?? null);
+  if (restore === undefined || archive === null || !own.canOpen) return { settings: own, survey, restore: null };
+  const plan = await planConfigRestore({ ...place, archive, kinds: restore.kinds ?? null, approved: null });
+  return { settings: own, survey, restore: { archive, plan } };
+}
+
+/** The newest that is proved to be ours; where none is, the newest. A later archive in a newer format wins, so that it is refused by name. */
+function latest({ archives, unsupported = [] }: SurveyedConfig): string | null {
+  const isBackup = ({ key }: { readonly key: string }) => key.endsWith('-backup.yaml.age');
+  const backups = archives.filter(isBackup);
+  const readable = (backups.find(({ authenticity }) => authenticity === 'authentic') ?? backups[0])?.key ?? null;
+  return findNewerFormatAfter(readable, unsupported.filter(isBackup))?.key ?? readable;
+}

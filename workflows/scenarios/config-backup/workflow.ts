@@ -1,0 +1,28 @@
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import type { ContinueAsNewState } from '../../engine/carry.ts';
+import { runRecovery } from '../../engine/run-recovery.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { ConfigBackupInput } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { ConfigFacts, ConfigMemory, ConfigWork } from './model.ts';
+import { steps } from './steps.ts';
+import { checks } from './verify.ts';
+
+/** RBAC, network policies, and what kube-system is configured by: saved so that anybody with the identity can apply it again. */
+const scenario: Scenario<ConfigBackupInput, ConfigFacts, ConfigWork, ConfigMemory> = {
+  slug: 'config-backup',
+  target: ({ cluster }) => `configuration of ${cluster}`,
+  assess,
+  decide,
+  identify: identifyPlan,
+  // A backup changes nothing in the cluster; two restores of its configuration would write over each other.
+  scopes: ({ restore }) => (restore === null ? [] : ['configuration']),
+  memory: () => ({ saved: null }),
+  steps,
+  verify: checks,
+};
+
+export async function configBackup(input: ConfigBackupInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {
+  return runRecovery(scenario, input, carry);
+}

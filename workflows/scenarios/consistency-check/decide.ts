@@ -1,0 +1,92 @@
+import type { LocatedCheck } from '../../../activities/databases/contract.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
+import type { ConsistencyCheckInput } from './contract.ts';
+import type { CheckFacts, CheckWork } from './model.ts';
+
+/** Which checks run where, or that there is nothing to ask. Pure. */
+export function decide(
+  { input, settings }: Admitted<ConsistencyCheckInput>,
+  { located, found }: CheckFacts,
+): Verdict<CheckWork> {
+  const { cluster, namespace = null, baseline } = input;
+  const { checks, unchecked } = located;
+  const where = namespace === null ? cluster : `namespace ${namespace} of ${cluster}`;
+  if (input.acceptLoss === true && baseline !== 'record') {
+    return { kind: 'refuse', code: 'invalid-input', message: 'acceptLoss: requires `baseline: record`' };
+  }
+  if (checks.length === 0) {
+    const message = `${where} has no check in the inventory, and no database with a claim was recognised there`;
+    return { kind: 'refuse', code: 'nothing-to-check', message };
+  }
+  return {
+    kind: 'proceed',
+    reason: `${checks.length} checks were found`,
+    work: {
+      cluster,
+      namespace,
+      region: settings.region,
+      artefactBucket: settings.artefactBucket,
+      checks,
+      unchecked,
+      measure: baseline === 'compare' ? (found?.baseline ?? 'none-found') : null,
+      record: baseline === 'record',
+      ...(input.acceptLoss === true && { acceptLoss: true }),
+    },
+    draft: draft(where, checks, located.unchecked, found),
+  };
+}
+
+function draft(
+  where: string,
+  checks: readonly LocatedCheck[],
+  unchecked: CheckFacts['located']['unchecked'],
+  found: CheckFacts['found'],
+): PlanDraft {
+  const measure = found?.baseline ?? null;
+  return {
+    summary: `${checks.length} checks of the data in ${where}; nothing is changed`,
+    recoveryPoint: { seconds: 0, basis: 'nothing is taken back' },
+    preconditions: [
+      ...checks.map(({ name, because }) => ({
+        name: `check ${name} has a place to run`,
+        blocking: false,
+        fix: `Start the pod of check ${name}, or correct the check under \`consistencyChecks\` in the inventory.`,
+        met: because === null,
+        detail: because ?? 'a ready pod was found',
+      })),
+      ...(found === null
+        ? []
+        : [
+            {
+              name: 'there is a baseline to compare with',
+              blocking: false,
+              fix: 'Run consistency-check with `baseline: record` while the data is known to be good.',
+              met: measure !== null,
+              detail:
+                measure === null ? 'record one with `baseline: record`' : `of ${measure.recordedAt}: ${measure.uri}`,
+            },
+          ]),
+    ],
+    warnings: [
+      ...unchecked.map(({ claim, why }) => `claim ${claim} is not checked: ${why}`),
+      ...(found?.skipped ?? []).map((one) => `a baseline was passed over: ${one}`),
+    ],
+  };
+}
+
+/** For the plan: `pod production/db-0 (container postgresql)`. Pure. */
+export function placeOf({ namespace, pod, container, port, because }: LocatedCheck): string {
+  if (pod === null) return `namespace ${namespace}: ${because ?? 'no pod'}`;
+  const inside = container === null ? '' : ` (container ${container})`;
+  return `pod ${namespace}/${pod}${port === null ? inside : ` port ${port}`}`;
+}
+
+/** What the plan hash covers. Pure. */
+export function identifyPlan(work: CheckWork): unknown {
+  return {
+    ...work,
+    checks: work.checks.map(({ because: _because, ...check }) => check),
+    unchecked: work.unchecked.map(({ claim }) => claim),
+  };
+}

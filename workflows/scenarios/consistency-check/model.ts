@@ -1,0 +1,36 @@
+import type {
+  CheckAnswer,
+  FoundBaseline,
+  LocatedCheck,
+  LocatedChecks,
+} from '../../../activities/databases/contract.ts';
+import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { Measure } from '../../shared/database-checks/compare.ts';
+
+/** Everything that `decide` looks at. */
+export interface CheckFacts {
+  readonly located: LocatedChecks;
+  /** Null: it is not asked for. */
+  readonly found: FoundBaseline | null;
+}
+
+export interface CheckWork {
+  readonly cluster: string;
+  readonly namespace: string | null;
+  readonly region: string;
+  readonly artefactBucket: string;
+  readonly checks: readonly LocatedCheck[];
+  readonly unchecked: LocatedChecks['unchecked'];
+  readonly measure: Measure;
+  readonly record: boolean;
+  readonly acceptLoss?: true;
+}
+
+export interface CheckMemory {
+  /** By the id of the step; null: the check failed. */
+  answers: Record<string, CheckAnswer | null>;
+  /** Where the baseline lies that was recorded. */
+  baseline: string | null;
+  /** By step id: the result against the previous baseline, when a new one is recorded. */
+  recorded?: Record<string, Judgement>;
+}

@@ -1,0 +1,119 @@
+import { patched } from '@temporalio/workflow';
+import type { Baseline, CheckAnswer, CheckFigures, LocatedCheck } from '../../../activities/databases/contract.ts';
+import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { answered } from '../../shared/database-checks/check-recovered.ts';
+import { compare } from '../../shared/database-checks/compare.ts';
+import { confirmedEmpty, judge } from '../../shared/database-checks/judge.ts';
+import {
+  findBaseline,
+  longestCheckSeconds,
+  runCheck,
+  saveBaseline,
+  usualCheckSeconds,
+} from '../../shared/database-checks/proxies.ts';
+import { placeOf } from './decide.ts';
+import type { CheckMemory, CheckWork } from './model.ts';
+
+/** So many databases are read from end to end at once. */
+const sideBySide = 4;
+
+export const stepId = (index: number): string => `check-${index + 1}`;
+
+/** One step a check. A few run side by side; each step waits for its own. */
+export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: ScenarioContext): readonly Step[] {
+  const { cluster, checks } = work;
+  const running = new Map<string, Promise<CheckAnswer | null>>();
+  const start = (index: number): Promise<CheckAnswer | null> => {
+    const check = checks[index];
+    const id = stepId(index);
+    const known = running.get(id);
+    if (check === undefined || known !== undefined) return known ?? Promise.resolve(null);
+    const limitSeconds = check.declared ? longestCheckSeconds : usualCheckSeconds;
+    const answer = answered(() => runCheck({ cluster, recoveryId, check, limitSeconds }));
+    // A cancel is for the step that waits; the others have nobody who listens.
+    answer.catch(() => undefined);
+    running.set(id, answer);
+    return answer;
+  };
+  return [
+    ...checks.map(
+      (check, index): Step => ({
+        id: stepId(index),
+        title: `Check ${check.name}`,
+        target: placeOf(check),
+        effect: 'read',
+        expectedSeconds: 10,
+        skippable: true,
+        undo: null,
+        run: async () => {
+          for (let next = index; next < Math.min(index + sideBySide, checks.length); next += 1) {
+            if (!(stepId(next) in memory.answers)) void start(next);
+          }
+          const answer = await start(index);
+          memory.answers[stepId(index)] = answer;
+          return judge(check, answer, null).detail;
+        },
+      }),
+    ),
+    ...(work.record ? [record(work, memory, recoveryId)] : []),
+  ];
+}
+
+/** What was proved is worth being compared with; the rest would hide its own loss for ever. */
+function record(work: CheckWork, memory: CheckMemory, recoveryId: string): Step {
+  const { cluster, region, artefactBucket: bucket, checks } = work;
+  return {
+    id: 'record-baseline',
+    title: 'Keep the counts to compare with later',
+    target: `s3://${bucket}`,
+    effect: 'create',
+    expectedSeconds: 1,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const wanted = checks.map(({ namespace, name }) => ({ namespace, name }));
+      const previous = patched('consistency-check-record-compares')
+        ? (await findBaseline({ cluster, region, bucket, before: null, checks: wanted })).baseline
+        : null;
+      const reviews = checks.map((check, index) =>
+        reviewForBaseline(check, memory.answers[stepId(index)] ?? null, previous, work.acceptLoss === true),
+      );
+      memory.recorded = Object.fromEntries(reviews.map(({ judgement }, index) => [stepId(index), judgement]));
+      const good = reviews.flatMap(({ entry }) => entry ?? []);
+      if (good.length === 0) return 'nothing was recorded: no check was proved';
+      const { uri } = await saveBaseline({ cluster, region, bucket, recoveryId, checks: good });
+      memory.baseline = uri;
+      return `${uri}: ${good.length} of ${checks.length} checks`;
+    },
+  };
+}
+
+export interface BaselineReview {
+  readonly judgement: Judgement;
+  /** Null: the check keeps its previous baseline. */
+  readonly entry: CheckFigures | null;
+}
+
+/** Decides whether an answer becomes the check's new baseline. A loss or an empty database needs `acceptLoss`. Pure. */
+function reviewForBaseline(
+  check: LocatedCheck,
+  answer: CheckAnswer | null,
+  previous: Baseline | null,
+  acceptLoss: boolean,
+): BaselineReview {
+  if (answer === null) return { judgement: judge(check, null, null), entry: null };
+  const { namespace, name } = check;
+  const measure = previous?.checks.some((one) => one.namespace === namespace && one.name === name) ? previous : null;
+  const findings = answer.findings.map((one) =>
+    acceptLoss && one.empty ? { ...one, empty: false, decides: false } : one,
+  );
+  const judgement = judge(check, { ...answer, findings }, acceptLoss ? null : measure, { purpose: 'record' });
+  if (judgement.outcome !== 'proved') return { judgement, entry: null };
+  const isEmpty = answer.findings.some(({ empty }) => empty === true);
+  const accepted = compare(check, answer, measure).missing.map((loss) => `accepted a loss ${loss}`);
+  return {
+    judgement: { ...judgement, detail: [judgement.detail, ...accepted].join('; ') },
+    entry: { namespace, name, figures: { ...answer.figures, ...(isEmpty && { [confirmedEmpty]: 1 }) } },
+  };
+}

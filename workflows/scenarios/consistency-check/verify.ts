@@ -1,0 +1,31 @@
+import type { Check } from '../../engine/scenario.ts';
+import { judge } from '../../shared/database-checks/judge.ts';
+import { placeOf } from './decide.ts';
+import type { CheckMemory, CheckWork } from './model.ts';
+import { stepId } from './steps.ts';
+
+/** One claim a check; one for each claim of Kubernetes whose data nobody can be asked about. */
+export function verify(
+  { checks, unchecked, measure }: CheckWork,
+  { answers, recorded }: CheckMemory,
+): readonly Check[] {
+  return [
+    ...checks.map((check, index): Check => {
+      const about = { claim: 'consistent', target: `${check.name} in namespace ${check.namespace}` } as const;
+      const source = `${check.kind} in ${placeOf(check)}`;
+      return {
+        ...about,
+        run: async () => ({
+          ...about,
+          source,
+          ...(recorded?.[stepId(index)] ?? judge(check, answers[stepId(index)] ?? null, measure)),
+        }),
+      };
+    }),
+    ...unchecked.map(({ claim, why }): Check => {
+      const about = { claim: 'consistent', target: `claim ${claim}` } as const;
+      const next = 'Name a check for it under `consistencyChecks` of the inventory, such as a command in its pod.';
+      return { ...about, run: async () => ({ ...about, source: 'GET pods', outcome: 'unknown', detail: why, next }) };
+    }),
+  ];
+}

@@ -1,0 +1,30 @@
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import type { ContinueAsNewState } from '../../engine/carry.ts';
+import { runRecovery } from '../../engine/run-recovery.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { ConsistencyCheckInput } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { CheckFacts, CheckMemory, CheckWork } from './model.ts';
+import { steps } from './steps.ts';
+import { verify } from './verify.ts';
+
+/** Whether the data that runs in a cluster is whole, and all that a baseline counted is there. */
+const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckWork, CheckMemory> = {
+  slug: 'consistency-check',
+  target: ({ cluster, namespace }) => (namespace === undefined ? `data of ${cluster}` : `data of ${namespace}`),
+  assess,
+  decide,
+  identify: identifyPlan,
+  scopes: ({ namespace }) => [`consistency/${namespace ?? ''}`],
+  memory: () => ({ answers: {}, baseline: null }),
+  steps,
+  verify,
+};
+
+export async function consistencyCheck(
+  input: ConsistencyCheckInput,
+  carry?: ContinueAsNewState,
+): Promise<RecoveryResult> {
+  return runRecovery(scenario, input, carry);
+}

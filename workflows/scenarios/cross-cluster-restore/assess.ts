@@ -1,0 +1,128 @@
+import { isCancellation, patched } from '@temporalio/workflow';
+import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
+import type { FoundStoredBackup, StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
+import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { judgeHealth } from '../../shared/velero/judge-health.ts';
+import { isUsable, newestHolding } from '../../shared/velero/newest-holding.ts';
+import {
+  readVeleroHealth,
+  readVeleroSettings,
+  limits as restoring,
+  settledSurvey,
+} from '../../shared/velero/proxies.ts';
+import { engineWanted, pickDataOptions } from '../../shared/velero/selection.ts';
+import { findSnapshots } from '../../shared/volumes/proxies.ts';
+import { assessClaimData } from '../namespace-restore/part.ts';
+import type { CrossClusterRestoreInput } from './contract.ts';
+import type { CrossFacts } from './model.ts';
+import {
+  findEarlierDrills,
+  findStoredBackup,
+  listHeldBack,
+  listNeutralised,
+  readBackupStore,
+  readTarget,
+  surveyStoredBackup,
+} from './proxies.ts';
+import { assessSharing, includeShared } from './share-snapshots.ts';
+
+/**
+ * Reads the source's bucket itself and the target: the plan names every object before anything is changed, the target's Velero does
+ * not know the backup yet, and the source is not asked at all.
+ */
+export async function assess(
+  { input, settings }: Admitted<CrossClusterRestoreInput>,
+  context: ScenarioContext,
+): Promise<CrossFacts> {
+  const { recoveryId, workflowId } = context;
+  const { cluster, backup, namespaces = null } = input;
+  const source = await readBackupStore({ cluster: input.fromCluster });
+  const velero = await readVeleroSettings({ cluster });
+  const { veleroNamespace } = velero;
+  const place = { cluster, veleroNamespace };
+  if (input.promote === true) {
+    const mapped = namespaces?.map((name) => ownValue(input.namespaceMapping, name) ?? name) ?? null;
+    const neutralised = await listNeutralised({ cluster, namespaces: mapped });
+    const pending = patched('promotion-lists-held-back')
+      ? await listHeldBack({ ...place, fromCluster: input.fromCluster, namespaces: mapped })
+      : [];
+    const health = { kind: 'ill', code: 'velero-down', message: 'not asked' } as const;
+    return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised, pending };
+  }
+  const seen = await readVeleroHealth({ ...place, recoveryId, workflowId, limitSeconds: restoring.health });
+  const health = judgeHealth(seen, { cluster, location: null, access: 'read' });
+  const { bucket, prefix } = source;
+  if (health.kind === 'ill' || bucket === null) {
+    return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised: null };
+  }
+  const store = { region: source.region, bucket, ...(prefix !== undefined && { prefix }) };
+  const resources = input.resources ?? null;
+  const look = async (found: FoundStoredBackup): Promise<StoredSurvey | null> => {
+    if (!isUsable(found)) return null;
+    const { name } = found.backup;
+    const ask = () =>
+      surveyStoredBackup({
+        ...place,
+        ...{ recoveryId, workflowId, store, namespaces, resources },
+        backup: name,
+        selector: input.selector ?? null,
+        namespaceMapping: input.namespaceMapping ?? {},
+        existing: input.existing ?? 'keep',
+        modifiers: (input.modifiers ?? []) as Parameters<typeof surveyStoredBackup>[0]['modifiers'],
+        neutralising: {
+          outward: input.neutralise ?? true,
+          replicas: input.replicas ?? 'keep',
+          storageClasses: input.storageClassMapping ?? {},
+          zones: input.zoneMapping ?? {},
+        },
+        ...(input.restoreStatus !== undefined && { restoreStatus: input.restoreStatus }),
+        ...(input.includeFinished !== undefined && { includeFinished: input.includeFinished }),
+        ...(input.validate !== undefined && { validate: input.validate }),
+        lists: { region: settings.region, bucket: settings.artefactBucket },
+        ...(source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
+        ...pickDataOptions(input),
+        ...engineWanted(input, seen),
+      });
+    return settledSurvey(ask, context);
+  };
+  const { found, survey } = await newestHolding(
+    backup,
+    (empty) => findStoredBackup({ store, backup, namespaces, resources, empty }),
+    look,
+  );
+  if (survey === null || found.backup === null) {
+    return { velero, health, source, found, target: null, survey: null, snapshots: [], neutralised: null };
+  }
+  const target = await readTarget({ ...place, backup: found.backup.name });
+  const snapshots = await Promise.all(
+    survey.movedVolumes.map(({ snapshotId }) => findSnapshots({ region: settings.region, snapshotId })),
+  );
+  const drills = patched('cross-cluster-restore-rehearsed') ? await rehearsals(input, source) : null;
+  const claims = await assessClaimData(cluster, settings.region, survey);
+  const sharing = await assessSharing({ cluster, fromCluster: input.fromCluster }, survey);
+  const facts = {
+    ...{ ...claims, velero, health, source, found, target, survey, snapshots, neutralised: null },
+    ...(sharing !== undefined && {
+      sharing,
+      snapshots: includeShared(survey.movedVolumes, snapshots, sharing),
+      newVolumeSnapshots: includeShared(survey.claimData?.newVolumes ?? [], claims.newVolumeSnapshots ?? [], sharing),
+    }),
+  };
+  return drills === null ? facts : { ...facts, drills };
+}
+
+/** Null where nobody can tell: that must not hold up a recovery. */
+async function rehearsals(
+  { fromCluster, toCluster }: CrossClusterRestoreInput,
+  { region, artefactBucket: bucket }: BackupStoreFacts,
+): Promise<readonly EarlierDrill[] | null> {
+  try {
+    return (await findEarlierDrills({ source: fromCluster, cluster: toCluster, region, bucket })).drills;
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    return null;
+  }
+}

@@ -1,0 +1,180 @@
+import { quote } from '../../../lib/shell-quote.ts';
+import {
+  type ByHand,
+  inCode,
+  type NamedCluster,
+  otherClusters,
+  type Procedure,
+  type Step,
+} from '../../shared/by-hand/procedure.ts';
+import { makeClaim, makeVolume } from '../../shared/volumes/by-hand.ts';
+
+/** Each takes two pages; into any further cluster it goes the same way. */
+const mostTargets = 3;
+
+export const procedure: Procedure = {
+  repairs: true,
+  symptom: ({ name }) =>
+    `${inCode(name)} is lost, or will not be back in time: its API cannot be brought back, or its region is down.`,
+  starts: (source) =>
+    otherClusters(source).map((target) => ({
+      when: `Into ${inCode(target.name)}; what would act outside is held back until the same is started with \`"promote":true\``,
+      cluster: target.name,
+      input: { fromCluster: source.name, toCluster: target.name, backup: 'latest', ...critical(source) },
+    })),
+  byHand: (source) => {
+    const targets = otherClusters(source);
+    return targets.length === 0
+      ? [elsewhere(source)]
+      : targets.slice(0, mostTargets).map((target) => into(source, target));
+  },
+};
+
+function critical({ priorities }: NamedCluster): { readonly namespaces?: readonly string[] } {
+  const namespaces = priorities.flatMap((one) => one.namespaces);
+  return namespaces.length === 0 ? {} : { namespaces };
+}
+
+function into(source: NamedCluster, target: NamedCluster): ByHand {
+  const { velero, kubectl } = target;
+  const location = `by-hand-${source.name}`;
+  const near = source.facts.region === target.facts.region;
+  const without = near ? '' : ' --exclude-resources persistentvolumeclaims,persistentvolumes';
+  return {
+    title: `into ${inCode(target.name)}`,
+    before: `Every command acts on ${inCode(target.name)}; the lost cluster is never asked. If ${inCode(source.name)} still runs anywhere, stop its workloads first: two of them must not write to the same systems outside.`,
+    steps: [
+      {
+        what: 'Make the backups known there, read-only.',
+        commands: `
+BUCKET=${source.facts.buckets.velero === undefined ? '' : quote(source.facts.buckets.velero)}
+${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.buckets.veleroRegion ?? source.facts.region)} --access-mode ReadOnly${credentialOf(source)}
+sleep 90
+${velero} backup-location get ${location}
+${velero} backup get --selector velero.io/storage-location=${location}
+
+BACKUP=`,
+        note:
+          'It must be `Available`. Without `ReadOnly` this cluster would delete the other one’s expired backups. If Velero wrote below a folder of the bucket, ' +
+          'add `--prefix`.',
+      },
+      holdBack(target),
+      ...(source.account === target.account ? [] : [shareSnapshots(source, target)]),
+      ...(near ? [] : volumesFirst(source, target)),
+      {
+        what: 'Restore; where several priorities are given, run it once for each, in their order.',
+        commands: `
+NAMESPACES=${critical(source).namespaces?.join(',') ?? ''}
+RESTORE=by-hand-$(date -u +%Y%m%d%H%M%S)
+${velero} restore create "$RESTORE" --from-backup "\${BACKUP:?}" --include-namespaces "\${NAMESPACES:?}"${without} --resource-modifier-configmap by-hand-held-back --wait
+${velero} restore describe "$RESTORE" --details
+for NAMESPACE in \${NAMESPACES//,/ }; do ${kubectl} -n "$NAMESPACE" get deployments,statefulsets,pvc,pods,services,ingresses,cronjobs; done`,
+        note: near
+          ? 'Velero makes EBS volumes in the zone of the lost ones: this cluster needs nodes there.'
+          : 'Claims and volumes are left out, because a snapshot cannot be used in another region: you made them in the step before.',
+      },
+      {
+        what: 'Verify, then let it act: resume the CronJobs, give Services and Ingresses back their type and class, and change DNS.',
+        commands: `
+for NAMESPACE in \${NAMESPACES//,/ }; do
+  ${kubectl} -n "$NAMESPACE" get cronjobs -o name | xargs -r -n 1 ${kubectl} -n "$NAMESPACE" patch --type merge -p '{"spec":{"suspend":false}}'
+done`,
+        note: 'The old types and classes are in your manifests, or in the backup. CronJobs that were suspended before must be suspended again.',
+      },
+    ],
+  };
+}
+
+function credentialOf({ facts }: NamedCluster): string {
+  const { readCredential } = facts.velero;
+  return readCredential === undefined ? '' : ` --credential ${quote(`${readCredential.secret}=${readCredential.key}`)}`;
+}
+
+/** Rules for Velero, by which nothing acts outside before somebody has looked. */
+function holdBack({ kubectl, facts }: NamedCluster): Step {
+  return {
+    what: 'Hold back what acts outside of the cluster: CronJobs, load balancers, ingresses and their DNS records.',
+    commands: `
+cat > held-back.yaml <<'END'
+version: v1
+resourceModifierRules:
+  - conditions: { groupResource: cronjobs.batch }
+    mergePatches: [{ patchData: '{"spec":{"suspend":true}}' }]
+  - conditions: { groupResource: services, matches: [{ path: /spec/type, value: LoadBalancer }] }
+    mergePatches: [{ patchData: '{"spec":{"type":"ClusterIP","externalTrafficPolicy":null,"healthCheckNodePort":null,"loadBalancerClass":null,"loadBalancerIP":null,"loadBalancerSourceRanges":null,"allocateLoadBalancerNodePorts":null}}' }]
+  - conditions: { groupResource: ingresses.networking.k8s.io }
+    mergePatches: [{ patchData: '{"metadata":{"annotations":{"kubernetes.io/ingress.class":null,"external-dns.alpha.kubernetes.io/controller":"held-back"}},"spec":{"ingressClassName":"held-back"}}' }]
+END
+${kubectl} -n ${quote(facts.velero.namespace)} create configmap by-hand-held-back --from-file=held-back.yaml`,
+    note:
+      'If this cluster takes over at once and for good, leave this step and `--resource-modifier-configmap` out. These rules do not hold back custom resources. While ' +
+      'the source runs, exclude them with `--exclude-resources`: a restored TargetGroupBinding deregisters the source’s targets.',
+  };
+}
+
+function shareSnapshots(source: NamedCluster, target: NamedCluster): Step {
+  return {
+    what: `Share the backup’s EBS snapshots with the account of ${inCode(target.name)}. (If the account of ${inCode(source.name)} is lost, only snapshots that were shared before can be used.)`,
+    commands: `
+ACCOUNT=$(${target.aws} sts get-caller-identity --query Account --output text)
+for SHARED in $(${source.aws} ec2 describe-snapshots --owner-ids self --filters "Name=tag:velero.io/backup,Values=\${BACKUP:?}" --query 'Snapshots[].SnapshotId' --output text); do
+  ${source.aws} ec2 modify-snapshot-attribute --snapshot-id "$SHARED" --attribute createVolumePermission --operation-type add --user-ids "\${ACCOUNT:?}"
+done`,
+    note: 'A snapshot that the default key `aws/ebs` encrypts cannot be shared; a customer managed key must allow the other account. After the restore, run the same with `--operation-type remove`.',
+  };
+}
+
+/** Snapshots belong to a region: copied, they become volumes and claims before anything wants to mount them. */
+function volumesFirst(source: NamedCluster, target: NamedCluster): Step[] {
+  const from = quote(source.facts.region);
+  return [
+    {
+      what: `For each claim: copy its snapshot from ${source.facts.region} to ${target.facts.region}. (If ${source.facts.region} is down, only copies made before can be used.)`,
+      commands: `
+NAMESPACE=
+CLAIM=
+${target.velero} backup describe "\${BACKUP:?}" --details
+
+SOURCE_SNAPSHOT=
+SNAPSHOT=$(${target.aws} ec2 copy-snapshot --source-region ${from} --source-snapshot-id "\${SOURCE_SNAPSHOT:?}" --query SnapshotId --output text)
+until STATE=$(${target.aws} ec2 describe-snapshots --snapshot-ids "\${SNAPSHOT:?}" --query 'Snapshots[0].[State,Progress]' --output text) && [[ $STATE == completed* ]]; do echo "$STATE"; sleep 30; done
+${target.kubectl} create namespace "\${NAMESPACE:?}"
+${target.kubectl} get nodes -L topology.kubernetes.io/zone
+
+ZONE=
+SIZE=`,
+      note: 'An encrypted snapshot also needs `--encrypted --kms-key-id` with a key of the new region. `SIZE` is in GiB, not less than the snapshot’s.',
+    },
+    makeVolume(target),
+    makeClaim(target),
+  ];
+}
+
+function elsewhere({ facts }: NamedCluster): ByHand {
+  return {
+    title: 'into a new cluster',
+    before:
+      'The inventory has no other cluster. Make one, then install Velero in it, of the version that took the backups.',
+    steps: [
+      {
+        what: 'Install Velero with the same bucket; the location becomes read-only before anything is written.',
+        commands: `
+CONTEXT=
+PLUGIN=
+BUCKET=${facts.buckets.velero === undefined ? '' : quote(facts.buckets.velero)}
+velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} install --provider aws --plugins "\${PLUGIN:?}" --bucket "\${BUCKET:?}"${prefixFlag(facts.buckets.veleroPrefix)} \\
+  --backup-location-config region=${quote(facts.buckets.veleroRegion ?? facts.region)} --snapshot-location-config region=${quote(facts.region)} --secret-file ./credentials --restore-only --wait
+kubectl --context "\${CONTEXT:?}" -n ${quote(facts.velero.namespace)} patch backupstoragelocation default --type merge -p '{"spec":{"accessMode":"ReadOnly"}}'
+sleep 90
+velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} backup get`,
+        note:
+          '`PLUGIN` is the image of Velero’s plugin for AWS that fits its version, such as `velero/velero-plugin-for-aws:v1.14.3` for Velero 1.18; `credentials` is a ' +
+          'file in the format of the AWS command line. Then go on as in “namespace-restore”, with this context.',
+      },
+    ],
+  };
+}
+
+function prefixFlag(prefix: string | undefined): string {
+  return prefix === undefined ? '' : ` --prefix ${quote(prefix)}`;
+}

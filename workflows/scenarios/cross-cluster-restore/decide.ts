@@ -1,0 +1,233 @@
+import type { NeutralisedObject, PendingRestore } from '../../../activities/restore/cross-cluster/contract.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recovery/plan.ts';
+import { medians } from '../../engine/eta.ts';
+import { refuse } from '../../engine/scenario.ts';
+import { decide as decideRestore, identifyVeleroRestore, needsVelero } from '../namespace-restore/part.ts';
+import type { CrossClusterRestoreInput } from './contract.ts';
+import { adviseRestoring, buildRestoreInput, describePending } from './held-back.ts';
+import type { CrossFacts } from './model.ts';
+import { type CrossWork, locationName, type VolumeMove } from './model.ts';
+import { describeMove, movePreconditions, volumeMoves } from './move-volumes.ts';
+
+/** Whether and how the objects are brought into the target. The objects themselves are decided as in a namespace-restore. Pure. */
+export function decide(
+  admitted: Admitted<CrossClusterRestoreInput>,
+  facts: CrossFacts,
+  now: number,
+): Verdict<CrossWork> {
+  const { input } = admitted;
+  const { fromCluster, toCluster } = input;
+  if (facts.neutralised !== null) return decidePromotion(input, facts.neutralised, facts.pending ?? []);
+  const { source, found, survey, target, health, sharing } = facts;
+  const { bucket } = source;
+  if (health.kind === 'ill') return refuse(health.code, health.message);
+  if (bucket === null) {
+    return refuse(
+      'precondition-unmet',
+      `the inventory names no bucket for the Velero of ${fromCluster} (buckets.velero)`,
+      `Set \`buckets.velero\` of ${fromCluster} in the inventory to the bucket of its Velero backups.`,
+    );
+  }
+  const name = locationName(fromCluster);
+  const from = target?.backupFrom ?? null;
+  if (from !== null && from !== name) {
+    const message = `${toCluster} has a Backup ${found?.backup?.name} of its own, from location ${from}: Velero would restore that one`;
+    return refuse('backup-name-taken', message);
+  }
+  if (sharing?.obstacles.length) {
+    const problems = sharing.obstacles.map(({ problem }) => problem).join('; ');
+    const message = `${toCluster} cannot use EBS snapshots of backup ${found?.backup?.name}: ${problems}`;
+    return refuse('precondition-unmet', message, sharing.obstacles.map(({ fix }) => fix).join('\n'));
+  }
+  const none = { backup: null, others: [] };
+  const rules = survey?.rules ?? [];
+  const restoring = { ...admitted, input: { ...input, modifiers: rules as NonNullable<typeof input.modifiers> } };
+  const { snapshots: _moved, ...shared } = facts;
+  const restart = { slug: 'cross-cluster-restore', input } as const;
+  const verdict = decideRestore(restoring, { ...shared, found: found ?? none }, now, restart);
+  if (verdict.kind !== 'proceed') return verdict;
+  const store = { region: source.region, bucket, ...(source.prefix !== undefined && { prefix: source.prefix }) };
+  const moves = volumeMoves(toCluster, survey?.movedVolumes ?? [], facts.snapshots);
+  // The target has never seen this data: what it must hold was counted in the source.
+  const countedIn = { cluster: fromCluster, region: source.region, bucket: source.artefactBucket };
+  const restoreInput = buildRestoreInput(input, verdict.work);
+  return {
+    ...verdict,
+    work: {
+      kind: 'restore',
+      // Without Velero the backup is read where it lies, and nobody waits until it is known in the target.
+      restore: { ...verdict.work, countedIn, ...(!needsVelero(verdict.work) && { store }) },
+      location: {
+        name,
+        store,
+        credential: source.readCredential,
+      },
+      moves,
+      ...(sharing !== undefined &&
+        sharing.toShare.length > 0 && {
+          sharing: { fromCluster, accountId: sharing.accountId, snapshotIds: sharing.toShare },
+        }),
+      ...(survey?.needsIngressClass && { needsIngressClass: true }),
+      ...(restoreInput !== undefined && { followUp: { fromCluster, restoreInput } }),
+      ...(facts.drills !== undefined && { rehearsed: medians(facts.drills) }),
+    },
+    draft: draft(verdict.draft, input, facts, moves),
+  };
+}
+
+function draft(
+  base: PlanDraft,
+  input: CrossClusterRestoreInput,
+  { found, survey, target, source, snapshots, sharing }: CrossFacts,
+  moves: readonly VolumeMove[],
+): PlanDraft {
+  const { fromCluster, toCluster, neutralise = true } = input;
+  const shared = survey?.sharedVolumes ?? [];
+  const count = survey?.neutralisedCount ?? 0;
+  const named = survey?.neutralised ?? [];
+  const movedWorkloads = survey?.movedWorkloads ?? [];
+  return {
+    ...base,
+    summary: `${base.summary}; the backup is of ${fromCluster}, whose bucket ${source.bucket} is only read`,
+    preconditions: [
+      ...base.preconditions,
+      placed(survey?.unplacedWorkloads ?? []),
+      ...movePreconditions({
+        moved: survey?.movedVolumes ?? [],
+        count: survey?.movedVolumeCount ?? 0,
+        snapshots,
+        remapped: Object.keys(input.namespaceMapping ?? {}).length > 0,
+      }),
+      versionsFit(found?.sourceVersion ?? null, target?.version ?? null),
+      notShared(shared),
+    ],
+    warnings: [
+      ...base.warnings,
+      ...listSharingWarnings(sharing),
+      ...(count === 0
+        ? []
+        : [
+            `${count} objects are neutralised until they are promoted: ${named.join('; ')}${count > named.length ? '; ...' : ''}`,
+          ]),
+      ...(moves.length === 0
+        ? []
+        : [
+            `Volumes that are made in another zone, and kept when their claim goes (Retain): ${moves.map(describeMove).join('; ')}`,
+          ]),
+      ...(movedWorkloads.length === 0 ? [] : [`Sent to another zone: ${movedWorkloads.join(', ')}`]),
+      ...(neutralise ? [] : [`Nothing is neutralised: what acts in ${fromCluster} acts in ${toCluster} as well.`]),
+    ],
+  };
+}
+
+function listSharingWarnings(sharing: CrossFacts['sharing']): string[] {
+  if (sharing === undefined || sharing.kmsKeyIds.length === 0) return [];
+  return [
+    `The volumes can be created only if account ${sharing.accountId} may use the KMS key of the snapshots, which was not checked: ${sharing.kmsKeyIds.join(', ')}`,
+  ];
+}
+
+/** A kind that an older cluster lacks is reported by the survey; here the distance as such. Not blocking: it mostly works. */
+function versionsFit(source: string | null, target: string | null): Precondition {
+  const [from, to] = [minor(source), minor(target)];
+  const met = from !== null && to !== null && to >= from;
+  const detail = `the source is ${source ?? 'of unknown version'}, the target ${target ?? 'of unknown version'}`;
+  return {
+    name: 'the target is no older than the source',
+    blocking: false,
+    fix: 'Upgrade the target cluster, or check that it serves every API version in the backup.',
+    met,
+    detail,
+  };
+}
+
+function minor(version: string | null): number | null {
+  const [, found] = /^v?1\.(\d+)/.exec(version ?? '') ?? [];
+  return found === undefined ? null : Number(found);
+}
+
+function notShared(claims: readonly string[]): Precondition {
+  const detail = `the backup has no data of ${claims.join(', ')}, and Velero would bind the volume that the source uses: leave it out`;
+  return {
+    name: 'no volume of the source is bound a second time',
+    blocking: true,
+    fix: 'Exclude these PVCs with `selector` or `resources`, or choose a backup that contains their data.',
+    met: claims.length === 0,
+    detail: claims.length === 0 ? 'each kept volume has its data in the backup' : detail,
+  };
+}
+
+/** Not blocking: nodes may come; until then its pods wait. */
+function placed(unplaced: readonly string[]): Precondition {
+  return {
+    name: 'nodes are in the zones that workloads ask for',
+    blocking: false,
+    fix: 'Add nodes in these zones, or map them with `zoneMapping`.',
+    met: unplaced.length === 0,
+    detail:
+      unplaced.length === 0
+        ? 'no workload asks for another'
+        : `${unplaced.join('; ')}, where no node is: name the zone in zoneMapping`,
+  };
+}
+
+/** A promotion reads only `namespaces` and `namespaceMapping`. */
+const restoreOnlyOptions = [
+  ...['resources', 'selector', 'existing', 'modifiers', 'restoreStatus', 'engine', 'validate', 'onCancel'],
+  ...['volumeSource', 'replaceVolumes', 'neutralise', 'replicas', 'storageClassMapping', 'zoneMapping'],
+];
+
+function listIgnoredByPromotion(input: CrossClusterRestoreInput): string[] {
+  const ignored = Object.keys(input).filter(
+    (name) =>
+      restoreOnlyOptions.includes(name) ||
+      (name === 'backup' && input.backup !== 'latest') ||
+      (name === 'namespaceMapping' && input.namespaces === undefined),
+  );
+  const scope = `all neutralised objects ${input.namespaces === undefined ? 'in the cluster' : 'in the named namespaces'}`;
+  return ignored.length === 0 ? [] : [`\`promote\` ignores ${ignored.join(', ')}: it acts on ${scope}`];
+}
+
+function decidePromotion(
+  input: CrossClusterRestoreInput,
+  objects: readonly NeutralisedObject[],
+  pending: readonly PendingRestore[],
+): Verdict<CrossWork> {
+  const { toCluster: cluster } = input;
+  if (objects.length === 0 && pending.length > 0) {
+    return {
+      kind: 'refuse',
+      code: 'precondition-unmet',
+      message: `${cluster} has no neutralised objects, but ${pending.map(describePending).join('; ')}`,
+      next: pending.map((one) => adviseRestoring(cluster, one)).join('\n'),
+    };
+  }
+  if (objects.length === 0) {
+    return { kind: 'nothing-to-do', code: 'nothing-to-promote', message: `${cluster} has no neutralised object there` };
+  }
+  const shown = objects.slice(0, 20).map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`);
+  return {
+    kind: 'proceed',
+    reason: `${objects.length} objects are neutralised`,
+    work: { kind: 'promote', cluster, objects, ...(pending.length > 0 && { pending }) },
+    draft: {
+      summary: `${objects.length} objects of ${cluster} act from now on`,
+      recoveryPoint: { seconds: 0, basis: 'nothing is restored' },
+      preconditions: [],
+      warnings: [
+        `Acting from now on: ${shown.join(', ')}${objects.length > shown.length ? ', ...' : ''}`,
+        ...listIgnoredByPromotion(input),
+        'See to it first that the source does not act any more: both would write, send and answer.',
+        ...pending.map((one) => `${describePending(one)}. ${adviseRestoring(cluster, one)}`),
+      ],
+    },
+  };
+}
+
+/** What the plan hash covers. Neutralised and moved workloads are covered by the modifier rules of the restore. Pure. */
+export function identifyPlan(work: CrossWork, { found, survey }: CrossFacts): unknown {
+  if (work.kind === 'promote') return work;
+  const { rehearsed: _estimates, restore, ...rest } = work;
+  return { ...rest, restore: identifyVeleroRestore(restore, found, survey), neutralised: survey?.neutralisedCount };
+}

@@ -1,0 +1,74 @@
+import type { SnapshotCandidate } from '../../../activities/aws/ec2/contract.ts';
+import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
+import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import { claimToCreate } from '../../shared/volumes/claim-object.ts';
+import { judgeSnapshots, snapshotsFix, usableSnapshot, volumeToMake } from '../../shared/volumes/snapshot-volume.ts';
+import { planVolumeObject } from '../../shared/volumes/volume-object.ts';
+import type { AskedSnapshots, VolumeMove } from './model.ts';
+
+/** The volumes to make, in the order of the survey; one whose snapshot is not usable is left to the precondition. Pure. */
+export function volumeMoves(
+  cluster: string,
+  moved: readonly SnapshotVolume[],
+  snapshots: AskedSnapshots,
+): readonly VolumeMove[] {
+  return moved.flatMap((one, index) => {
+    const snapshot = usableSnapshot(one, snapshots[index]);
+    return snapshot === null ? [] : [moveOf(cluster, one, snapshot)];
+  });
+}
+
+function moveOf(cluster: string, moved: SnapshotVolume, snapshot: SnapshotCandidate): VolumeMove {
+  const { volume, claim, zone } = moved;
+  const { name } = volume.metadata;
+  const { name: claimName, namespace = '' } = claim.metadata;
+  const made = volumeToMake(cluster, moved, snapshot);
+  return {
+    namespace: moved.namespace,
+    claim: claimToCreate(claim, { volumeName: name }),
+    object: planVolumeObject(volume, {
+      name,
+      namespace,
+      claim: claimName,
+      zone,
+      sizeGiB: made.sizeGiB,
+      attributesClassName: claim.spec.volumeAttributesClassName,
+    }),
+    formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+    volume: made,
+  };
+}
+
+export interface MoveQuestions {
+  readonly moved: readonly SnapshotVolume[];
+  readonly count: number;
+  readonly snapshots: AskedSnapshots;
+  readonly remapped: boolean;
+}
+
+/** What must hold so that volumes can be made in other zones. None where none is moved. Pure. */
+export function movePreconditions({ moved, count, snapshots, remapped }: MoveQuestions): readonly Precondition[] {
+  if (count === 0) return [];
+  const ofClaim = ({ claim }: SnapshotVolume) => `${claim.metadata.namespace}/${claim.metadata.name}`;
+  return [
+    {
+      name: 'volumes can be made in the zones of the mapping',
+      blocking: true,
+      fix: snapshotsFix,
+      ...judgeSnapshots({ volumes: moved, count, snapshots }, ofClaim),
+    },
+    {
+      name: 'moved volumes keep their namespace',
+      blocking: true,
+      fix: 'Start again without `namespaceMapping`, or without `zoneMapping`.',
+      met: !remapped,
+      detail: remapped
+        ? 'of a PersistentVolume that is there Velero makes a second volume for a mapped namespace, in the old zone: leave out namespaceMapping'
+        : 'no namespace is mapped',
+    },
+  ];
+}
+
+export function describeMove({ volume, claim }: VolumeMove): string {
+  return `claim ${claim.metadata.namespace}/${claim.metadata.name} in ${volume.zone}, from ${volume.snapshotId}`;
+}

@@ -1,0 +1,46 @@
+/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+
+import { restoreTarget } from '../../../contracts/restore-point-key.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
+import { restoredFromVelero } from '../namespace-restore/part.ts';
+import { assess } from './assess.ts';
+import type { CrossClusterRestoreInput } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { CrossFacts, CrossMemory, CrossWork } from './model.ts';
+import { steps } from './steps.ts';
+import { verify } from './verify.ts';
+
+export { identifyPlan as identifyCrossRestore } from './decide.ts';
+export type { CrossFacts, CrossMemory, CrossWork } from './model.ts';
+export { releaseSnapshots } from './share-snapshots.ts';
+export { locationSteps } from './steps.ts';
+
+/** A backup of one cluster is restored into another, which only reads the bucket; what would act twice is held back. */
+export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossWork, CrossMemory> = {
+  slug: 'cross-cluster-restore',
+  checkpointed: true,
+  target: (input) =>
+    input.promote === true
+      ? `what was restored from ${input.fromCluster}`
+      : restoreTarget(input, `${input.backup} of ${input.fromCluster}`),
+  assess,
+  decide,
+  identify: identifyPlan,
+  scopes: (work) => {
+    if (work.kind === 'promote')
+      return [...new Set(work.objects.map(({ namespace }) => `namespaces/${namespace}`))].sort();
+    return work.restore.targets?.map((name) => `namespaces/${name}`) ?? [''];
+  },
+  memory: () => ({
+    ...{ attempts: [], restores: [], saved: null, judgement: null },
+    ...{ volumeAttempts: [], namespaces: [] },
+  }),
+  steps,
+  verify,
+  outcomeScope: (input, { survey, neutralised }) => {
+    const promoted = [...new Set(neutralised?.map(({ namespace }) => namespace))];
+    return promoted.length > 0 ? { namespaces: promoted } : getRestoreOutcomeScope(input, survey);
+  },
+  restoredFrom: (work, memory) => (work.kind === 'restore' ? restoredFromVelero(work.restore, memory) : []),
+};

@@ -1,0 +1,190 @@
+import { asRehearsed } from '../../engine/eta.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { makeVolume } from '../../shared/volumes/make-volume.ts';
+import {
+  deleteRecoveryVolume,
+  recreateClaim,
+  restoreClaim,
+  restorePersistentVolume,
+  swapPersistentVolume,
+} from '../../shared/volumes/proxies.ts';
+import { volumeObject } from '../../shared/volumes/volume-object.ts';
+import { needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
+import type { CrossMemory, CrossWork, VolumeMove } from './model.ts';
+import { describeMove } from './move-volumes.ts';
+import {
+  ensureIngressClass,
+  ensureNamespace,
+  ensureReadOnlyLocation,
+  limits,
+  promoteNeutralised,
+  recordHeldBack,
+  removeReadOnlyLocation,
+  waitBackupSynced,
+} from './proxies.ts';
+import { sharingSteps } from './share-snapshots.ts';
+
+/** The source's bucket becomes a location that the target's Velero only reads; then everything goes as in a namespace-restore. */
+export function steps(work: CrossWork, memory: CrossMemory, context: ScenarioContext): readonly Step[] {
+  if (work.kind === 'promote') return [promoteStep(work, memory, context)];
+  return [
+    ...(needsVelero(work.restore) ? locationSteps(work, context) : []),
+    ...neutralisationSteps(work, context),
+    ...sharingSteps(work, context),
+    ...volumeSteps(work, memory, context),
+    ...restoreSteps(work.restore, memory, context),
+  ].map((step) => asRehearsed(step, work.rehearsed));
+}
+
+/** Neither step is undone: restored objects can outlive a cancel, and then still need both. */
+function neutralisationSteps(
+  { restore, needsIngressClass, followUp }: CrossWork & { kind: 'restore' },
+  { recoveryId, workflowId }: ScenarioContext,
+): readonly Step[] {
+  const { cluster, veleroNamespace, list, region, artefactBucket: bucket } = restore;
+  const common = { effect: 'create', expectedSeconds: 1, skippable: false, undo: null } as const;
+  const holder = { cluster, recoveryId, workflowId };
+  const result: Step[] = [];
+  if (needsIngressClass) {
+    result.push({
+      ...common,
+      id: 'ingress-class',
+      title: 'Create the placeholder IngressClass for neutralised Ingresses',
+      target: `IngressClass rekindle-neutralised of ${cluster}`,
+      run: () => ensureIngressClass(holder),
+    });
+  }
+  if (followUp !== undefined) {
+    result.push({
+      ...common,
+      id: 'record-held-back',
+      title: 'Record the held-back custom resources for the promotion',
+      target: `a ConfigMap in ${veleroNamespace} of ${cluster}`,
+      run: () => recordHeldBack({ ...holder, ...followUp, veleroNamespace, list, lists: { region, bucket } }),
+    });
+  }
+  return result;
+}
+
+/** After them the target has the backup as it has its own. */
+export function locationSteps(
+  { restore, location }: CrossWork & { kind: 'restore' },
+  { recoveryId, workflowId }: ScenarioContext,
+): readonly Step[] {
+  const { cluster, veleroNamespace, backup } = restore;
+  const { name, store } = location;
+  const input = { cluster, veleroNamespace, recoveryId, workflowId, ...location };
+  return [
+    {
+      id: 'location',
+      title: 'Make the source’s bucket known, to be read only',
+      target: `BackupStorageLocation ${veleroNamespace}/${name} of s3://${store.bucket}`,
+      effect: 'create',
+      expectedSeconds: 1,
+      skippable: false,
+      undo: { kind: 'revert', title: 'Forget the location', run: () => removeReadOnlyLocation(input) },
+      run: () => ensureReadOnlyLocation(input),
+    },
+    {
+      id: 'sync',
+      title: 'Wait until Velero knows the backup',
+      target: `Backup ${veleroNamespace}/${backup}`,
+      effect: 'read',
+      expectedSeconds: 60,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        await waitBackupSynced({ cluster, veleroNamespace, name, backup, limitSeconds: limits.sync });
+        return `${backup} is known from ${name}`;
+      },
+    },
+  ];
+}
+
+function promoteStep(
+  { cluster, objects }: CrossWork & { kind: 'promote' },
+  memory: CrossMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
+  return {
+    id: 'promote',
+    title: 'Let what was neutralised act',
+    target: `${objects.length} objects of ${cluster}`,
+    effect: 'change',
+    expectedSeconds: 5,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const { promoted, gone } = await promoteNeutralised({ cluster, objects, recoveryId, workflowId });
+      memory.gone = gone;
+      return `${promoted} act${gone.length === 0 ? '' : `; gone meanwhile: ${gone.slice(0, 10).join(', ')}`}`;
+    },
+  };
+}
+
+type RestoreIntoAnother = CrossWork & { kind: 'restore' };
+
+/**
+ * One step a volume that is moved: it is made in its new zone and stands bound to its claim before Velero begins. Velero leaves a claim
+ * that is there and its PersistentVolume as they are; a PersistentVolume without its claim it would wait for, ten minutes each.
+ */
+function volumeSteps(work: RestoreIntoAnother, memory: CrossMemory, context: ScenarioContext): readonly Step[] {
+  return work.moves.map((move, index) => volumeStep(work, memory, context, move, index));
+}
+
+function volumeStep(
+  { restore: { cluster, region } }: RestoreIntoAnother,
+  memory: CrossMemory,
+  context: ScenarioContext,
+  move: VolumeMove,
+  index: number,
+): Step {
+  const { recoveryId, workflowId } = context;
+  const identity = { cluster, recoveryId, workflowId };
+  const { name, namespace = '' } = move.claim.metadata;
+  const { pvName, zone } = move.volume;
+  const takeBack = async () => {
+    // What was restored uses them, and stays as well.
+    const { restores, applied } = memory;
+    if (restores.length > 0 || (applied !== undefined && applied.left !== 0))
+      return { left: `PersistentVolume ${pvName} and its volume in ${zone}, bound to ${namespace}/${name}` };
+    const claim = await restoreClaim({ ...identity, namespace, name, original: null });
+    await restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
+    const { deleted } = await deleteRecoveryVolume({ region, recoveryId, workflowId, pvName, volumeId: null });
+    const told = `${claim}; deleted ${deleted.join(', ') || 'no volume'}`;
+    return memory.namespaces.includes(namespace) ? { left: `namespace ${namespace}; ${told}` } : told;
+  };
+  return {
+    id: `volume-${index + 1}`,
+    title: 'Make the volume in the zone of the target, and bind it to its claim',
+    target: describeMove(move),
+    effect: 'create',
+    expectedSeconds: 30,
+    // Without it Velero would make the volume in the old zone.
+    skippable: false,
+    undo: { kind: 'revert', title: 'Take claim, PersistentVolume and volume away', run: takeBack },
+    run: async () => {
+      const attempts = { attempt: memory.volumeAttempts[index] ?? 1 };
+      try {
+        const { volumeId, told } = await makeVolume(
+          { ...move.volume, region, recoveryId, workflowId },
+          attempts,
+          context,
+        );
+        const made = await ensureNamespace({ ...identity, namespace: move.namespace });
+        if (made === 'created') memory.namespaces.push(namespace);
+        const { uid } = await recreateClaim({ ...identity, desired: move.claim, replaceUid: null });
+        await swapPersistentVolume({
+          ...identity,
+          oldUid: null,
+          claim: { namespace, name, uid },
+          desired: volumeObject(move.object, { volumeId, zone, claimUid: uid }),
+          formerPolicy: move.formerPolicy,
+        });
+        return `${told}; ${pvName} stands for it`;
+      } finally {
+        memory.volumeAttempts[index] = attempts.attempt;
+      }
+    },
+  };
+}

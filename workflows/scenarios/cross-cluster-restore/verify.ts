@@ -1,0 +1,54 @@
+import type { NeutralisedObject } from '../../../activities/restore/cross-cluster/contract.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { checks as restoreChecks } from '../namespace-restore/part.ts';
+import { adviseRestoring, describePending } from './held-back.ts';
+import type { CrossMemory, CrossWork } from './model.ts';
+import { listNeutralised } from './proxies.ts';
+
+export function verify(work: CrossWork, memory: CrossMemory, context: ScenarioContext): readonly Check[] {
+  return work.kind === 'promote'
+    ? [promoted(work, memory), ...listPendingChecks(work)]
+    : restoreChecks(work.restore, memory, context);
+}
+
+/** A promotion does not restore held-back custom resources, so it is partial while any are missing. */
+function listPendingChecks({ cluster, pending = [] }: CrossWork & { kind: 'promote' }): Check[] {
+  return pending.map((one) => {
+    const about = { claim: 'restored', target: `custom resources recorded in ConfigMap ${one.record}` } as const;
+    const found = { detail: describePending(one), source: 'LIST of each kind', next: adviseRestoring(cluster, one) };
+    return { ...about, run: async () => ({ ...about, ...found, outcome: 'disproved' }) };
+  });
+}
+
+/** What was promoted carries no mark any more, in the cluster itself. */
+function promoted({ cluster, objects }: CrossWork & { kind: 'promote' }, memory: CrossMemory): Check {
+  const about = {
+    claim: 'ready',
+    target: `neutralised objects of ${cluster}`,
+    source: 'GET cronjobs, services, ingresses, deployments, statefulsets',
+  } as const;
+  return {
+    ...about,
+    run: async (): Promise<Evidence> => {
+      const left = await listNeutralised({ cluster, namespaces: [...new Set(objects.map((one) => one.namespace))] });
+      return { ...about, ...judgePromotion(objects.length, left, memory.gone ?? []) };
+    },
+  };
+}
+
+/** An object that is gone carries no mark either, which says nothing of whether it acts. Pure. */
+export function judgePromotion(
+  count: number,
+  left: readonly NeutralisedObject[],
+  gone: readonly string[],
+): Pick<Evidence, 'outcome' | 'detail'> {
+  const named = left.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`).slice(0, 20);
+  if (left.length > 0) return { outcome: 'disproved', detail: `still neutralised: ${named.join(', ')}` };
+  if (count === 0) return { outcome: 'unknown', detail: 'there was nothing to promote' };
+  if (gone.length > 0) {
+    const detail = `${gone.length} of ${count} were gone before they could act: ${gone.slice(0, 20).join(', ')}`;
+    return { outcome: 'unknown', detail };
+  }
+  return { outcome: 'proved', detail: `none of ${count} is neutralised any more` };
+}

@@ -1,0 +1,12 @@
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import type { ContinueAsNewState } from '../../engine/carry.ts';
+import { runRecovery } from '../../engine/run-recovery.ts';
+import type { CrossClusterRestoreInput } from './contract.ts';
+import { scenario } from './part.ts';
+
+export async function crossClusterRestore(
+  input: CrossClusterRestoreInput,
+  carry?: ContinueAsNewState,
+): Promise<RecoveryResult> {
+  return runRecovery(scenario, input, carry);
+}

@@ -1,0 +1,107 @@
+import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
+import { warnOfUnreadable } from '../../../contracts/etcd-snapshots.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
+import { namesOf, otherAlarms } from '../../shared/etcd/alarms.ts';
+import { badCertificates, endingCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
+import { judgeEtcd } from '../../shared/etcd/members.ts';
+import type { EtcdBackupInput } from './contract.ts';
+import type { BackupFacts, BackupWork } from './model.ts';
+import { restorable } from './restorable.ts';
+
+/** Which member is saved, or why none is. Pure. */
+export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts, now: number): Verdict<BackupWork> {
+  const { cluster, force = false, lockDays = 7, keepCount = 30, keepDays = 30 } = input;
+  const { controlPlane, etcd } = facts;
+  const { region, bucket } = controlPlane;
+  if (controlPlane.kind === 'eks') return refuse('etcd-out-of-reach', `the control plane of ${cluster} is EKS's own`);
+  if (bucket === null)
+    return refuse(
+      'precondition-unmet',
+      `the inventory names no bucket for the etcd of ${cluster}`,
+      'Name one as `buckets.etcd` of the cluster in the inventory, with object lock, then start again.',
+    );
+  const hosts = facts.hosts.flatMap((seen) => (seen.facts === null ? [] : [seen.facts]));
+  const chosen = chooseHost(hosts, etcd);
+  const bad = badCertificates(hosts);
+  if (chosen === null && bad.length > 0) return refuse('certificates-invalid', bad.join('; '));
+  if (chosen === null) return refuse('no-healthy-member', `${cluster}: ${judgement(hosts, etcd)}`, wayOut(hosts));
+  const { status } = chosen.etcd;
+  const newest = facts.snapshots?.records.find(({ clusterId }) => clusterId === status?.clusterId);
+  const isBehind = newest !== undefined && status !== null && status.revision < newest.revision;
+  if (!force && isBehind) {
+    return refuse(
+      'snapshot-would-be-worse',
+      `${cluster} is at revision ${status.revision}, its snapshot of ${newest.takenAt} at ${newest.revision}`,
+    );
+  }
+  const absent = facts.hosts.filter((seen) => seen.facts === null).map(({ host }) => host);
+  const last = facts.snapshots?.records[0];
+  const alarms = otherAlarms(etcd, []);
+  const verdict: Verdict<BackupWork> = {
+    kind: 'proceed',
+    reason:
+      status?.leaderId === status?.memberId ? 'the only healthy member is the leader' : 'healthy, and not the leader',
+    work: {
+      cluster,
+      region,
+      bucket,
+      host: chosen.host,
+      member: chosen.etcd.name,
+      lockDays,
+      keepCount,
+      keepDays,
+      formerKeys: newest?.totalKeys ?? null,
+    },
+    draft: {
+      summary: `snapshot of etcd of ${cluster} from ${chosen.etcd.name} in s3://${bucket}`,
+      recoveryPoint: {
+        ifLostNow: true,
+        seconds: last === undefined ? null : Math.max(0, Math.round((now - Date.parse(last.takenAt)) / 1000)),
+        basis: last === undefined ? 'there is no snapshot yet' : `the newest snapshot is of ${last.takenAt}`,
+      },
+      preconditions: restorable(facts.hosts, chosen),
+      warnings: [
+        ...(absent.length > 0 ? [`No answer from the agents of ${absent.join(', ')}.`] : []),
+        ...bad.map((told) => `The certificate ${told}.`),
+        ...warnOfUnreadable(facts.snapshots?.unreadable),
+        ...endingCertificates(hosts),
+        ...misnamedCertificates(hosts).map((clause) => `The certificate ${clause}.`),
+        ...(alarms.length > 0 ? [`etcd takes no writes because of the alarm ${namesOf(alarms, etcd)}.`] : []),
+      ],
+    },
+  };
+  return warnOfIneffectiveOptions(verdict, input, {
+    force: !isBehind && 'the cluster is not behind its newest snapshot',
+  });
+}
+
+/** By whom there is to ask. */
+function wayOut(hosts: readonly HostFacts[]): string {
+  return hosts.length === 0
+    ? 'Bring the agent of at least one control-plane host back (`systemctl status rekindle-agent` there), then start again.'
+    : 'Run etcd-restore: it finds out whether members have to join again, only lack a leader, or need a snapshot. Then start the backup again.';
+}
+
+/** A good member that does not lead, so that the leader keeps its time; the leader where there is no other. */
+function chooseHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): HostFacts | null {
+  const verdict = judgeEtcd(
+    etcd,
+    hosts.map((host) => host.etcd),
+  );
+  if (verdict.kind === 'lost' || verdict.kind === 'two-clusters') return null;
+  const broken = verdict.kind === 'minority-broken' ? verdict.broken.map(({ name }) => name) : [];
+  const good = hosts.filter((host) => host.etcd.status !== null && !broken.includes(host.etcd.name));
+  const follower = good.find(({ etcd: { status } }) => status?.leaderId !== status?.memberId && !status?.learner);
+  return follower ?? good[0] ?? null;
+}
+
+function judgement(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): string {
+  if (hosts.length === 0) return 'no agent answers';
+  const verdict = judgeEtcd(
+    etcd,
+    hosts.map((host) => host.etcd),
+  );
+  return verdict.kind === 'healthy' ? 'no member answers' : verdict.detail;
+}

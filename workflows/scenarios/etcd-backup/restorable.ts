@@ -1,0 +1,55 @@
+/**
+ * Whether a restore could work on the hosts of today. Pure. Each backup asks, while it is cheap to put right: on the day of a restore the
+ * members are down, and what they say now cannot be asked any more.
+ */
+import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
+import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import { room } from '../../shared/etcd/alarms.ts';
+import { checkRestoreTool, runsWithoutDataDirectory, unfitHosts } from '../../shared/etcd/refusals.ts';
+import type { SeenHost } from '../../shared/etcd/seen-host.ts';
+
+const beginning = 'a restore could work on ';
+
+/** One for each host of the inventory; `saved` is the one whose member is backed up. None of them keeps a backup from being taken. */
+export function restorable(hosts: readonly SeenHost[], saved: HostFacts): readonly Precondition[] {
+  return hosts.map((seen) => {
+    const against = seen.facts === null ? [`its agent could not be asked (${seen.why})`] : reasons(seen.facts, saved);
+    const { toolVersion = '' } = seen.facts?.etcd ?? {};
+    const detail = `etcdutl ${toolVersion} fits its member, it has the keys of ${saved.host}, and room for the data`;
+    const met = against.length === 0;
+    return {
+      name: `${beginning}${seen.host}`,
+      blocking: false,
+      fix: `Correct the listed findings on ${seen.host}, then check it with \`rekindle doctor\`.`,
+      met,
+      detail: met ? detail : against.join('; '),
+    };
+  });
+}
+
+function reasons(facts: HostFacts, saved: HostFacts): readonly string[] {
+  const { etcd, kubernetesVersion, encryptionKeys, serviceAccountKey } = facts;
+  // As a restore prepares its data: the download, the restored data and what etcd writes next.
+  const space = room(facts, (saved.etcd.status?.dbBytes ?? 0) * 3);
+  const missing = saved.encryptionKeys.filter((key) => !encryptionKeys.includes(key));
+  const pinned = 'is pinned by its digest alone: name the version beside it, which nobody can ask a stopped pod for';
+  const tool = checkRestoreTool(facts);
+  return [
+    ...unfitHosts([facts]).map(({ found }) => found),
+    ...(tool === null ? [] : [`${tool.found}: install etcdutl 3.5.10 or later, of the member's minor version`]),
+    ...(runsWithoutDataDirectory(facts) ? ['its etcd data directory was deleted or moved: run etcd-restore'] : []),
+    ...(etcd.version === null ? [`the image of etcd ${pinned}`] : []),
+    ...(kubernetesVersion === null ? [`the image of the API server ${pinned}`] : []),
+    ...(missing.length > 0 ? [`it lacks the encryption key ${missing.join(', ')} of ${saved.host}`] : []),
+    ...(serviceAccountKey === null ? ['its service-account key cannot be read'] : []),
+    ...(serviceAccountKey !== null && saved.serviceAccountKey !== null && serviceAccountKey !== saved.serviceAccountKey
+      ? [`its service-account key is not that of ${saved.host}`]
+      : []),
+    ...(space.met ? [] : [space.detail]),
+  ];
+}
+
+/** Those of a plan. */
+export function isOfRestore({ name }: Precondition): boolean {
+  return name.startsWith(beginning);
+}

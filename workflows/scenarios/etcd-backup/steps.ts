@@ -1,0 +1,53 @@
+import { describeRetention } from '../../../contracts/etcd-snapshots.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { onHost } from '../../shared/etcd/on-host.ts';
+import { preparing, pruneEtcdSnapshots } from '../../shared/etcd/proxies.ts';
+import type { BackupMemory, BackupWork } from './model.ts';
+
+/** A snapshot that was tried, and then the end of those that are no longer kept. */
+export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioContext): readonly Step[] {
+  const { cluster, region, bucket, host, lockDays, keepCount, keepDays } = work;
+  const { recoveryId, workflowId } = context;
+  return [
+    {
+      id: 'take-snapshot',
+      title: 'Save the member, try the snapshot by a restore, store it',
+      target: `member ${work.member}`,
+      effect: 'create',
+      expectedSeconds: 20,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        const taken = await onHost(cluster, host, preparing).takeEtcdSnapshot({
+          recoveryId,
+          workflowId,
+          region,
+          bucket,
+          lockDays,
+        });
+        memory.key = taken.key;
+        memory.sha256 = taken.sha256;
+        memory.revision = taken.revision;
+        memory.totalKeys = taken.totalKeys;
+        return `s3://${bucket}/${taken.key}: revision ${taken.revision}, ${taken.totalKeys} keys, ${taken.bytes} bytes`;
+      },
+    },
+    {
+      id: 'prune',
+      title: 'Remove snapshots that are no longer kept',
+      target: `s3://${bucket}`,
+      effect: 'delete',
+      expectedSeconds: 2,
+      skippable: true,
+      undo: null,
+      run: async () => {
+        const {
+          removed,
+          kept,
+          unsupported = [],
+        } = await pruneEtcdSnapshots({ region, bucket, cluster, keepCount, keepDays });
+        return describeRetention(removed.length, kept, unsupported);
+      },
+    },
+  ];
+}

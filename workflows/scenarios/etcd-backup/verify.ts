@@ -1,0 +1,83 @@
+import type { SnapshotRecord } from '../../../activities/etcd/cluster/contract.ts';
+import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { onHost } from '../../shared/etcd/on-host.ts';
+import { trying } from '../../shared/etcd/proxies.ts';
+import type { BackupMemory, BackupWork } from './model.ts';
+import { isOfRestore } from './restorable.ts';
+
+/** Each claim by calls of its own; a claim is proved only by a positive answer. */
+export function checks(
+  work: BackupWork,
+  memory: BackupMemory,
+  { plan }: Pick<ScenarioContext, 'plan'>,
+): readonly Check[] {
+  return [readable(work, memory), hasContent(work, memory), canBeUsed(work, plan)];
+}
+
+/** A snapshot is of no use where the hosts cannot take it back; that is cheap to put right today. */
+function canBeUsed({ cluster }: BackupWork, plan: ScenarioContext['plan']): Check {
+  const about = { claim: 'ready', target: `the hosts of ${cluster} for a restore`, source: 'the agents' } as const;
+  return {
+    ...about,
+    run: async () => ({ ...about, ...judgeRestorable(plan()?.preconditions.filter(isOfRestore) ?? []) }),
+  };
+}
+
+/** Pure. */
+export function judgeRestorable(hosts: readonly Precondition[]): Judgement {
+  if (hosts.length === 0) return { outcome: 'unknown', detail: 'no host was looked at' };
+  const unmet = hosts.filter(({ met }) => !met);
+  if (unmet.length === 0) return { outcome: 'proved', detail: `${hosts.length} hosts: tools, versions, keys and room` };
+  return {
+    outcome: 'disproved',
+    detail: unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; '),
+    next: 'The snapshot is stored. Correct this now: on the day when it is needed, etcd-restore would refuse because of it.',
+  };
+}
+
+/** The stored object, downloaded again, can be restored. */
+function readable({ cluster, region, bucket, host }: BackupWork, memory: BackupMemory): Check {
+  const about = {
+    claim: 'restored',
+    target: `s3://${bucket}/${memory.key}`,
+    source: 'etcdutl snapshot restore',
+  } as const;
+  return {
+    ...about,
+    run: async () => {
+      const { key } = memory;
+      if (key === null) return { ...about, outcome: 'unknown', detail: 'no snapshot was stored' };
+      return {
+        ...about,
+        ...judgeStored(await onHost(cluster, host, trying).checkEtcdSnapshot({ region, bucket, key }), memory),
+      };
+    },
+  };
+}
+
+/** What was tried is what was taken. Pure. */
+export function judgeStored(record: SnapshotRecord, { key, sha256, revision }: BackupMemory): Judgement {
+  const detail = `sha256 ${record.sha256}, revision ${record.revision}, etcd ${record.etcdVersion}`;
+  if (record.key === key && record.sha256 === (sha256 ?? record.sha256) && record.revision === revision) {
+    return { outcome: 'proved', detail };
+  }
+  return { outcome: 'disproved', detail: `${detail}: not the snapshot that was taken, of revision ${revision}` };
+}
+
+function hasContent({ cluster, formerKeys }: BackupWork, memory: BackupMemory): Check {
+  const about = {
+    claim: 'consistent',
+    target: `the content of ${cluster}`,
+    source: 'etcdutl snapshot status',
+  } as const;
+  return { ...about, run: async () => ({ ...about, ...judgeContent(memory.totalKeys, formerKeys) }) };
+}
+
+/** A cluster that lost half of its keys since the last snapshot is probably not what anybody wants to go back to. Pure. */
+export function judgeContent(totalKeys: number | null, formerKeys: number | null): Judgement {
+  if (totalKeys === null) return { outcome: 'unknown', detail: 'nobody counted the keys' };
+  const detail = `${totalKeys} keys${formerKeys === null ? ', and no snapshot before to compare with' : `, ${formerKeys} in the snapshot before`}`;
+  return { outcome: totalKeys === 0 || totalKeys < (formerKeys ?? 0) / 2 ? 'disproved' : 'proved', detail };
+}

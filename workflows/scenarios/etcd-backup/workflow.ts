@@ -1,0 +1,26 @@
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import type { ContinueAsNewState } from '../../engine/carry.ts';
+import { runRecovery } from '../../engine/run-recovery.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { EtcdBackupInput } from './contract.ts';
+import { decide } from './decide.ts';
+import type { BackupFacts, BackupMemory, BackupWork } from './model.ts';
+import { steps } from './steps.ts';
+import { checks } from './verify.ts';
+
+/** A snapshot of a healthy member, tried by a restore, in a bucket where nobody can delete it for a while. */
+const scenario: Scenario<EtcdBackupInput, BackupFacts, BackupWork, BackupMemory> = {
+  slug: 'etcd-backup',
+  target: ({ cluster }) => `etcd of ${cluster}`,
+  assess,
+  decide,
+  scopes: () => ['control-plane/etcd'],
+  memory: () => ({ key: null, revision: null, totalKeys: null }),
+  steps,
+  verify: checks,
+};
+
+export async function etcdBackup(input: EtcdBackupInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {
+  return runRecovery(scenario, input, carry);
+}

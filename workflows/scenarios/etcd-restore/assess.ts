@@ -1,0 +1,90 @@
+import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
+import { findNewerFormatAfter } from '../../../contracts/etcd-snapshots.ts';
+import { s3Location } from '../../../contracts/names.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { badCertificates } from '../../shared/etcd/certificates.ts';
+import { seeDisks, seeSettledEtcd } from '../../shared/etcd/look.ts';
+import { onEveryHost, onHost } from '../../shared/etcd/on-host.ts';
+import { askingAgain, listEtcdSnapshots, readControlPlane } from '../../shared/etcd/proxies.ts';
+import { seeHosts } from '../../shared/etcd/see-hosts.ts';
+import type { EtcdRestoreInput } from './contract.ts';
+import { needsSnapshot } from './decide.ts';
+import type { AskedSnapshot, RestoreFacts, SurvivingHost } from './model.ts';
+import { seeRewind, trySnapshot } from './restore-all/rewind.ts';
+import { reasonAgainstPlace } from './restore-all/snapshot-reasons.ts';
+import { seeBackups } from './velero/steps.ts';
+
+/** Reads everything that `decide` looks at; changes nothing. */
+export async function assess({ input }: Admitted<EtcdRestoreInput>, context: ScenarioContext): Promise<RestoreFacts> {
+  const { cluster } = input;
+  const controlPlane = await readControlPlane({ cluster });
+  const { region, bucket } = controlPlane;
+  const nothing = {
+    controlPlane,
+    hosts: [],
+    machines: [],
+    etcd: null,
+    disks: [],
+    snapshots: null,
+    snapshot: null,
+    survivors: [],
+    rewind: null,
+    backups: [],
+  };
+  if (controlPlane.kind === 'eks') return { ...nothing, backups: await seeBackups(input, controlPlane) };
+  const { hosts, machines } = await seeHosts(cluster, controlPlane, input.fence ?? false, context);
+  if (hosts.every(({ facts }) => facts === null) && input.fallback === 'velero') {
+    return { ...nothing, hosts, backups: await seeBackups(input, controlPlane) };
+  }
+  const reached = hosts.flatMap(({ facts }) => (facts === null ? [] : [facts]));
+  // With these every question to etcd would run out of its time, and answer nothing.
+  if (badCertificates(reached).length > 0) return { ...nothing, hosts, machines };
+  const [snapshots, etcd, disks] = await Promise.all([
+    bucket === null ? null : listEtcdSnapshots({ region, bucket, cluster }),
+    seeSettledEtcd(cluster, reached, hosts.length),
+    seeDisks(cluster, reached),
+  ]);
+  const known = { ...nothing, hosts, machines, etcd, disks, snapshots };
+  const needed = needsSnapshot(input, known);
+  const wanted = input.snapshot ?? 'latest';
+  const newest = snapshots?.records[0]?.key;
+  // `latest` never falls back to an older snapshot because a newer release wrote the newest one.
+  const unsupported = findNewerFormatAfter(newest, snapshots?.unreadable);
+  if (needed && wanted === 'latest' && bucket !== null && unsupported !== undefined) {
+    const { key, message } = unsupported;
+    return { ...known, snapshot: { kind: 'bad', bucket, key, code: 'format-unsupported', message } };
+  }
+  const address = needed ? addressOf(wanted, bucket, newest) : null;
+  // Of a member that does not answer, its data shows whether it may only have to be started.
+  const silent = etcd?.silent ?? [];
+  const checkedBy = input.dryRun ? reached.slice(0, 1) : reached;
+  const elsewhere = address === null ? null : reasonAgainstPlace(address, cluster, controlPlane);
+  const [snapshot, survivors] = await Promise.all([
+    address === null || elsewhere !== null
+      ? null
+      : trySnapshot(cluster, checkedBy, { region, ...address, keep: !input.dryRun }),
+    seeSurvivors(cluster, needed ? reached : reached.filter(({ etcd: { clientUrl } }) => silent.includes(clientUrl))),
+  ]);
+  if (address !== null && elsewhere !== null) {
+    const { code, message } = elsewhere;
+    return { ...known, snapshot: { ...address, kind: 'bad', code, message }, survivors };
+  }
+  const rewind = snapshot?.kind === 'good' ? await seeRewind(cluster, region, snapshot, reached, etcd) : null;
+  return { ...known, snapshot, survivors, rewind };
+}
+
+/** How far the data of each host goes, by the host's own log. */
+async function seeSurvivors(cluster: string, hosts: readonly HostFacts[]): Promise<readonly SurvivingHost[]> {
+  const found = await onEveryHost(hosts, async ({ host }) => ({
+    host,
+    data: await onHost(cluster, host, askingAgain).readSurvivingData(),
+  }));
+  return found.flatMap(({ host, data }) => (data === null ? [] : [{ host, ...data }]));
+}
+
+function addressOf(wanted: string, bucket: string | null, newest: string | undefined): AskedSnapshot | null {
+  // The schema of the input lets no other text through.
+  if (wanted !== 'latest') return s3Location(wanted);
+  return bucket === null || newest === undefined ? null : { bucket, key: newest };
+}

@@ -1,0 +1,31 @@
+/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { EtcdRestoreInput } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { RestoreFacts, RestoreMemory, RestoreWork } from './model.ts';
+import { steps } from './steps.ts';
+import { checks } from './verify.ts';
+
+export type { RestoreFacts } from './model.ts';
+
+/** etcd of a cluster is whole again by the smallest remedy that is right, in order, with proof at each barrier. */
+export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestoreWork, RestoreMemory> = {
+  slug: 'etcd-restore',
+  checkpointed: true,
+  target: ({ cluster }) => `etcd of ${cluster}`,
+  assess,
+  decide,
+  identify: identifyPlan,
+  // The whole cluster: whatever another recovery does to it would be rewound. A restore of namespaces claims them by itself.
+  scopes: ({ remedy }) => (remedy === 'velero' ? [] : ['']),
+  memory: () => ({ tokenKey: null, tokenDigest: null, snapshot: null, before: {}, joined: {}, waves: {} }),
+  steps,
+  verify: checks,
+  // Only a restore of the data affects workloads outside kube-system. The child recoveries of the Velero fallback check their own namespaces.
+  outcomeScope: (_input, _facts, work) => {
+    if (work?.remedy === 'velero') return null;
+    const keepsData = work === null || work.remedy === 'replace-members';
+    return { namespaces: keepsData ? ['kube-system'] : null, infrastructureOnly: true };
+  },
+};

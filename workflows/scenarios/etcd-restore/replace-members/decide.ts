@@ -1,0 +1,158 @@
+/** What is done while a quorum of the members agrees. Pure. */
+import type { EtcdClusterFacts, HostFacts } from '../../../../activities/etcd/agent/host/contract.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { refuse } from '../../../engine/scenario.ts';
+import { adviceOn, corruptMembers, namesOf, otherAlarms, room } from '../../../shared/etcd/alarms.ts';
+import { soundCertificates } from '../../../shared/etcd/certificates.ts';
+import type { EtcdVerdict } from '../../../shared/etcd/members.ts';
+import { type Refusal, runsWithoutDataDirectory } from '../../../shared/etcd/refusals.ts';
+import type { SeenDisk } from '../../../shared/etcd/slow-disks.ts';
+import { type SlowDisk, slowDisks } from '../../../shared/etcd/slow-disks.ts';
+import type { EtcdRestoreInput } from '../contract.ts';
+import { fastDisks } from '../disk-draft.ts';
+import type { ReplaceWork, RestoreFacts, RestoreHost, RestoreWork } from '../model.ts';
+import type { SilentHosts } from '../silent-hosts.ts';
+
+/** Broken members that can be reached rejoin; a host that cannot be is left alone. */
+export function whileQuorumHolds(
+  admitted: Admitted<EtcdRestoreInput>,
+  state: Exclude<EtcdVerdict, { kind: 'lost' | 'two-clusters' }>,
+  hosts: readonly HostFacts[],
+  { fenced, running }: SilentHosts,
+  facts: RestoreFacts,
+): Verdict<RestoreWork> {
+  const [silent = fenced[0]] = running;
+  const slow = slowDisks(facts.disks);
+  const agreed = `all members of ${admitted.input.cluster} agree`;
+  const alarms = otherAlarms(facts.etcd, state.kind === 'healthy' ? [] : state.broken);
+  if (alarms.length > 0) {
+    const seen = state.kind === 'healthy' ? agreed : state.detail;
+    const message = `${seen}; etcd takes no writes because of the alarm ${namesOf(alarms, facts.etcd)}`;
+    return refuse('etcd-alarm', message, adviceOn(alarms));
+  }
+  if (state.kind === 'minority-broken' && running.length === 0) {
+    const broken = state.broken.filter(({ name, late }) => !late || !slow.some(({ host }) => isOn(host, name, hosts)));
+    if (broken.length > 0) return replace(admitted, { ...state, broken }, hosts, facts);
+  }
+  if (silent === undefined) {
+    if (slow.length > 0) return merelySlow(state.kind === 'healthy' ? agreed : state.detail, slow);
+    const unanswered = facts.etcd?.unanswered ?? [];
+    if (unanswered.length > 0) {
+      return refuse('etcd-unclear', `${agreed}, but nobody answered when asked for ${unanswered.join(' and ')}`);
+    }
+    return { kind: 'nothing-to-do', code: 'etcd-healthy', message: agreed };
+  }
+  const { host, off } = silent;
+  return refuse(
+    'host-unreachable',
+    `${off ? `${host} is stopped` : `the agent of ${host} does not answer`}; the others hold the quorum`,
+    `Nothing needs a restore. ${off ? `Start ${host} again` : `Bring the agent of ${host} back`}, then start again: if its member is broken, it rejoins. ` +
+      `If the host is gone for good, take its member out of the list (\`etcdctl member remove\`) and the host out of the inventory.`,
+  );
+}
+
+function isOn(host: string, member: string, hosts: readonly HostFacts[]): boolean {
+  return hosts.some((known) => known.host === host && known.etcd.name === member);
+}
+
+export function merelySlow(detail: string, slow: readonly SlowDisk[]): Refusal {
+  return refuse(
+    'etcd-disk-slow',
+    `${detail}; the disk is slow on ${slow.map(({ host, detail: seen }) => `${host} (${seen})`).join('; ')}`,
+  );
+}
+
+function replace(
+  { input: { cluster }, settings }: Admitted<EtcdRestoreInput>,
+  state: Extract<EtcdVerdict, { kind: 'minority-broken' }>,
+  hosts: readonly HostFacts[],
+  { controlPlane, etcd, disks, survivors }: RestoreFacts,
+): Verdict<RestoreWork> {
+  const broken = state.broken.flatMap(({ name, memberId }) =>
+    hosts.filter((host) => host.etcd.name === name).map((host) => ({ ...hostOf(host), memberId })),
+  );
+  const late = broken.filter(({ member }) => state.broken.some((one) => one.name === member && one.late));
+  const work: ReplaceWork = {
+    remedy: 'replace-members',
+    cluster,
+    region: controlPlane.region,
+    artefactBucket: settings.artefactBucket,
+    hosts: hosts.map(hostOf),
+    clusterId: state.clusterId,
+    broken,
+    alarmed: [...corruptMembers(etcd)].filter((id) => !broken.some(({ memberId }) => memberId === id)).sort(),
+  };
+  const reason = `${state.detail}; the others hold the quorum`;
+  const whole = broken.filter(
+    ({ member, memberId }) => memberId !== null && survivors.some((one) => one.member === member),
+  );
+  return { kind: 'proceed', reason, work, draft: replaceDraft(work, hosts, etcd, disks, { whole, late }) };
+}
+
+export function hostOf(facts: HostFacts): RestoreHost {
+  const { host, etcd, agentDaemonSet } = facts;
+  return {
+    host,
+    member: etcd.name,
+    peerUrl: etcd.peerUrl,
+    clientUrl: etcd.clientUrl,
+    hadData: etcd.dataFound,
+    ...(runsWithoutDataDirectory(facts) && { lostDataDirectory: true }),
+    ...(agentDaemonSet !== undefined && { agentInCluster: true }),
+  };
+}
+
+/** Broken members that may be healthy: to take one of them out is for a person to say. */
+export interface DoubtfulMembers {
+  /** They do not answer although their data can be opened, as after a boot of the host. */
+  readonly whole: readonly RestoreHost[];
+  /** They answer, and only follow no leader, or were too late with their hash, at every look. */
+  readonly late: readonly RestoreHost[];
+}
+
+/** What the operator reads before a minority of the members rejoins. Pure. */
+function replaceDraft(
+  { cluster, broken }: ReplaceWork,
+  hosts: readonly HostFacts[],
+  etcd: EtcdClusterFacts | null,
+  disks: readonly SeenDisk[],
+  { whole, late }: DoubtfulMembers,
+): PlanDraft {
+  const names = broken.map(({ host }) => host).join(', ');
+  const bytes = Math.max(0, ...(etcd?.statuses ?? []).map(({ dbBytes }) => dbBytes));
+  return {
+    summary: `the member of etcd on ${names} rejoins ${cluster}, with the data of the others`,
+    recoveryPoint: { seconds: 0, basis: 'the members that hold the quorum have everything' },
+    preconditions: [
+      ...hosts.filter(({ host }) => broken.some((one) => one.host === host)).map((host) => room(host, bytes * 2)),
+      ...soundCertificates(hosts),
+      ...fastDisks(disks),
+    ],
+    ...((whole.length > 0 || late.length > 0) && { approvalBecause: reasonsToAsk({ whole, late }) }),
+    warnings: [
+      `The API server, controller-manager and scheduler of ${names} are stopped meanwhile: what they cached may come from broken data. ` +
+        'The API answers through the other hosts.',
+      'From the removal until the promotion no further member may fail: the plan looks at the quorum before each change.',
+      'The old data stays beside the new.',
+    ],
+  };
+}
+
+function reasonsToAsk({ whole, late }: DoubtfulMembers): string {
+  const named = (hosts: readonly RestoreHost[]) => hosts.map(({ host }) => host).join(', ');
+  return [
+    ...(whole.length === 0
+      ? []
+      : [
+          `the data on ${named(whole)} can be opened, so its member may only have to be started: look first at the kubelet, the manifest, ` +
+            'the flags, the ports and the space there',
+        ]),
+    ...(late.length === 0
+      ? []
+      : [
+          `the member on ${named(late)} answers, and may have nothing wrong with its data: look first at its peer ports, the load and the ` +
+            'disk there',
+        ]),
+  ].join('; ');
+}

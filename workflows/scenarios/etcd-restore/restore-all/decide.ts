@@ -1,0 +1,123 @@
+/** What all members go back to. Pure. */
+import type { HostFacts } from '../../../../activities/etcd/agent/host/contract.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import { hashJson } from '../../../../lib/canonical-json.ts';
+import { type EtcdVerdict, quorumOf } from '../../../shared/etcd/members.ts';
+import { askAbout, type Stranger } from '../../../shared/etcd/refusals.ts';
+import type { EtcdRestoreInput } from '../contract.ts';
+import type { RestoreFacts, RestoreWork, SnapshotWork } from '../model.ts';
+import { hostOf } from '../replace-members/decide.ts';
+import type { SilentHosts } from '../silent-hosts.ts';
+import { draftOf, survivorDraft } from './draft.ts';
+import {
+  damageCodes,
+  missingSnapshot,
+  orAnother,
+  otherSnapshot,
+  reasonAgainst,
+  signsOfAnother,
+} from './snapshot-reasons.ts';
+
+/** Part of the plan hash, so it stays for runs that an earlier release began. `target-revision.ts` chooses the actual bump. */
+const bumpRevision = 1_000_000_000;
+
+/** What was found out before it came to a restore of all members. */
+export interface Findings {
+  readonly state: EtcdVerdict;
+  readonly hosts: readonly HostFacts[];
+  readonly silent: SilentHosts;
+  /** Members that are on no host, which the operator says are no more. */
+  readonly strangers: readonly Stranger[];
+  /** Evidence that the members which answer started again without data; null otherwise. */
+  readonly emptied: string | null;
+}
+
+export function restoreAll(
+  { input, settings }: Admitted<EtcdRestoreInput>,
+  findings: Findings,
+  facts: RestoreFacts,
+  now: number,
+): Verdict<RestoreWork> {
+  const { cluster, force = false } = input;
+  const { state, hosts, silent } = findings;
+  const { snapshot, controlPlane } = facts;
+  const workOf = (source: Pick<SnapshotWork, 'snapshot' | 'survivor'>): SnapshotWork => ({
+    remedy: 'restore-all',
+    cluster,
+    region: controlPlane.region,
+    artefactBucket: settings.artefactBucket,
+    hosts: hosts.map(hostOf),
+    ...source,
+    fenced: silent.fenced,
+    forced: force || findings.emptied !== null,
+    bumpRevision,
+  });
+  const other = otherSnapshot(snapshot?.key ?? '', facts, cluster, hosts, force);
+  // Data that is in use is nothing to rebuild from: who goes back from a quorum that holds wants an earlier state.
+  const lost = { ...facts, survivors: state.kind === 'lost' ? facts.survivors : [] };
+  const [survivor] = lost.survivors.toSorted((left, right) => right.commitIndex - left.commitIndex);
+  const isNamed = input.snapshot !== undefined && input.snapshot !== 'latest';
+  if (
+    snapshot === null ||
+    (snapshot.kind === 'bad' &&
+      damageCodes.includes(snapshot.code) &&
+      other === null &&
+      !isNamed &&
+      survivor !== undefined)
+  ) {
+    if (survivor === undefined || controlPlane.bucket === null || isNamed) return missingSnapshot(lost, isNamed);
+    const { host, commitIndex } = survivor;
+    const work = workOf({ snapshot: null, survivor: { host, commitIndex, bucket: controlPlane.bucket } });
+    return { kind: 'proceed', reason: reasonOf(state), work, draft: survivorDraft(work, findings, facts) };
+  }
+  if (snapshot.kind === 'bad') {
+    return orAnother({ kind: 'refuse', code: snapshot.code, message: snapshot.message }, other, lost, isNamed);
+  }
+  const against = reasonAgainst(snapshot, cluster, hosts, facts.hosts.length, force);
+  if (against !== null) return orAnother(against, other, facts, isNamed);
+  const { record, bucket, key } = snapshot;
+  const { sha256, revision, serviceAccountKey } = record;
+  const source = { bucket, key, sha256, revision, serviceAccountKey, recordDigest: hashJson(record) };
+  const work = workOf({ snapshot: source, survivor: null });
+  const toAsk = reasonsToAsk(input, findings, record, facts);
+  const reason = findings.emptied ?? reasonOf(state);
+  return { kind: 'proceed', reason, work, draft: draftOf(work, record, findings, toAsk, facts, now) };
+}
+
+/** What a person has to look at before anything is stopped, whatever the policy of approvals says. */
+function reasonsToAsk(
+  { force }: EtcdRestoreInput,
+  { silent, strangers, hosts: reached, emptied }: Findings,
+  record: Parameters<typeof signsOfAnother>[0],
+  { hosts, survivors, etcd }: RestoreFacts,
+): readonly string[] {
+  const whole = survivors.map(({ host }) => host).sort();
+  const another = signsOfAnother(record, reached, etcd);
+  return [
+    ...(silent.running.length > 0 ? ['machines are stopped that nobody could look at'] : []),
+    ...askAbout(strangers),
+    ...(record.unsigned === true
+      ? ['nothing proves that Rekindle took the snapshot: its record has no code that can be checked']
+      : []),
+    ...(record.members.length > hosts.length
+      ? [
+          `the snapshot is of ${record.members.length} members, and the restored cluster has only the hosts of the inventory: the others ` +
+            `(${record.members.map(({ name }) => name).join(', ')}) must be gone for good`,
+        ]
+      : []),
+    ...(another.length > 0
+      ? [`the snapshot seems to be of another cluster that had the name ${record.cluster}: ${another.join('; ')}`]
+      : []),
+    ...(force !== true && emptied === null && whole.length >= quorumOf(hosts.length)
+      ? [
+          `the data on ${whole.join(', ')} can be opened, and would be a quorum: find out first why etcd does not run with it ` +
+            '(kubelet, manifest, flags, ports, space), for a snapshot is older',
+        ]
+      : []),
+  ];
+}
+
+function reasonOf(state: EtcdVerdict): string {
+  return state.kind === 'healthy' ? 'asked for although etcd is healthy' : `etcd: ${state.detail}`;
+}

@@ -1,0 +1,71 @@
+import { isCancellation } from '@temporalio/workflow';
+import type {
+  CheckSnapshotInput,
+  CountedNames,
+  EtcdClusterFacts,
+  HostFacts,
+} from '../../../../activities/etcd/agent/host/contract.ts';
+import { isRefusal } from '../../../../errors/codes.ts';
+import { failureFacts } from '../../../engine/failure.ts';
+import { onEveryHost, onHost, orNull } from '../../../shared/etcd/on-host.ts';
+import { readCloudRewind, trying } from '../../../shared/etcd/proxies.ts';
+import type { CheckedSnapshot, SeenRewind } from '../model.ts';
+
+/** Asks the hosts in turn until one knows what there is now, then the cloud. Null where none can: that stops no restore. */
+export async function seeRewind(
+  cluster: string,
+  region: string,
+  { bucket, record }: Extract<CheckedSnapshot, { kind: 'good' }>,
+  hosts: readonly HostFacts[],
+  etcd: EtcdClusterFacts | null,
+): Promise<SeenRewind | null> {
+  const endpoints = (etcd?.statuses ?? []).map(({ endpoint }) => endpoint);
+  const snapshot = { region, bucket, key: record.key };
+  for (const { host } of hosts) {
+    const question = { snapshot, sha256: record.sha256, endpoints };
+    const objects = await orNull(() => onHost(cluster, host, trying).readEtcdRewind(question));
+    if (objects === null) continue;
+    const [lost, returning] = [objects.lost, objects.returning];
+    const cloud = await orNull(() =>
+      readCloudRewind({
+        cluster,
+        region,
+        lostVolumes: named(lost, 'persistentvolumes'),
+        returningVolumes: named(returning, 'persistentvolumes'),
+        lostNodes: named(lost, 'nodes'),
+        returningNodes: named(returning, 'nodes'),
+      }),
+    );
+    return { objects, cloud };
+  }
+  return null;
+}
+
+function named({ names }: CountedNames, kind: string): string[] {
+  return names.filter((name) => name.startsWith(`${kind} `)).map((name) => name.slice(kind.length + 1));
+}
+
+/**
+ * The snapshot as each of the hosts finds it, all at once: one that cannot get it, or gets something else, is known before the plan,
+ * and none has to download it again. Null when there is no host to ask.
+ */
+export async function trySnapshot(
+  cluster: string,
+  hosts: readonly { readonly host: string; readonly agentDaemonSet?: string }[],
+  input: CheckSnapshotInput,
+): Promise<CheckedSnapshot | null> {
+  const { bucket, key } = input;
+  const checked = await onEveryHost(hosts, async ({ host, agentDaemonSet }): Promise<CheckedSnapshot> => {
+    try {
+      const question = agentDaemonSet === undefined ? input : { ...input, findAgent: true };
+      const { hasAgentDaemonSet, ...record } = await onHost(cluster, host, trying).checkEtcdSnapshot(question);
+      return { kind: 'good', bucket, key, record, ...(hasAgentDaemonSet !== undefined && { hasAgentDaemonSet }) };
+    } catch (error) {
+      const { code, message } = failureFacts(error);
+      if (isCancellation(error) || !isRefusal(code)) throw error;
+      return { kind: 'bad', bucket, key, code, message };
+    }
+  });
+  const withAgent = checked.find((one) => 'hasAgentDaemonSet' in one);
+  return checked.find(({ kind }) => kind === 'bad') ?? withAgent ?? checked[0] ?? null;
+}

@@ -1,0 +1,302 @@
+import { patched } from '@temporalio/workflow';
+import { revisionMargin } from '../../../../contracts/etcd-snapshots.ts';
+import { changing, reading, undoing } from '../../../engine/retries.ts';
+import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { onEveryHost, onHost } from '../../../shared/etcd/on-host.ts';
+import {
+  awaiting,
+  fencing,
+  limits,
+  listEtcdSnapshots,
+  makeRestoreToken,
+  preparing,
+  proveFenced,
+} from '../../../shared/etcd/proxies.ts';
+import { clients, hostWork, requireStillLost } from '../host-work.ts';
+import type { Survivor } from '../model.ts';
+import { type RestoreMemory, type SnapshotWork, sourceOf, targetRevision } from '../model.ts';
+import { chooseRevisions, revisionsOnHosts } from './snapshot-reasons.ts';
+
+/**
+ * The order of facts section 1. Every step ends on all hosts before the next begins: that is the barrier, and `prove-stopped` takes
+ * the proof once more, of every host, right before any data is moved.
+ */
+export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  const { cluster, region, hosts } = work;
+  const { recoveryId, workflowId } = context;
+  const identity = { recoveryId, workflowId };
+  const onHosts = hostWork(work, hosts, context);
+  const { target, each, agent } = onHosts;
+
+  const readHostRevisions = async () => revisionsOnHosts(await each((host) => agent(host, reading).readHostFacts()));
+
+  const prepareData = async (): Promise<string> => {
+    const { bucket, key, sha256, revision } = sourceOf(work, memory);
+    const prepared = await each((host) =>
+      agent(host, preparing).prepareEtcdData({
+        ...identity,
+        snapshot: { region, bucket, key },
+        sha256,
+        initialCluster: hosts.map(({ member, peerUrl }) => ({ name: member, peerUrl })),
+        tokenKey: memory.tokenKey ?? '',
+        bumpRevision: targetRevision(work, memory) - revision,
+      }),
+    );
+    const digests = new Set(prepared.map(({ tokenDigest }) => tokenDigest));
+    const detail = `${prepared.length} members from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
+    return [detail, ...prepared.flatMap(({ warning }) => warning ?? [])].join('; ');
+  };
+
+  /** Clients can write between `prepare-data` and the stop. If they came close to the target, the data is prepared again. */
+  const confirmRevisions = async (): Promise<string[]> => {
+    const chosen = memory.revisions;
+    if (chosen === undefined) return [];
+    const final = chooseRevisions([chosen.highestKnown, ...(await readHostRevisions())], Date.now());
+    if (final.highestKnown + revisionMargin / 2 <= chosen.target) {
+      memory.revisions = { ...final, target: chosen.target };
+      return [];
+    }
+    memory.revisions = final;
+    try {
+      await prepareData();
+    } catch (error) {
+      // A retry must find the target too low again, so that it prepares every host.
+      memory.revisions = chosen;
+      throw error;
+    }
+    return [`etcd reached revision ${final.highestKnown}, so the data was prepared again at revision ${final.target}`];
+  };
+
+  const fromSource: readonly Step[] = [
+    {
+      id: 'make-token',
+      title: 'Make a fresh cluster token for this attempt',
+      target: `cluster ${cluster}`,
+      effect: 'create',
+      expectedSeconds: 1,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        const made = await makeRestoreToken({
+          region,
+          bucket: sourceOf(work, memory).bucket,
+          cluster,
+          recoveryId,
+          attempt: 1,
+        });
+        memory.tokenKey = made.tokenKey;
+        memory.tokenDigest = made.tokenDigest;
+        if (!patched('etcd-restore-target-revision')) return `token ${made.tokenDigest} (digest)`;
+        // Chosen one step before it is used: the checkpoint in between gives a run that takes over the same target.
+        const { bucket, revision } = sourceOf(work, memory);
+        const [stored, { records }] = await Promise.all([
+          readHostRevisions(),
+          listEtcdSnapshots({ region, bucket, cluster }),
+        ]);
+        const revisions = chooseRevisions([revision, ...stored, ...records.map((one) => one.revision)], Date.now());
+        memory.revisions = revisions;
+        return `token ${made.tokenDigest} (digest); target revision ${revisions.target}, highest known ${revisions.highestKnown}`;
+      },
+    },
+    {
+      id: 'prepare-data',
+      title: 'Download, check and restore the snapshot beside the data',
+      target,
+      effect: 'create',
+      expectedSeconds: 20,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: 'Take the prepared data away',
+        run: async () => (await each((host) => agent(host, undoing).dropPreparedData({ recoveryId }))).join('; '),
+      },
+      run: prepareData,
+    },
+  ];
+  const standstill: readonly Step[] = [
+    {
+      ...onHosts.stopClients,
+      run: async () => {
+        await requireStillLost(work);
+        return onHosts.stopClients.run();
+      },
+    },
+    onHosts.stopEtcd('put-back'),
+    {
+      id: 'prove-stopped',
+      title: 'Prove on every host that nothing of the control plane runs',
+      target,
+      effect: 'read',
+      expectedSeconds: 3,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        const proofs = await each((host) => agent(host).proveStopped({ pods: [...clients, 'etcd'] }));
+        const fenced = work.fenced.length === 0 ? [] : [await proveFenced({ region, machines: work.fenced })];
+        const proved = `${proofs.flat().length} proofs from ${proofs.length} of ${hosts.length} hosts`;
+        return [proved, ...fenced, ...(await confirmRevisions())].join('; ');
+      },
+    },
+  ];
+
+  return [
+    onHosts.saveFiles,
+    ...fenceSteps(work, context),
+    // The data of a survivor is looked at only while nothing runs that could change it.
+    ...(work.survivor === null
+      ? [...fromSource, ...standstill]
+      : [...standstill, ...survivorSteps(work, work.survivor, memory, context), ...fromSource]),
+    {
+      id: 'swap-data',
+      title: 'Move the old data aside and the restored data into its place',
+      target,
+      effect: 'change',
+      expectedSeconds: 2,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: 'Put the old data back',
+        // Each host by itself: an unreachable one must not keep the others on data that nobody wants any more.
+        run: async () => {
+          const back = await each(async (host) => {
+            await agent(host, undoing).stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
+            return agent(host, undoing).putBackEtcdData({ recoveryId });
+          });
+          return back.join('; ');
+        },
+      },
+      run: async () => {
+        const swapped = await onEveryHost(hosts, async (host) => ({
+          host: host.host,
+          ...(await agent(host).swapEtcdData({ recoveryId })),
+        }));
+        for (const { host, before } of swapped) memory.before[host] = before?.path ?? null;
+        return swapped.map(({ host, before }) => `${host}: old data at ${before?.path ?? 'none'}`).join('; ');
+      },
+    },
+    {
+      id: 'start-etcd',
+      title: 'Start etcd and wait until the members agree',
+      target,
+      effect: 'change',
+      expectedSeconds: 15,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        // One by one: at its start a member compares its data with its peers', and those that all wait for each other's answer wait long.
+        for (const host of hosts) await onHosts.start(host, ['etcd']);
+        const facts = await restoredHealthy(work, memory, limits.etcd, true);
+        const cleared = (facts.clearedAlarms ?? []).map(
+          ({ alarm, memberId }) => `; cleared: alarm ${alarm} of former member ${memberId}`,
+        );
+        return `${facts.members.length} voters, one leader, revision ${facts.hashRevision}, equal hashes${cleared.join('')}`;
+      },
+    },
+    {
+      ...onHosts.startApiServers,
+      pointOfNoReturn: 'clients write to the restored cluster, and those writes exist nowhere else',
+    },
+    onHosts.startControllers,
+  ];
+}
+
+/** The members as the first host sees them, once they agree. */
+export function restoredHealthy(
+  work: SnapshotWork,
+  memory: RestoreMemory,
+  limitSeconds: number,
+  clearLeftAlarms = false,
+) {
+  const { cluster, hosts } = work;
+  const [first] = hosts;
+  return onHost(cluster, first?.host ?? '', awaiting(limitSeconds)).waitEtcdHealthy({
+    endpoints: hosts.map(({ clientUrl }) => clientUrl),
+    members: hosts.map(({ member }) => member),
+    minimumRevision: targetRevision(work, memory),
+    limitSeconds,
+    clearLeftAlarms,
+  });
+}
+
+/** Hosts that do not answer are stopped before anything else, so that nothing of theirs runs while the others change. */
+function fenceSteps({ region, fenced }: SnapshotWork, { recoveryId, workflowId }: ScenarioContext): readonly Step[] {
+  if (fenced.length === 0) return [];
+  const order = {
+    region,
+    machines: fenced,
+    offBefore: fenced.filter(({ off }) => off).map(({ instanceId }) => instanceId),
+    recoveryId,
+    workflowId,
+    limitSeconds: limits.fence,
+  };
+  return [
+    {
+      id: 'fence-hosts',
+      title: 'Stop the hosts that do not answer in EC2',
+      target: fenced.map(({ host, instanceId }) => `${host} (${instanceId})`).join(', '),
+      effect: 'change',
+      expectedSeconds: 120,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: 'Start the fenced hosts again',
+        run: () => fencing.unfenceHosts(order),
+      },
+      run: () => fencing.fenceHosts(order),
+    },
+  ];
+}
+
+/**
+ * No snapshot serves: one is taken from the host whose data goes furthest. It starts alone, on a copy, while every other member is proved
+ * stopped; its own data stays as it is.
+ */
+function survivorSteps(
+  { cluster, region }: SnapshotWork,
+  { host, commitIndex, bucket }: Survivor,
+  memory: RestoreMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+): readonly Step[] {
+  const agent = (options = changing) => onHost(cluster, host, options);
+  return [
+    {
+      id: 'start-survivor',
+      title: 'Start etcd alone on a copy of the data that goes furthest',
+      target: `${host}, committed up to ${commitIndex}`,
+      effect: 'create',
+      expectedSeconds: 20,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: 'End it and take the copy away',
+        run: () => agent(undoing).endSurvivor({ recoveryId }),
+      },
+      run: () => agent(awaiting(limits.start)).startSurvivor({ recoveryId }),
+    },
+    {
+      id: 'save-survivor',
+      title: 'Take a snapshot of it, tried by a restore',
+      target: `s3://${bucket}`,
+      effect: 'create',
+      expectedSeconds: 20,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        const taken = await agent(preparing).takeEtcdSnapshot({ region, bucket, recoveryId, workflowId, lockDays: 0 });
+        const { key, sha256, revision, serviceAccountKey } = taken;
+        memory.snapshot = { bucket, key, sha256, revision, serviceAccountKey };
+        return `s3://${bucket}/${key}, revision ${revision}, ${taken.totalKeys} keys`;
+      },
+    },
+    {
+      id: 'end-survivor',
+      title: 'End it again',
+      target: host,
+      effect: 'change',
+      expectedSeconds: 10,
+      skippable: false,
+      undo: null,
+      run: () => agent(awaiting(limits.stop)).endSurvivor({ recoveryId }),
+    },
+  ];
+}

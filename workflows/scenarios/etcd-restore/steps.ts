@@ -1,0 +1,17 @@
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import type { RestoreMemory, RestoreWork } from './model.ts';
+import { replaceSteps } from './replace-members/steps.ts';
+import { restoreAllSteps } from './restore-all/steps.ts';
+import { veleroSteps } from './velero/steps.ts';
+
+/** The steps of the remedy that was chosen. */
+export function steps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  switch (work.remedy) {
+    case 'restore-all':
+      return restoreAllSteps(work, memory, context);
+    case 'replace-members':
+      return replaceSteps(work, memory, context);
+    case 'velero':
+      return veleroSteps(work, memory, context);
+  }
+}

@@ -1,0 +1,140 @@
+/** Where etcd is out of reach the critical namespaces come back from a Velero backup, by a recovery of its own for each wave. */
+import {
+  ApplicationFailure,
+  ChildWorkflowCancellationType,
+  executeChild,
+  ParentClosePolicy,
+} from '@temporalio/workflow';
+import type { ControlPlane } from '../../../../activities/etcd/cluster/contract.ts';
+import { detailOf, type RecoveryResult } from '../../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { findBackup, readVeleroSettings } from '../../../shared/velero/proxies.ts';
+import { type NamespaceRestoreInput, workflowId, workflowType } from '../../namespace-restore/contract.ts';
+import type { EtcdRestoreInput } from '../contract.ts';
+import type { RestoreMemory, SeenBackup, VeleroWave, VeleroWork } from '../model.ts';
+
+export function veleroSteps(work: VeleroWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  return work.waves.map((wave) => ({
+    id: wave.id,
+    title: wave.resources === null ? 'Restore the rest' : `Restore ${wave.resources.join(', ')}`,
+    target: `namespaces ${wave.namespaces.join(', ')}`,
+    effect: 'create',
+    expectedSeconds: 60,
+    skippable: true,
+    // The child declares and undoes its own effects.
+    undo: null,
+    run: async () => {
+      const { result, detail } = await restoreWave(work, wave, context);
+      const nothing = result.status === 'refused' && result.reason === 'nothing-selected';
+      // The other waves can still be restored; the PVC needs an operator's choice.
+      const hasOtherData = result.status === 'refused' && result.reason === 'pvc-holds-other-data';
+      if (hasOtherData) {
+        memory.waves[wave.id] = { status: 'partial', detail: `${detail}. ${result.next}`, nothing };
+        return detail;
+      }
+      memory.waves[wave.id] = { status: result.status, detail, nothing };
+      if (result.status === 'cancelled' || (result.status === 'refused' && !nothingLeft(result))) {
+        throw ApplicationFailure.create({ type: 'child-not-recovered', message: detail, nonRetryable: true });
+      }
+      return detail;
+    },
+  }));
+}
+
+async function restoreWave(
+  { cluster }: VeleroWork,
+  { namespaces, backup, resources }: VeleroWave,
+  { workflowId: parent, requester, partBegun, partEnded }: ScenarioContext,
+): Promise<{ result: RecoveryResult; detail: string }> {
+  const input: NamespaceRestoreInput = {
+    cluster,
+    backup,
+    namespaces,
+    ...(resources !== null && { resources }),
+    // The plan that a person approved names the namespaces and the backup.
+    approval: 'automatic',
+    reason: `etcd of ${cluster} is out of reach`,
+    requestedBy: parent,
+    ...requester?.(),
+  };
+  const id = workflowId(input);
+  partBegun(id);
+  const restore = executeChild<(input: NamespaceRestoreInput) => Promise<RecoveryResult>>(workflowType, {
+    workflowId: id,
+    args: [input],
+    cancellationType: ChildWorkflowCancellationType.WAIT_CANCELLATION_COMPLETED,
+    parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
+  });
+  const result = await restore.finally(() => partEnded(id));
+  return { result, detail: `${id} ended ${told(result)}` };
+}
+
+/** A wave that the backup has no object of is no failure. Children of earlier versions refuse where there is nothing to do. */
+function nothingLeft({ reason }: Extract<RecoveryResult, { status: 'refused' }>): boolean {
+  return reason === 'nothing-to-restore' || reason === 'nothing-selected';
+}
+
+function told(result: RecoveryResult): string {
+  const detail = detailOf(result);
+  if (result.status === 'refused') return `refused as ${detail}`;
+  if (result.status === 'nothing-to-do') return `with nothing to do: ${detail}`;
+  return `${result.status}: ${detail}`;
+}
+
+/**
+ * Each wave by the word of its own recovery, which proved its objects one by one. A backup may well hold none of the kinds that come first:
+ * that proves nothing, and the wave of all kinds answers for these namespaces.
+ */
+export function veleroChecks({ waves, missing }: VeleroWork, memory: RestoreMemory): readonly Check[] {
+  const claimed = waves.filter(({ id, resources }) => resources === null || memory.waves[id]?.nothing !== true);
+  const restored = claimed.map(({ id, namespaces }): Check => {
+    const about = { claim: 'restored', target: `namespaces ${namespaces.join(', ')} (${id})` } as const;
+    return {
+      ...about,
+      run: async () => {
+        const ended = memory.waves[id];
+        const source = 'namespace-restore';
+        if (ended === undefined) return { ...about, source, outcome: 'unknown', detail: 'it was not restored' };
+        const fine = ['recovered', 'nothing-to-do', 'refused'].includes(ended.status);
+        // A namespace without any object is not in the backup.
+        const outcome = fine && !ended.nothing ? 'proved' : 'disproved';
+        return { ...about, source, outcome, detail: ended.detail };
+      },
+    };
+  });
+  return [...restored, ...missing.map(absent)];
+}
+
+function absent(namespace: string): Check {
+  const about = { claim: 'restored', target: `namespace ${namespace}` } as const;
+  const next = 'Name another backup with `backup`, or bring the namespace back by other means.';
+  return {
+    ...about,
+    run: async () => ({
+      ...about,
+      outcome: 'disproved',
+      detail: 'no completed backup holds it',
+      source: 'GET backups',
+      next,
+    }),
+  };
+}
+
+/**
+ * The backup of each priority, looked for once: a restore in several waves must take all of them from the same one, and the plan must
+ * name it. Empty unless the fallback was asked for.
+ */
+export async function seeBackups(
+  { cluster, fallback, backup = 'latest' }: EtcdRestoreInput,
+  { criticalNamespaces }: Pick<ControlPlane, 'criticalNamespaces'>,
+): Promise<readonly SeenBackup[]> {
+  if (fallback !== 'velero' || criticalNamespaces.length === 0) return [];
+  const { veleroNamespace } = await readVeleroSettings({ cluster });
+  const priorities = [...new Set(criticalNamespaces.map(({ priority }) => priority))].sort((a, b) => a - b);
+  return Promise.all(
+    priorities.map(async (priority) => {
+      const namespaces = criticalNamespaces.filter((one) => one.priority === priority).map(({ name }) => name);
+      return { priority, namespaces, found: await findBackup({ cluster, veleroNamespace, backup, namespaces }) };
+    }),
+  );
+}

@@ -1,0 +1,221 @@
+import { CancellationScope, isCancellation, patched } from '@temporalio/workflow';
+import type { ApiFinding } from '../../../activities/etcd/cluster/contract.ts';
+import { apiFindingIds } from '../../../contracts/api-finding-ids.ts';
+import type { Evidence, Judgement } from '../../../contracts/recovery/result.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import { reading } from '../../engine/retries.ts';
+import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { checkNamed } from '../../shared/database-checks/check-recovered.ts';
+import { onEveryHost, onHost, orNull } from '../../shared/etcd/on-host.ts';
+import {
+  asking,
+  awaiting,
+  checkClusterApi,
+  deleteKubeletProbes,
+  limits,
+  probeKubelets,
+} from '../../shared/etcd/proxies.ts';
+import {
+  judgeAgreement,
+  judgeApiServers,
+  judgeKubelets,
+  judgeOldData,
+  judgeProbeFailure,
+  judgeSigningKey,
+  rewound,
+} from './judge-restored.ts';
+import {
+  type HostsWork,
+  type RestoreMemory,
+  type RestoreWork,
+  type SnapshotWork,
+  sourceOf,
+  targetRevision,
+} from './model.ts';
+import { replacedHealthy } from './replace-members/steps.ts';
+import { restoredHealthy } from './restore-all/steps.ts';
+import { veleroChecks } from './velero/steps.ts';
+
+/** Each claim by calls of its own; `judge-restored.ts` says what their answers prove. */
+export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
+  if (work.remedy === 'velero') return veleroChecks(work, memory);
+  const key = signingKey(work, memory);
+  return releasingAgents(work, [
+    members(work, memory),
+    oldData(work, memory),
+    apiServers(work),
+    ...(work.remedy === 'restore-all' ? [tokens(work, key), ...rewound(work, context)] : []),
+    ...apiChecks(work, memory, context, key),
+    ...namedData(work, context),
+    ...kubeletChecks(work, context),
+  ]);
+}
+
+/**
+ * What the inventory names of the data: its volumes were never lost, and what runs on them was restarted. As a part of the recovery of a
+ * whole cluster it leaves that to the whole: nodes and volumes may still be lost.
+ */
+function namedData({ cluster }: HostsWork, { recoveryId, settings, isPart }: ScenarioContext): readonly Check[] {
+  const { checkedNamespaces: namespaces = [], region, artefactBucket: bucket } = settings;
+  if (namespaces.length === 0 || isPart) return [];
+  const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'exec in the pods' } as const;
+  const data = { cluster, recoveryId, namespaces, baselines: { region, bucket } };
+  return [{ ...about, run: async () => ({ ...about, ...(await checkNamed(data)) }) }];
+}
+
+function members(work: HostsWork, memory: RestoreMemory): Check {
+  const about = { claim: 'consistent', target: `etcd of ${work.cluster}`, source: 'etcdctl' } as const;
+  return {
+    ...about,
+    run: async () => {
+      if (work.remedy === 'replace-members') {
+        return { ...about, ...judgeAgreement(await replacedHealthy(work, 60), work.hosts, 0) };
+      }
+      const { revision } = sourceOf(work, memory);
+      const target = targetRevision(work, memory);
+      const judged = judgeAgreement(await restoredHealthy(work, memory, 60), work.hosts, target);
+      return { ...about, ...judged, detail: `${judged.detail} (snapshot ${revision} + ${target - revision})` };
+    },
+  };
+}
+
+function oldData(work: HostsWork, memory: RestoreMemory): Check {
+  const hosts = work.remedy === 'restore-all' ? work.hosts : work.broken;
+  const target = hosts.map(({ host }) => host).join(', ');
+  const about = { claim: 'restored', target, source: 'rename' } as const;
+  return { ...about, run: async () => ({ ...about, ...judgeOldData(hosts, memory) }) };
+}
+
+function apiServers({ cluster, hosts }: HostsWork): Check {
+  const about = { claim: 'ready', target: `the API servers of ${cluster}`, source: 'GET /readyz?verbose' } as const;
+  return {
+    ...about,
+    run: async () => {
+      const ready = await onEveryHost(hosts, ({ host }) =>
+        onHost(cluster, host, awaiting(limits.apiServer)).waitApiServerReady({ limitSeconds: 60 }),
+      );
+      return { ...about, ...judgeApiServers(ready, hosts) };
+    },
+  };
+}
+
+/** Asked once, for whoever wants to know. */
+function signingKey(work: HostsWork, memory: RestoreMemory): () => Promise<Judgement> {
+  const { cluster, hosts } = work;
+  let asked: Promise<Judgement> | null = null;
+  const ask = async () => {
+    const facts = await onEveryHost(hosts, ({ host }) => onHost(cluster, host, reading).readHostFacts());
+    return judgeSigningKey(facts, work.remedy === 'restore-all' ? sourceOf(work, memory).serviceAccountKey : null);
+  };
+  return () => {
+    asked ??= ask();
+    return asked;
+  };
+}
+
+function tokens({ cluster }: SnapshotWork, key: () => Promise<Judgement>): Check {
+  const about = { claim: 'consistent', target: `service-account tokens of ${cluster}`, source: 'sa.pub' } as const;
+  return { ...about, run: async () => ({ ...about, ...(await key()) }) };
+}
+
+/** Display text only; findings are matched by their ids. */
+const targets: Readonly<Record<keyof typeof apiFindingIds, string>> = {
+  canary: 'a canary',
+  kinds: 'every kind',
+  secrets: 'the Secrets of every namespace',
+  tokens: 'tokens from before',
+  watchers: 'watchers from before',
+};
+
+/**
+ * What the API shows: one call looks at several things; each is a claim of its own. Where no Secret holds a token from before, the
+ * key that signed them shows whether they are accepted.
+ */
+function apiChecks(
+  work: HostsWork,
+  memory: RestoreMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+  signingKey: () => Promise<Judgement>,
+): readonly Check[] {
+  let looked: Promise<readonly ApiFinding[]> | null = null;
+  const { cluster, remedy } = work;
+  const look = () => {
+    const staleRevision =
+      remedy === 'restore-all' ? (memory.revisions?.highestKnown ?? sourceOf(work, memory).revision) : null;
+    looked ??= checkClusterApi({ cluster, recoveryId, workflowId, staleRevision });
+    return looked;
+  };
+  // A member that rejoins rewinds nothing: no watcher and no token is from before anything.
+  const rewound = remedy === 'restore-all' ? (['tokens', 'watchers'] as const) : [];
+  return (['canary', 'kinds', 'secrets', ...rewound] as const).map((name): Check => {
+    const about = { claim: 'consistent', target: targets[name] } as const;
+    return {
+      ...about,
+      run: async (): Promise<Evidence> => {
+        const found = (await look()).find((finding) => finding.target === apiFindingIds[name]);
+        if (found === undefined) return { ...about, outcome: 'unknown', detail: 'not looked at', source: 'none' };
+        const { outcome, detail, source } = found;
+        if (name !== 'tokens' || outcome !== 'unknown') return { ...about, outcome, detail, source };
+        const judged = await signingKey();
+        return { ...about, ...judged, detail: `${detail}; ${judged.detail}`, source: 'sa.pub' };
+      },
+    };
+  });
+}
+
+/**
+ * The kubelet of every Ready node acts on a pod that was created after the recovery. After a member replacement too: the kubelet of that
+ * host lost its API server, and can take over a minute to reconnect. The probe pods are deleted however the check ends.
+ */
+function kubeletChecks({ cluster }: HostsWork, { recoveryId, workflowId }: ScenarioContext): readonly Check[] {
+  if (!patched('etcd-restore-kubelet-probes')) return [];
+  const about = { claim: 'ready', target: `the kubelets of ${cluster}`, source: 'POST, LIST pods' } as const;
+  const probe = async (): Promise<Judgement> => {
+    try {
+      return judgeKubelets(await probeKubelets({ cluster, recoveryId, workflowId, limitSeconds: limits.kubelets }));
+    } catch (error) {
+      if (isCancellation(error)) throw error;
+      return judgeProbeFailure(failureFacts(error));
+    }
+  };
+  const cleanUp = () => CancellationScope.nonCancellable(() => orNull(() => deleteKubeletProbes({ cluster })));
+  return [
+    {
+      ...about,
+      run: async () => {
+        const judged = await probe().catch(async (cancelled: unknown) => {
+          await cleanUp();
+          throw cancelled;
+        });
+        const left = (await cleanUp()) === null ? `; ${leftOver}` : '';
+        return { ...about, ...judged, detail: `${judged.detail}${left}` };
+      },
+    },
+  ];
+}
+
+const leftOver =
+  'the probe pods could not be deleted: run `kubectl -n kube-system delete pods -l rekindle.io/kubelet-probe`';
+
+/**
+ * An agent that is a pod of the restored cluster postpones its shutdown while a restore needs it. This releases those agents when the
+ * last check has ended. An agent that misses the release, as after a cancel, stops waiting when its own timeout expires.
+ */
+function releasingAgents({ cluster, hosts }: HostsWork, checks: readonly Check[]): readonly Check[] {
+  const inCluster = hosts.filter(({ agentInCluster }) => agentInCluster);
+  if (inCluster.length === 0) return checks;
+  const release = () =>
+    onEveryHost(inCluster, ({ host }) => orNull(() => onHost(cluster, host, asking).releaseAgent()));
+  let running = checks.length;
+  return checks.map((check) => ({
+    ...check,
+    run: async () => {
+      try {
+        return await check.run();
+      } finally {
+        running -= 1;
+        if (running === 0) await CancellationScope.nonCancellable(release);
+      }
+    },
+  }));
+}

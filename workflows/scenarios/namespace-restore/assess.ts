@@ -1,0 +1,91 @@
+import { patched } from '@temporalio/workflow';
+import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
+import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { judgeHealth } from '../../shared/velero/judge-health.ts';
+import { isUsable, newestReadable } from '../../shared/velero/newest-holding.ts';
+import {
+  findBackup,
+  limits,
+  readVeleroHealth,
+  readVeleroSettings,
+  settledSurvey,
+  surveyRestore,
+} from '../../shared/velero/proxies.ts';
+import { defaultEngine, engineWanted, pickDataOptions } from '../../shared/velero/selection.ts';
+import { findMissingStagingRights, findSnapshots } from '../../shared/volumes/proxies.ts';
+import { assessClaimData } from './claim-data/verify.ts';
+import type { RestoreFacts } from './model.ts';
+
+export type RestoringInput = RecoveryInput &
+  RestoreSelection & {
+    readonly backup: string;
+    readonly verifyFiles?: boolean;
+    readonly holdBackCustomResources?: boolean;
+  };
+
+const nothing: FoundBackup = { backup: null, others: [] };
+
+/** Reads everything that `decide` looks at; changes nothing. What is on its way out is waited for. */
+export async function assess(
+  { input, settings }: Admitted<RestoringInput>,
+  context: ScenarioContext,
+): Promise<RestoreFacts> {
+  const { cluster, backup } = input;
+  const { recoveryId, workflowId } = context;
+  const velero = await readVeleroSettings({ cluster });
+  const { veleroNamespace } = velero;
+  const place = { cluster, veleroNamespace, recoveryId, workflowId };
+  const health = await readVeleroHealth({ ...place, limitSeconds: limits.health });
+  const namespaces = input.namespaces ?? null;
+  const resources = input.resources ?? null;
+  const verdictOn = ({ backup: chosen }: FoundBackup) =>
+    judgeHealth(health, { cluster, location: chosen?.storageLocation || null, access: 'read' });
+  const { engine = defaultEngine } = input;
+  const alone = engine !== 'velero' && verdictOn(nothing).kind === 'ill' && patched('restore-without-velero');
+  const look = async (found: FoundBackup): Promise<RestoreSurvey | null> => {
+    if ((verdictOn(found).kind === 'ill' && !alone) || !isUsable(found)) return null;
+    const { name } = found.backup;
+    const ask = (): Promise<RestoreSurvey> =>
+      surveyRestore({
+        ...{ ...place, namespaces, resources },
+        backup: name,
+        selector: input.selector ?? null,
+        namespaceMapping: input.namespaceMapping ?? {},
+        existing: input.existing ?? 'keep',
+        modifiers: (input.modifiers ?? []) as Parameters<typeof surveyRestore>[0]['modifiers'],
+        ...(input.restoreStatus !== undefined && { restoreStatus: input.restoreStatus }),
+        ...(input.includeFinished !== undefined && { includeFinished: input.includeFinished }),
+        ...(input.validate !== undefined && { validate: input.validate }),
+        ...(input.verifyFiles && { listFiles: true }),
+        ...(input.holdBackCustomResources !== undefined && { holdBack: input.holdBackCustomResources }),
+        lists: { region: settings.region, bucket: settings.artefactBucket },
+        ...pickDataOptions(input),
+        ...engineWanted(input, health),
+        ...((alone || engine === 'direct') && { ownVolumes: true }),
+      });
+    return settledSurvey(ask, context);
+  };
+  const { found, survey, ...broken } = await newestReadable(
+    backup,
+    (passed) =>
+      findBackup({
+        ...{ cluster, veleroNamespace, backup, namespaces, resources, ...passed },
+        ...(alone && { fromBucket: true }),
+      }),
+    look,
+  );
+  const rights = survey?.files?.length
+    ? { missingRights: await findMissingStagingRights({ cluster, kind: 'files' }) }
+    : {};
+  const claims = await assessClaimData(cluster, settings.region, survey);
+  const facts = { velero, ...rights, ...claims, health: verdictOn(found), found, survey, ...broken };
+  const { volumes = [] } = survey ?? {};
+  if (volumes.length === 0) return facts;
+  const { region } = settings;
+  return {
+    ...facts,
+    snapshots: await Promise.all(volumes.map(({ snapshotId }) => findSnapshots({ region, snapshotId }))),
+  };
+}

@@ -1,0 +1,191 @@
+/** Plans the volumes that a restore creates or binds before either engine starts. Pure. */
+
+import type { SnapshotCandidate } from '../../../../activities/aws/ec2/contract.ts';
+import type { PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
+import type { ClaimFacts } from '../../../../activities/kubernetes/volumes/contract.ts';
+import type {
+  ClaimDataSurvey,
+  ClaimReplacement,
+  MismatchedClaim,
+  RestoreSurvey,
+  SnapshotVolume,
+} from '../../../../activities/restore/core/contract.ts';
+import { claimGuards } from '../../../../contracts/finalizers.ts';
+import { quantityBytes } from '../../../../contracts/quantity.ts';
+import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
+import { formatStartCommand } from '../../../../contracts/runbook.ts';
+import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
+import { usableSnapshot, volumeToMake } from '../../../shared/volumes/snapshot-volume.ts';
+import { planVolumeObject } from '../../../shared/volumes/volume-object.ts';
+import { quiesce } from '../../volume-rebind/part.ts';
+import type { ClaimDataFacts } from '../model.ts';
+import type { ClaimDataWork, MismatchProblem, NewVolume, Replacement } from './work.ts';
+
+export interface ClaimDataPlan {
+  /** Absent if the engines restore every PVC. */
+  readonly work?: ClaimDataWork;
+  readonly obstacles: readonly string[];
+  readonly approvalReasons: readonly string[];
+  readonly warnings: readonly string[];
+  /** No data comes from the backup, so none is lost. */
+  readonly isAllRetained: boolean;
+}
+
+export function planClaimData(
+  cluster: string,
+  { claimData, claimsWithData }: Pick<RestoreSurvey, 'claimData' | 'claimsWithData'>,
+  { newVolumeSnapshots = [], replacedClaims = [] }: ClaimDataFacts,
+): ClaimDataPlan {
+  if (claimData === undefined) return { obstacles: [], approvalReasons: [], warnings: [], isAllRetained: false };
+  const { reserved, retainedCount } = claimData;
+  const obstacles = [...claimData.obstacles];
+  const newVolumes = claimData.newVolumes.flatMap((one, index) => {
+    const snapshot = usableSnapshot(one, newVolumeSnapshots[index]);
+    if (snapshot !== null) return planNewVolume(cluster, one, snapshot);
+    const { namespace, name } = one.claim.metadata;
+    obstacles.push(`PVC ${namespace}/${name}: EC2 has no completed snapshot ${one.snapshotId}. Name another backup`);
+    return [];
+  });
+  const workloads = new Map<string, ClaimDataWork['workloads'][number]>();
+  const replacements = claimData.replacements.flatMap((one, index) => {
+    const facts = replacedClaims[index];
+    const replacement = planReplacement(one, facts);
+    if (typeof replacement === 'string') {
+      obstacles.push(`PVC ${one.namespace}/${one.name}: ${replacement}`);
+      return [];
+    }
+    for (const { kind, namespace, name, uid, means, reconcilers } of facts?.consumers ?? [])
+      if (means.kind !== 'none') workloads.set(uid, { workload: { kind, namespace, name, uid }, reconcilers });
+    return replacement;
+  });
+  const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`).join(', ');
+  const names = newVolumes.map(({ object }) => object.name).join(', ');
+  return {
+    ...(reserved.count > 0 && {
+      work: { reserved, retainedCount, newVolumes, replacements, workloads: [...workloads.values()] },
+    }),
+    obstacles,
+    approvalReasons: [
+      ...(replaced === '' ? [] : [`the application stops using the current data of PVC ${replaced}`]),
+      ...claimData.doubts.slice(0, 5),
+    ],
+    warnings: [
+      ...claimData.sources,
+      ...claimData.warnings,
+      ...(names === '' ? [] : [`New PVs get the reclaim policy Retain: ${names}`]),
+    ],
+    isAllRetained: retainedCount > 0 && retainedCount === claimsWithData,
+  };
+}
+
+/** Continues the plan's summary. */
+export function summarizeClaimData(work: ClaimDataWork | undefined): string {
+  const { retainedCount = 0, replacements = [] } = work ?? {};
+  const retained = retainedCount === 0 ? '' : `; ${retainedCount} PVCs bound to their retained PVs`;
+  return `${retained}${replacements.length === 0 ? '' : `; volumes of ${replacements.length} PVCs replaced`}`;
+}
+
+function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): NewVolume {
+  const { volume: saved, claim, zone } = wanted;
+  const volume = volumeToMake(cluster, wanted, snapshot);
+  const { namespace = '', name } = claim.metadata;
+  return {
+    volume,
+    object: planVolumeObject(saved, {
+      name: volume.pvName,
+      namespace,
+      claim: name,
+      zone,
+      sizeGiB: volume.sizeGiB,
+      attributesClassName: claim.spec.volumeAttributesClassName,
+    }),
+    formerPolicy: saved.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+  };
+}
+
+/** The live definition stays, so that GitOps finds its PVC. A string says why the PVC cannot be replaced. */
+function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined): Replacement | string {
+  const { namespace, name, uid, volumeName, storageClassName, capacity } = wanted;
+  if (facts?.claim?.uid !== uid) return 'it was deleted or recreated while the plan was made';
+  const { claim, volume, consumers } = facts;
+  const stop = quiesce(consumers, claim.accessModes, true);
+  if (stop.kind === 'impossible') return stop.message;
+  const guards = claimGuards(claim.finalizers ?? []);
+  if (guards.length > 0) return `finalizer ${guards.join(', ')} prevents its deletion`;
+  const definition = claim.definition as PersistentVolumeClaim;
+  // A PVC binds only to a PV of its class that is large enough.
+  const isTooLarge = capacity !== null && (claim.requestBytes ?? 0) > (quantityBytes(capacity) ?? 0);
+  const { metadata, spec, ...rest } = claimToCreate(definition, {
+    volumeName,
+    ...(isTooLarge && { storage: capacity }),
+  });
+  const { ownerReferences } = definition.metadata;
+  return {
+    ...{ namespace, name, uid },
+    desired: {
+      ...rest,
+      metadata: { ...metadata, ...(ownerReferences !== undefined && { ownerReferences }) },
+      spec: { ...spec, storageClassName },
+    },
+    currentVolume: volume?.claimUid === uid ? { name: volume.name, uid: volume.uid } : null,
+  };
+}
+
+// Reports PVCs that exist without the saved data, with the command that brings the data back. Pure.
+
+/** How the operator started this restore. */
+export interface Restart {
+  readonly slug: 'namespace-restore' | 'cross-cluster-restore';
+  readonly input: RecoveryInput & RestoreSelection;
+}
+
+/** They belong to one run, and are not repeated. */
+const runFields: ReadonlySet<string> = new Set([
+  ...['cluster', 'dryRun', 'approval', 'reason'],
+  ...['planHash', 'discardCheckpoint', 'requestedBy', 'requestProof', 'requesterAccount'],
+]);
+
+export function listMismatchProblems(
+  restart: Restart,
+  found: Pick<ClaimDataSurvey<unknown>, 'mismatched' | 'mismatchedCount'> | undefined,
+  backupOf: (namespace: string) => string,
+): MismatchProblem[] {
+  const { mismatched = [], mismatchedCount = 0 } = found ?? {};
+  const replaceVolumes = mismatched.flatMap(({ claim, remedy }) => (remedy === 'replace' ? claim : []));
+  const advise = ({ claim, remedy }: MismatchedClaim) => {
+    const [namespace = '', pvc] = claim.split('/');
+    const backup = backupOf(namespace);
+    const { slug, input } = restart;
+    const start = (scenario: string, fields: object) => formatStartCommand(scenario, input.cluster, fields);
+    const intro = 'To put the saved data in and keep the current PV, run';
+    const selection = Object.fromEntries(Object.entries(input).filter(([name]) => !runFields.has(name)));
+    if (remedy === 'replace') return `${intro}: ${start(slug, { ...selection, backup, replaceVolumes })}`;
+    const isInPlace = slug === 'namespace-restore' && !Object.values(input.namespaceMapping ?? {}).includes(namespace);
+    if (remedy === 'rebind' && isInPlace)
+      return `${intro}: ${start('volume-rebind', { namespace, pvc, backup, force: true })}`;
+    const recreate = `set the reclaim policy of the current PV to Retain, delete the PVC and its workload, and restore`;
+    return remedy === 'rebind'
+      ? `To put the saved data in, ${recreate} again.`
+      : `The backup has no data of this PVC. If another backup has, ${recreate} that one.`;
+  };
+  const problems = mismatched.map((one) => ({ target: `PVC ${one.claim}`, detail: one.detail, next: advise(one) }));
+  const rest = mismatchedCount - mismatched.length;
+  const next = 'Start the restore again once the named PVCs have their data.';
+  return rest === 0 ? problems : [...problems, { target: `${rest} more PVCs`, detail: 'lack the saved data', next }];
+}
+
+export function describeMismatch({ target, detail }: MismatchProblem): string {
+  return `${target} ${detail}. This restore does not change the PVC, and its result will be partial`;
+}
+
+/** For a restore that would change nothing else. */
+export function refuseMismatch(problems: readonly MismatchProblem[]): Verdict<never> & { kind: 'refuse' } {
+  return {
+    kind: 'refuse',
+    code: 'pvc-holds-other-data',
+    message: problems.map(({ target, detail }) => `${target} ${detail}`).join('; '),
+    next: [...new Set(problems.map(({ next }) => next))].join('\n'),
+  };
+}

@@ -1,0 +1,234 @@
+/**
+ * Gives PVCs their volumes before either engine starts, with the activities of volume-rebind. No volume is ever deleted, except a new
+ * one that no PVC can have used.
+ */
+import { patched } from '@temporalio/workflow';
+import { failureFacts } from '../../../engine/failure.ts';
+import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { reserveVolumes } from '../../../shared/velero/proxies.ts';
+import { makeVolume } from '../../../shared/volumes/make-volume.ts';
+import { omitShared, startWorkload } from '../../../shared/volumes/paused-workloads.ts';
+import {
+  deleteRecoveryVolume,
+  holdWorkload,
+  limits,
+  putWorkloadBack,
+  readClaimUse,
+  recreateClaim,
+  restorePersistentVolume,
+  retainVolume,
+  swapPersistentVolume,
+  waitClaimBound,
+  waitWorkloadQuiet,
+} from '../../../shared/volumes/proxies.ts';
+import { volumeObject } from '../../../shared/volumes/volume-object.ts';
+import { directInput } from '../direct-steps.ts';
+import type { RestoreMemory, RestoreWork } from '../model.ts';
+import { directName } from '../restore-object.ts';
+import type { ClaimDataWork, NewVolume, Replacement } from './work.ts';
+
+interface Run {
+  readonly work: RestoreWork;
+  readonly memory: RestoreMemory;
+  readonly context: ScenarioContext;
+  readonly identity: { readonly cluster: string; readonly recoveryId: string; readonly workflowId: string };
+}
+
+/** All PVCs are replaced while all their workloads are stopped, so no pod starts on a mix of old and new volumes. */
+export function listClaimDataSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): Step[] {
+  const { claimData, cluster } = work;
+  if (claimData === undefined) return [];
+  const { newVolumes, replacements, workloads } = claimData;
+  const { recoveryId, workflowId } = context;
+  const run = { work, memory, context, identity: { cluster, recoveryId, workflowId } };
+  return [
+    ...newVolumes.map((volume, index) => createVolumeStep(run, volume, index)),
+    ...workloads.map((held, index) => stopWorkloadStep(run, held, index)),
+    ...(replacements.length === 0 ? [] : [waitUnusedStep(run, claimData)]),
+    reserveStep(run, claimData),
+    ...replacements.map((replacement, index) => replaceClaimStep(run, replacement, index)),
+    ...(workloads.length === 0 ? [] : [startWorkloadsStep(run, claimData)]),
+  ];
+}
+
+function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewVolume, index: number): Step {
+  const { volume, object, formerPolicy } = wanted;
+  const { pvName, snapshotId, zone } = volume;
+  const { namespace = '', name = '' } = object.template.spec.claimRef ?? {};
+  const holder = { region: work.region, recoveryId: identity.recoveryId, workflowId: identity.workflowId };
+  const undo = async () => {
+    // A PVC that is waiting for a volume binds to the PV at once.
+    const { binding } = await readClaimUse({
+      cluster: work.cluster,
+      recoveryId: identity.recoveryId,
+      namespace,
+      claim: name,
+      workloads: [],
+    });
+    if (binding?.volumeName === pvName || memory.hasReserved)
+      return { left: `PV ${pvName} and its EBS volume, for PVC ${namespace}/${name}` };
+    await restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
+    const { deleted } = await deleteRecoveryVolume({ ...holder, pvName, volumeId: null });
+    return `deleted ${deleted.join(', ') || 'no volume'}`;
+  };
+  return {
+    id: `create-volume-${index + 1}`,
+    title: 'Create an EBS volume and its PV from the snapshot',
+    target: `PV ${pvName} for PVC ${namespace}/${name}, from ${snapshotId} in ${zone}`,
+    effect: 'create',
+    expectedSeconds: 30,
+    skippable: false,
+    undo: { kind: 'revert', title: 'Delete the new PV and EBS volume, unless the PVC uses them', run: undo },
+    run: async () => {
+      memory.volumeTries ??= {};
+      const tries = { attempt: memory.volumeTries[pvName] ?? 1 };
+      try {
+        const { volumeId } = await makeVolume({ ...volume, ...holder }, tries, context);
+        const bound = volumeObject(object, { volumeId, zone, claimUid: '' });
+        // Without a uid the claimRef reserves the PV for the next PVC of that name.
+        const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
+        await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });
+        return `PV ${pvName} has volume ${volumeId}`;
+      } finally {
+        memory.volumeTries[pvName] = tries.attempt;
+      }
+    },
+  };
+}
+
+/** Without the reconcilers that an earlier workload or the whole restore still needs paused. */
+function getReleaseInput({ work, identity }: Run, held: ClaimDataWork['workloads'][number], index: number) {
+  const earlier = [{ reconcilers: work.reconcilers ?? [] }, ...(work.claimData?.workloads.slice(0, index) ?? [])];
+  return { ...identity, ...omitShared(held, earlier) };
+}
+
+function stopWorkloadStep(run: Run, held: ClaimDataWork['workloads'][number], index: number): Step {
+  const { kind, namespace, name } = held.workload;
+  const input = { ...run.identity, ...held };
+  const target = `${kind} ${namespace}/${name}`;
+  return {
+    id: `stop-workload-${index + 1}`,
+    title: 'Scale the workload to 0, or suspend it',
+    target,
+    effect: 'change',
+    expectedSeconds: 2,
+    skippable: false,
+    undo: {
+      kind: 'put-back',
+      title: `Start ${target} again`,
+      run: async () => (await putWorkloadBack(getReleaseInput(run, held, index))).summary,
+    },
+    run: async () => {
+      const { paused } = await holdWorkload(input);
+      return `stopped${paused.length === 0 ? '' : `; paused ${paused.join(', ')}`}`;
+    },
+  };
+}
+
+function waitUnusedStep(
+  { work: { cluster }, memory, identity }: Run,
+  { replacements, workloads }: ClaimDataWork,
+): Step {
+  const wait = async () => {
+    if (memory.isStopReverted) for (const held of workloads) await holdWorkload({ ...identity, ...held });
+    for (const { namespace, name, currentVolume } of replacements) {
+      await waitWorkloadQuiet({
+        ...{ cluster, namespace, claim: name, volumeName: currentVolume?.name ?? null },
+        ...{ completedPodsCount: true, limitSeconds: limits.quiet },
+        workloads: workloads
+          .map(({ workload, reconcilers }) => ({ ...workload, reconcilers }))
+          .filter((one) => one.namespace === namespace),
+      });
+    }
+  };
+  return {
+    id: 'wait-unused',
+    title: 'Wait until no pod uses the PVCs',
+    target: replacements.map(({ namespace, name }) => `PVC ${namespace}/${name}`).join(', '),
+    effect: 'read',
+    expectedSeconds: 10,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      try {
+        await wait();
+      } catch (error) {
+        if (failureFacts(error).code === 'hold-reverted' && patched('restore-stops-again'))
+          memory.isStopReverted = true;
+        throw error;
+      }
+      return `${replacements.length} PVCs are unused`;
+    },
+  };
+}
+
+function reserveStep({ work, memory, context }: Run, { reserved }: ClaimDataWork): Step {
+  return {
+    id: 'reserve-volumes',
+    title: 'Reserve the PVs for their PVCs, and create the missing PVCs',
+    target: `${reserved.count} PVs of ${work.cluster}`,
+    effect: 'change',
+    expectedSeconds: 2 + Math.ceil(reserved.count / 5),
+    // An engine would give the PVCs other volumes.
+    skippable: false,
+    undo: {
+      kind: 'revert',
+      title: 'Keep the PVCs and PVs, because they hold data',
+      run: async () => ({ left: 'the PVs that the plan names may be reserved or bound; a new restore uses them' }),
+    },
+    run: () => {
+      memory.hasReserved = true;
+      const restoreName = directName(context.recoveryId);
+      return reserveVolumes({
+        ...directInput(work, { priorities: [] }, context),
+        restoreName,
+        modifiers: work.modifiers,
+      });
+    },
+  };
+}
+
+function replaceClaimStep({ identity }: Run, replacement: Replacement, index: number): Step {
+  const { namespace, name, uid, desired, currentVolume } = replacement;
+  const { cluster } = identity;
+  const volumeName = desired.spec.volumeName ?? null;
+  const claim = { cluster, namespace, claim: name };
+  // The former reclaim policy is not restored: Delete would destroy the volume of a Released PV.
+  const undo = async () => ({
+    left: `PVC ${namespace}/${name} may use PV ${volumeName} already; ${currentVolume === null ? 'it had no PV' : `PV ${currentVolume.name} is kept with its previous data`}`,
+  });
+  return {
+    id: `replace-pvc-${index + 1}`,
+    title: 'Set the current PV to Retain, and recreate the PVC for the PV with the saved data',
+    target: `PVC ${namespace}/${name}`,
+    effect: 'delete',
+    expectedSeconds: 5,
+    skippable: false,
+    undo: { kind: 'revert', title: 'Keep both PVs', run: undo },
+    run: async () => {
+      if (currentVolume !== null) await retainVolume({ ...identity, ...currentVolume });
+      await recreateClaim({ ...identity, desired, replaceUid: uid });
+      const { handle } = await waitClaimBound({ ...claim, volumeName, limitSeconds: limits.bound });
+      const kept = currentVolume === null ? '' : `; PV ${currentVolume.name} is kept with the previous data`;
+      return `bound to ${volumeName} (${handle})${kept}`;
+    },
+  };
+}
+
+function startWorkloadsStep(run: Run, { workloads }: ClaimDataWork): Step {
+  return {
+    id: 'start-workloads',
+    title: 'Start the workloads on the new volumes',
+    target: workloads.map(({ workload }) => `${workload.kind} ${workload.namespace}/${workload.name}`).join(', '),
+    effect: 'change',
+    expectedSeconds: 2,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const summaries: string[] = [];
+      for (const [index, held] of [...workloads.entries()].toReversed())
+        summaries.push((await startWorkload(getReleaseInput(run, held, index), run.memory)).summary);
+      return summaries.join('; ');
+    },
+  };
+}

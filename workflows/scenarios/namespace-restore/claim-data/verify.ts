@@ -1,0 +1,50 @@
+import type { ClaimDataCheck, RestoreSurvey } from '../../../../activities/restore/core/contract.ts';
+import type { Judgement } from '../../../../contracts/recovery/result.ts';
+import type { Check } from '../../../engine/scenario.ts';
+import { findSnapshots, readClaimFacts } from '../../../shared/volumes/proxies.ts';
+import type { ClaimDataFacts } from '../model.ts';
+import type { MismatchProblem } from './work.ts';
+
+/** A PVC passes only if it is bound to the volume that the plan promised. Pure. */
+export function judgeClaimData(bound: Judgement, data: ClaimDataCheck | undefined): Judgement {
+  if (data === undefined) return bound;
+  const { verified, wrong, inconclusive, performance = [] } = data;
+  const findings = [...wrong, ...inconclusive, ...performance.map((one) => one.detail)];
+  const detail = [bound.detail, `${verified} have the planned volume`, ...findings].join('; ');
+  if (wrong.length > 0) {
+    const next =
+      'Run `kubectl describe pvc` for each named PVC, then start the restore again: it reports where the data is.';
+    return { outcome: 'disproved', detail, next };
+  }
+  if (performance.length > 0 && bound.outcome === 'proved') {
+    const outcome = performance.some((one) => one.outcome === 'disproved') ? 'disproved' : 'unknown';
+    return { outcome, detail, next: performance.map(({ next }) => next).join('\n') };
+  }
+  if (inconclusive.length === 0 || bound.outcome !== 'proved') return { ...bound, detail };
+  const next =
+    'Compare SnapshotId in `aws ec2 describe-volumes --volume-ids` with the plan. The worker needs ec2:DescribeVolumes.';
+  return { outcome: 'unknown', detail, next };
+}
+
+export function listMismatchChecks(problems: readonly MismatchProblem[] = []): Check[] {
+  return problems.map(({ target, detail, next }) => {
+    const about = { claim: 'bound', target } as const;
+    const source = 'LIST persistentvolumeclaims, persistentvolumes';
+    return { ...about, run: async () => ({ ...about, outcome: 'disproved', detail: `it ${detail}`, source, next }) };
+  });
+}
+
+/** Reads the snapshots of new volumes, and the workloads that use PVCs which are replaced. */
+export async function assessClaimData(
+  cluster: string,
+  region: string,
+  survey: RestoreSurvey | null,
+): Promise<ClaimDataFacts> {
+  const { newVolumes = [], replacements = [] } = survey?.claimData ?? {};
+  if (newVolumes.length + replacements.length === 0) return {};
+  const [newVolumeSnapshots, replacedClaims] = await Promise.all([
+    Promise.all(newVolumes.map(({ snapshotId }) => findSnapshots({ region, snapshotId }))),
+    Promise.all(replacements.map(({ namespace, name }) => readClaimFacts({ cluster, namespace, claim: name }))),
+  ]);
+  return { newVolumeSnapshots, replacedClaims };
+}

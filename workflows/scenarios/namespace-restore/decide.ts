@@ -1,0 +1,204 @@
+import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { refuse } from '../../engine/scenario.ts';
+import { stagingAllowed } from '../../shared/volumes/stage-copy.ts';
+import type { RestoringInput } from './assess.ts';
+import {
+  describeMismatch,
+  listMismatchProblems,
+  planClaimData,
+  type Restart,
+  refuseMismatch,
+} from './claim-data/plan.ts';
+import { draftOf, extendDraft, volumesToMake } from './draft.ts';
+import { adviseAllowing, describeHeldBack } from './held-back.ts';
+import { listIgnoredOptions } from './ignored-options.ts';
+import type { RestoreFacts, RestoreWork } from './model.ts';
+import { listGitOpsWarnings } from './pause-gitops.ts';
+import { apartFromVolumes, definitionsFirst, planWaves, separateClusterScoped, shareWaves } from './waves.ts';
+
+/** Whether the objects are to be restored, and in which order. Pure: equal facts give an equal plan. */
+export function decide(
+  { input, settings }: Admitted<RestoringInput>,
+  facts: RestoreFacts,
+  now: number,
+  restart: Restart = { slug: 'namespace-restore', input },
+): Verdict<RestoreWork> {
+  const refusal = refusalOf(input, facts);
+  if (refusal !== null) return refusal;
+  const { velero, survey } = facts;
+  if (survey === null) return refuse('backup-not-usable', 'the backup could not be looked at');
+  if (survey.fileObstacles !== undefined) return refuse('files-not-restorable', survey.fileObstacles.join('; '));
+  if (facts.missingRights?.length)
+    return refuse(
+      'precondition-unmet',
+      `verifyFiles: ${stagingAllowed(facts.missingRights).detail}`,
+      'Apply deploy/rbac/claim-staging.yaml to the cluster, or start again without `verifyFiles`.',
+    );
+  const claimPlan = planClaimData(input.cluster, survey, facts);
+  if (claimPlan.obstacles.length > 0) {
+    const next = 'Nothing was changed. Follow the advice for each PVC, then start the restore again.';
+    return refuse('precondition-unmet', claimPlan.obstacles.join('; '), next);
+  }
+  const mismatchedClaims = listMismatchProblems(restart, survey.claimData, () => survey.backup.name);
+  const { counts, heldBack, createOnlyResources } = survey;
+  const held =
+    heldBack === undefined ? '' : `. ${describeHeldBack(heldBack)}. ${adviseAllowing(input.cluster, heldBack)}`;
+  const changes = counts.create + counts.update + counts.recreate;
+  const all = Object.values(counts).reduce((sum, one) => sum + one, 0);
+  // To Velero an empty list of kinds means all of them.
+  const withoutKinds = survey.includedResources?.length === 0;
+  // What was asked for and cannot be brought back is not "nothing is missing".
+  const beyond = counts.conflict + counts.unserved;
+  if (beyond > 0 && (changes === 0 || withoutKinds)) {
+    const message = `${beyond} objects of backup ${survey.backup.name} are lost or differ, and cannot be restored: ${fewOf(survey)}`;
+    return refuse('nothing-restorable', message);
+  }
+  if (all === counts.leave || withoutKinds) {
+    return refuse(
+      'nothing-selected',
+      `backup ${survey.backup.name} holds no object of that selection that is restored${held}`,
+    );
+  }
+  if (changes === 0 && claimPlan.work === undefined) {
+    if (mismatchedClaims.length > 0) return refuseMismatch(mismatchedClaims);
+    if (survey.missingPods !== undefined) {
+      const { missing, next } = survey.missingPods;
+      const message = `no object of backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
+      return { ...refuse('nothing-restorable', message), next };
+    }
+    const told = counts.keep === 0 ? '' : `; ${counts.keep} are not as they were saved: ${fewOf(survey)}`;
+    const message = `${counts.same} objects are as in backup ${survey.backup.name}${told}${held}`;
+    const notes = [...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
+    return { kind: 'nothing-to-do', code: 'nothing-to-restore', message: [message, ...notes].join('. ') };
+  }
+  const wholeBackup = input.namespaces === undefined;
+  const existing = input.existing ?? 'keep';
+  const priorities = changes === 0 ? [] : planWaves(survey.namespaces, velero, { wholeBackup, changes });
+  const byVelero = definitionsFirst(
+    apartFromVolumes(priorities, {
+      existing,
+      includedResources: survey.includedResources,
+      newClaims: survey.claimsWithData > 0 || survey.claims.some(({ code }) => code === 'no-data'),
+    }),
+    survey.definitions,
+  );
+  const { waves, direct } = shareWaves({
+    engines: survey.engines,
+    waves: byVelero,
+    namespaces: wholeBackup ? null : survey.namespaces.flatMap((one) => (one.changes > 0 ? one.from : [])),
+    existing,
+    onCancel: input.onCancel ?? 'take-back',
+    volumes: volumesToMake(input.cluster, survey, facts),
+  });
+  const separate = (some: RestoreWork['waves']) =>
+    separateClusterScoped(some, createOnlyResources ?? [], survey.includedResources);
+  const work: RestoreWork = {
+    cluster: input.cluster,
+    region: settings.region,
+    artefactBucket: settings.artefactBucket,
+    veleroNamespace: velero.veleroNamespace,
+    backup: survey.backup.name,
+    waves: separate(waves),
+    ...(direct !== undefined && { direct: { ...direct, later: separate(direct.later) } }),
+    ...(createOnlyResources !== undefined && { createOnlyResources }),
+    ...(heldBack !== undefined && { heldBack }),
+    includedResources: survey.includedResources,
+    excludedResources: survey.excludedResources,
+    labelSelector: survey.labelSelector,
+    namespaceMapping: input.namespaceMapping ?? {},
+    existing,
+    modifiers: (input.modifiers ?? []) as RestoreWork['modifiers'],
+    ...nodePortsOf(input, survey),
+    ...(survey.restoreStatus !== undefined && { restoreStatus: survey.restoreStatus }),
+    list: survey.list,
+    ...(survey.expectations !== undefined && { expectations: survey.expectations }),
+    ...(survey.veleroExclusions !== undefined && { veleroExclusions: survey.veleroExclusions }),
+    ...(survey.files !== undefined && { files: survey.files }),
+    recreated: counts.recreate,
+    webhooks: survey.webhooks,
+    ...(survey.gitOps?.reconcilers.length && { reconcilers: survey.gitOps.reconcilers }),
+    targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),
+    ...(survey.content !== undefined && { content: survey.content }),
+    claimsWithData: survey.claimsWithData,
+    ...(claimPlan.work !== undefined && { claimData: claimPlan.work }),
+    ...(mismatchedClaims.length > 0 && { mismatchedClaims }),
+    dataFrom: claimPlan.isAllRetained ? 'now' : (survey.backup.startedAt ?? 'unknown'),
+    expected: survey.expected,
+    emptyClaims: survey.claims.filter(({ code }) => code === 'no-data').map(({ claim }) => claim),
+    backupErrors: survey.backupErrors,
+  };
+  return {
+    kind: 'proceed',
+    reason: `${changes} of ${all} objects are not as in backup ${survey.backup.name}`,
+    work,
+    draft: extendDraft(draftOf(work, survey, facts, now), claimPlan.approvalReasons, [
+      ...mismatchedClaims.map(describeMismatch),
+      ...claimPlan.warnings,
+      ...listGitOpsWarnings(survey),
+      ...listIgnoredOptions(input, survey, work),
+    ]),
+  };
+}
+
+/** What keeps everything from being restored, first thing first. */
+function refusalOf({ cluster, backup, namespaces }: RestoringInput, { health, found, survey }: RestoreFacts) {
+  // Without Velero everything must come back without it.
+  const { velero = null } = survey?.engines ?? {};
+  if (health.kind === 'ill' && velero !== 0) return refuse(health.code, `${health.message}${neededFor(survey)}`);
+  const chosen = found.backup;
+  if (chosen === null) {
+    const wanted =
+      backup === 'latest'
+        ? `completed backup${namespaces === undefined ? '' : ` with ${namespaces.join(', ')}`}`
+        : `backup ${backup}`;
+    const others = found.others.length === 0 ? 'there is none at all' : `there is: ${found.others.join('; ')}`;
+    return refuse('no-backup', `${cluster} has no ${wanted}; ${others}`);
+  }
+  if (
+    chosen.standing !== 'ended' ||
+    chosen.phase === 'Deleting' ||
+    chosen.phase === 'FailedValidation' ||
+    chosen.phase === 'Failed'
+  ) {
+    return refuse(
+      'backup-not-usable',
+      `backup ${chosen.name} is ${chosen.phase || 'New'}${chosen.failureReason === null ? '' : `: ${chosen.failureReason}`}`,
+    );
+  }
+  return stillTerminating(survey?.namespaces ?? []);
+}
+
+export function stillTerminating(namespaces: RestoreSurvey['namespaces']) {
+  const ending = namespaces.find(({ state }) => state === 'terminating');
+  if (ending !== undefined) {
+    return refuse(
+      'namespace-terminating',
+      `namespace ${ending.name} does not end: ${ending.held.join('; ') || 'the API does not say why'}`,
+    );
+  }
+  return null;
+}
+
+function neededFor(survey: RestoreSurvey | null): string {
+  const { whole = null, kinds = [] } = survey?.engines ?? {};
+  const why = whole ?? kinds.map((kind) => `${kind.resource}: ${kind.why}`).join('; ');
+  return why === '' ? '' : `; it is needed here (${why})`;
+}
+
+/**
+ * Firewalls outside of the cluster know the numbers: they are kept where all are free. Under another name, or changed on the way, a
+ * Service is another one. Pure.
+ */
+function nodePortsOf(
+  { modifiers = [], namespaceMapping = {} }: RestoringInput,
+  { nodePorts: { services, taken } }: RestoreSurvey,
+): Pick<RestoreWork, 'keepNodePorts' | 'compareNodePorts'> {
+  const same = services > 0 && modifiers.length === 0 && Object.keys(namespaceMapping).length === 0;
+  return same ? { keepNodePorts: taken.length === 0, compareNodePorts: true } : {};
+}
+
+function fewOf({ samples }: RestoreSurvey): string {
+  return [...samples.unserved, ...samples.conflict, ...samples.keep].slice(0, 3).join(', ');
+}

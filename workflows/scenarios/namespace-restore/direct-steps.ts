@@ -1,0 +1,144 @@
+/** What this recovery restores by itself: the plan in parts, each an activity, so that a killed worker repeats no more than one. */
+
+import { CancellationScope, CancelledFailure, condition } from '@temporalio/workflow';
+import type { DirectInput } from '../../../activities/restore/core/contract.ts';
+import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
+import { applyObjects, linkOwners, takeBackCreated } from '../../shared/velero/proxies.ts';
+import type { AppliedUntilNow, DirectWork, RestoredWork, RestoreMemory, RestoreWork } from './model.ts';
+import { locateList } from './model.ts';
+import { directName } from './restore-object.ts';
+
+/** Some seconds of work: long against the start of an activity, short for a pause, and a hundred events for 100,000 objects. */
+const partSize = 2_000;
+/** Measured on two cores that also run the API server; a larger one is faster. */
+const objectsASecond = 250;
+
+export function listed(
+  { cluster, region, artefactBucket, list }: RestoredWork,
+  { recoveryId, workflowId }: ScenarioContext,
+) {
+  return { cluster, list, lists: { region, bucket: artefactBucket }, recoveryId, workflowId };
+}
+
+export function directInput(
+  work: RestoreWork,
+  { priorities }: Pick<DirectWork, 'priorities'>,
+  context: ScenarioContext,
+): DirectInput {
+  const { veleroNamespace, backup, store, content = '', namespaceMapping } = work;
+  return {
+    ...{ ...listed(work, context), veleroNamespace, backup, content, namespaceMapping, priorities },
+    ...(store !== undefined && { store }),
+  };
+}
+
+export function applyStep(
+  work: RestoreWork,
+  direct: DirectWork,
+  memory: RestoreMemory,
+  context: ScenarioContext,
+): Step {
+  return {
+    id: 'apply-objects',
+    title: 'Create what is missing, and change what differs',
+    target: `${direct.objects} objects of ${work.cluster}`,
+    effect: 'create',
+    expectedSeconds: 2 + Math.ceil(direct.objects / objectsASecond),
+    // What was deleted to be recreated must not stay away because of a skip.
+    skippable: work.recreated === 0,
+    undo: takeBack(work, direct, memory, context),
+    run: () => applyAll(work, direct, memory, context),
+  };
+}
+
+async function applyAll(
+  work: RestoreWork,
+  direct: DirectWork,
+  memory: RestoreMemory,
+  context: ScenarioContext,
+): Promise<string> {
+  const applied: AppliedUntilNow = memory.applied ?? { position: 0, lists: [], created: 0, changed: 0, failed: 0 };
+  memory.applied = applied;
+  const { modifiers, existing, keepNodePorts = false, restoreStatus } = work;
+  const began = { at: Date.now(), position: applied.position };
+  while (applied.position < direct.objects) {
+    if (context.paused()) {
+      context.report(`paused after ${applied.position} of ${direct.objects} objects`);
+      await condition(() => !context.paused());
+    }
+    const count = Math.min(partSize, direct.objects - applied.position);
+    const part = await applyObjects({
+      ...directInput(work, direct, context),
+      restoreName: directName(context.recoveryId),
+      ...{ modifiers, existing, keepNodePorts, from: applied.position, count },
+      ...(restoreStatus !== undefined && { restoreStatus }),
+      ...(memory.made !== undefined && { made: memory.made }),
+    });
+    if (part.list !== null) applied.lists.push(part.list);
+    const cancelled = CancellationScope.current().consideredCancelled;
+    // A worker that is shut down gives a part back before its end: the next one finds what is done.
+    if (part.done < count && !cancelled) continue;
+    applied.created += part.created;
+    applied.changed += part.changed;
+    applied.failed += part.failed;
+    if (part.done < count) throw new CancelledFailure(`cancelled after ${applied.position + part.done} objects`);
+    applied.position += count;
+    context.report(progressOf(applied, direct.objects, began, Date.now()));
+  }
+  const { created, changed, failed } = applied;
+  return `${created} created, ${changed} changed${failed === 0 ? '' : `, ${failed} refused: the judgement names them`}`;
+}
+
+/** The rate until now says how long the rest takes. Pure. */
+export function progressOf(
+  { position, failed }: Pick<AppliedUntilNow, 'position' | 'failed'>,
+  objects: number,
+  began: { readonly at: number; readonly position: number },
+  now: number,
+): string {
+  const rate = (position - began.position) / Math.max(1, now - began.at);
+  const seconds = Math.ceil((objects - position) / rate / 1000);
+  const refused = failed === 0 ? '' : `, ${failed} refused`;
+  return `${position} of ${objects} objects${refused}${position < objects ? `, about ${seconds} s left` : ''}`;
+}
+
+function takeBack(
+  work: RestoreWork,
+  { onCancel: way }: DirectWork,
+  memory: RestoreMemory,
+  context: ScenarioContext,
+): StepUndo {
+  return {
+    kind: 'revert',
+    title: way === 'take-back' ? 'Delete what was created and nobody has changed' : 'List what was created',
+    run: async () => {
+      const { applied } = memory;
+      if (applied === undefined) return 'nothing was created';
+      const input = { ...listed(work, context), restoreName: directName(context.recoveryId), way };
+      const seen = await takeBackCreated({ ...input, applied: applied.lists });
+      const { removed, left, samples, silences, list } = seen;
+      applied.left = left;
+      applied.keptVolumes = seen.volumes;
+      const changed = applied.changed === 0 ? '' : `; ${applied.changed} that were changed stay changed`;
+      const unseen = silences.length === 0 ? '' : `; not looked for: ${silences.join('; ')}`;
+      const gone = `${removed} deleted`;
+      if (left === 0 && changed === '' && unseen === '') return gone;
+      const where = list === null ? '' : `; all of them: ${locateList(list)}`;
+      const there = left === 0 ? '' : `, ${left} objects are there: ${samples.join(', ')}${where}`;
+      return { left: `${gone}${there}${changed}${unseen}` };
+    },
+  };
+}
+
+export function ownersStep(work: RestoreWork, direct: DirectWork, context: ScenarioContext): Step {
+  return {
+    id: 'link-owners',
+    title: 'Give objects back to their owners',
+    target: `${direct.owned} objects of ${work.cluster}`,
+    effect: 'change',
+    expectedSeconds: 1 + Math.ceil(direct.owned / objectsASecond),
+    skippable: true,
+    undo: null,
+    run: () => linkOwners(directInput(work, direct, context)),
+  };
+}

@@ -1,0 +1,245 @@
+import type {
+  NamedObjects,
+  PlannedAction,
+  RestoreSurvey,
+  SideEffects,
+} from '../../../activities/restore/core/contract.ts';
+import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
+import { listVersionWarnings } from '../../shared/velero/judge-health.ts';
+import {
+  judgeSnapshots,
+  snapshotsFix,
+  usableSnapshot,
+  type VolumeToMake,
+  volumeToMake,
+} from '../../shared/volumes/snapshot-volume.ts';
+import { summarizeClaimData } from './claim-data/plan.ts';
+import { listHeldBackWarnings, listWithRest } from './held-back.ts';
+import type { RestoreFacts, RestoreWork } from './model.ts';
+import { locateList } from './model.ts';
+
+const verbs: Readonly<Record<PlannedAction, string>> = {
+  create: 'to be created',
+  update: 'to be changed',
+  recreate: 'to be deleted and created, because a field cannot be changed',
+  same: 'there as saved',
+  keep: 'differing and kept',
+  conflict: 'differing, and impossible to change',
+  unserved: 'of kinds that the cluster does not serve',
+  leave: 'left out',
+};
+const shown: readonly PlannedAction[] = ['create', 'update', 'recreate', 'keep', 'conflict', 'unserved', 'leave'];
+
+/** What an operator reads before approving: counts and samples; the whole list is on S3. Pure. */
+export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: RestoreFacts, now: number): PlanDraft {
+  const { found } = facts;
+  const { backup, counts } = survey;
+  const takenAt = backup.startedAt;
+  return {
+    summary: `${counts.create} objects created, ${counts.update} changed, ${counts.recreate} recreated in ${work.cluster} from backup ${backup.name}${summarizeClaimData(work.claimData)}`,
+    recoveryPoint: {
+      seconds: takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000)),
+      basis:
+        takenAt === null
+          ? 'the backup does not say when it was taken'
+          : `backup ${backup.name} was taken at ${takenAt}`,
+    },
+    preconditions: [
+      ...preconditionsOf(survey),
+      ...volumePreconditions(survey, facts),
+      ...dryRunPreconditions(survey),
+      ...listVersionWarnings(facts.health),
+    ],
+    warnings: [
+      ...objectLines(survey),
+      ...listHeldBackWarnings(work),
+      ...listSideEffectWarnings(survey),
+      ...(work.waves.length > 1
+        ? [
+            `In this order: ${work.waves.map(({ namespaces }) => namespaces?.join(' + ') ?? 'everything else').join(', then ')}`,
+          ]
+        : []),
+      ...(backup.phase === 'Completed' && survey.backupErrors.length === 0
+        ? []
+        : [`The backup itself is ${backup.phase}: ${survey.backupErrors.slice(0, 5).join('; ')}`]),
+      ...(found.lacks ? [`Backup ${backup.name} does not cover all that is wanted: ${found.lacks}`] : []),
+      ...survey.silences.map((silence) => `Passed over: ${silence}`),
+      ...survey.nodePorts.taken.map((taken) => `Another node port than in the backup: ${taken}`),
+      ...(found.others.length > 0 ? [`Newer backups that were passed over: ${found.others.join('; ')}`] : []),
+      ...survey.webhooks.map(
+        ({ configuration, webhook, why, blocksControllers }) =>
+          `Webhook ${webhook} of ${configuration} cannot answer (${why}): until the end nothing waits for it${blocksControllers ? '. Pods that start meanwhile bypass it: restart any pod that it should have mutated.' : ''}`,
+      ),
+      ...survey.claims.filter(({ code }) => code === 'no-data').map(({ claim, detail }) => `Claim ${claim}: ${detail}`),
+      ...enginesOf(work, survey),
+    ],
+    ...askBecause(work, found),
+  };
+}
+
+/** Adds warnings, and reasons why an operator must approve. Pure. */
+export function extendDraft(draft: PlanDraft, reasons: readonly string[], warnings: readonly string[]): PlanDraft {
+  const approvalBecause = [draft.approvalBecause ?? [], reasons].flat().join('; ');
+  return { ...draft, warnings: [...draft.warnings, ...warnings], ...(approvalBecause !== '' && { approvalBecause }) };
+}
+
+/** Counts and samples by action, and where the whole list is. Pure. */
+export function objectLines(
+  { counts, samples, list }: Pick<RestoreSurvey, 'counts' | 'samples' | 'list'>,
+  words: Partial<typeof verbs> = {},
+): string[] {
+  const told = shown
+    .filter((action) => counts[action] > 0)
+    .map(
+      (action) =>
+        `${counts[action]} ${words[action] ?? verbs[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
+    );
+  return [...told, `Every object with what is done with it: ${locateList(list)}`];
+}
+
+/** A drill leaves this warning out, because it deletes everything that it restored. */
+export const noCancel = 'Velero knows no cancel: what it has created by then stays.';
+
+/** Who restores what, and what a cancel does with it. */
+function enginesOf({ direct, waves }: RestoreWork, { engines }: RestoreSurvey): readonly string[] {
+  if (direct === undefined && waves.length === 0) return [];
+  if (engines === undefined) return [noCancel];
+  const { velero, whole, kinds } = engines;
+  if (direct === undefined) {
+    const because = whole ?? kinds.map(({ resource, why }) => `${resource}: ${why}`).join('; ');
+    return [`Velero restores everything: ${because}`, noCancel];
+  }
+  const back =
+    direct.onCancel === 'take-back'
+      ? 'a cancel deletes those that nobody has changed since'
+      : 'a cancel leaves and lists them';
+  return [
+    `${direct.objects} objects are restored directly, many at once; ${back}`,
+    ...(velero === 0
+      ? []
+      : [
+          `${velero} are restored by Velero: ${kinds.map(({ resource, why }) => `${resource} (${why})`).join('; ')}`,
+          noCancel,
+        ]),
+  ];
+}
+
+/** `latest` is our choice: where it brings back less than an older backup may, a person decides. A named backup is the operator's. */
+function askBecause(
+  { emptyClaims, backup }: RestoreWork,
+  found: RestoreFacts['found'],
+): Pick<PlanDraft, 'approvalBecause'> {
+  if (found.olderHoldsMore === undefined) return {};
+  const name = `${backup} is the latest backup to choose from`;
+  if (found.olderHoldsMore) return { approvalBecause: `${name}, and an older one covers more: ${found.lacks}` };
+  if (emptyClaims.length === 0) return {};
+  return { approvalBecause: `${name}, and has no data of ${emptyClaims.slice(0, 5).join(', ')}: an older one may` };
+}
+
+function preconditionsOf({ claims, claimsWithData }: RestoreSurvey): Precondition[] {
+  const empty = claims.filter(({ code }) => code === 'no-data').length;
+  const looked = `none of ${claimsWithData + empty} new claims`;
+  const make = (name: string, code: string, blocking: boolean, fine: string, fix: string): Precondition => {
+    const unmet = claims.filter((one) => one.code === code).map(({ claim, detail }) => `${claim}: ${detail}`);
+    const met = unmet.length === 0;
+    return { name, blocking, fix, met, detail: met ? `${looked} ${fine}` : unmet.join('; ') };
+  };
+  return [
+    make(
+      'no released volume is in the way',
+      'volume-released',
+      true,
+      'has one in its way',
+      'To keep its data, set the reclaim policy of the PV to Retain. To restore from the backup, delete the PV.',
+    ),
+    make(
+      'storage classes of new claims are there',
+      'no-storage-class',
+      false,
+      'lacks its class',
+      'Create the StorageClass, or change `storageClassName` with `modifiers`.',
+    ),
+    make(
+      'nodes are in the zones of restored volumes',
+      'zone-without-nodes',
+      false,
+      'is of a zone without nodes',
+      'Add a node in the Availability Zone of each listed volume.',
+    ),
+  ];
+}
+
+/** Nothing is said to be accepted where nothing was tried. */
+function dryRunPreconditions({ dryRuns }: RestoreSurvey): Precondition[] {
+  if (dryRuns === undefined) return [];
+  const { accepted, refused, refusals, untried } = dryRuns;
+  const advice = 'Change them with `modifiers`, or start without `validate` to restore the others.';
+  const tried: Precondition = {
+    ...{ name: 'the API server accepts the new objects', blocking: true, fix: advice, met: refused === 0 },
+    detail: `${accepted} accepted in a dry run${refused === 0 ? '' : `, ${refused} refused: ${refusals.join('; ')}. ${advice}`}`,
+  };
+  const notTried: Precondition = {
+    ...{
+      name: 'every new object can be tried',
+      blocking: false,
+      fix: 'Create the namespaces and CRDs that these objects need first, or accept that they are validated only during the restore.',
+      met: untried.length === 0,
+    },
+    detail: untried.length === 0 ? `${accepted + refused} were tried` : `not tried: ${untried.join('; ')}`,
+  };
+  return accepted + refused === 0 ? [notTried] : [tried, notTried];
+}
+
+type Describe = (objects: string, named: NamedObjects) => string;
+
+const warnings: Readonly<Record<keyof SideEffects, Describe>> = {
+  finished: (objects, { count, resources }) =>
+    `${count} finished Jobs or one-time objects are not restored, because they would run again: ${objects}. ` +
+    `To restore and rerun them, start with "includeFinished": ${JSON.stringify(resources)}. Jobs that succeeded are never restored.`,
+  runAgain: (objects, { count }) =>
+    `${count} Jobs or one-time objects will run again from the start: ${objects}. To avoid that, leave them out with "resources" or "selector".`,
+  mayRunAgain: (objects, { count }) =>
+    `${count} custom resources have a final status in the backup, and their controllers may repeat the work: ${objects}. To avoid that, leave them out with "resources" or "selector".`,
+  newTokens: (objects, { count }) =>
+    `${count} service account token Secrets get a new token: ${objects}. Update every client outside the cluster that uses the old token.`,
+  copiedCustomResources: (objects, { count }) =>
+    `${count} custom resources are copied while the original namespace exists: ${objects}. If their controllers act on something that the original uses, such as a backup bucket, start with "holdBackCustomResources": true.`,
+};
+
+/** Pure. */
+export function listSideEffectWarnings({ sideEffects = {}, veleroExclusions }: RestoreSurvey): string[] {
+  const lines = (Object.keys(warnings) as (keyof SideEffects)[]).flatMap((effect) => {
+    const named = sideEffects[effect];
+    return named === undefined ? [] : [warnings[effect](listWithRest(named.samples, named.count), named)];
+  });
+  if (veleroExclusions === undefined) return lines;
+  const resources = [...new Set(veleroExclusions.map(({ conditions }) => conditions.groupResource))].join(', ');
+  return [
+    ...lines,
+    `Velero cannot skip single objects, so a resource modifier makes the API server reject the excluded ${resources}. Velero reports these rejections, and its Restore can end PartiallyFailed. That is expected.`,
+  ];
+}
+
+type Asked = Pick<RestoreFacts, 'snapshots'>;
+
+/** Volumes that the recovery makes by itself; one whose snapshot cannot be used is left to the precondition. Pure. */
+export function volumesToMake(
+  cluster: string,
+  { volumes = [] }: Pick<RestoreSurvey, 'volumes'>,
+  { snapshots = [] }: Asked,
+): readonly VolumeToMake[] {
+  return volumes.flatMap((one, index) => {
+    const snapshot = usableSnapshot(one, snapshots[index]);
+    return snapshot === null ? [] : [volumeToMake(cluster, one, snapshot)];
+  });
+}
+
+/** What must hold so that volumes can be made without Velero; nothing where none is. Pure. */
+function volumePreconditions(
+  { volumes = [], volumeCount = 0 }: Pick<RestoreSurvey, 'volumes' | 'volumeCount'>,
+  { snapshots = [] }: Asked,
+): readonly Precondition[] {
+  if (volumeCount === 0) return [];
+  const judged = judgeSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
+  return [{ name: 'volumes can be made from their snapshots', blocking: true, fix: snapshotsFix, ...judged }];
+}

@@ -1,0 +1,106 @@
+import type { ChosenPoint, KastenPlan, KastenSurvey } from '../../../../activities/kasten/contract.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { isNarrowed } from '../../../../contracts/restore-point-key.ts';
+import { refuse } from '../../../engine/scenario.ts';
+import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';
+import type { NamespaceRestoreInput } from '../contract.ts';
+import { stillTerminating } from '../decide.ts';
+import { extendDraft, objectLines } from '../draft.ts';
+import { listIgnoredByKasten } from '../ignored-options.ts';
+import type { KastenWork } from '../model.ts';
+
+/** Whether K10 is to restore what is missing. Pure. */
+export function decideKasten(
+  { input, settings }: Admitted<NamespaceRestoreInput>,
+  survey: KastenSurvey,
+  now: number,
+): Verdict<KastenWork> {
+  if (survey.kind === 'refused') return refuse(survey.code, survey.message);
+  const { counts, samples, list, expected, namespaces } = survey;
+  const refusal = stillTerminating(namespaces);
+  if (refusal !== null) return refusal;
+  const source = namesOf(survey.points);
+  if (counts.create === 0 && counts.unserved > 0) {
+    return refuse(
+      'nothing-restorable',
+      `${counts.unserved} objects of ${source} are of kinds that are not served: ${samples.unserved.join(', ')}`,
+    );
+  }
+  const { mismatched = [] } = survey;
+  const mismatchedClaims = listMismatchProblems(
+    { slug: 'namespace-restore', input },
+    { mismatched, mismatchedCount: mismatched.length },
+    (namespace) => survey.points.find(({ target }) => target === namespace)?.name ?? input.backup,
+  );
+  if (counts.create === 0 && mismatchedClaims.length > 0) return refuseMismatch(mismatchedClaims);
+  if (counts.create === 0) {
+    const message = `all ${counts.keep} objects of ${source} exist; their content was not compared`;
+    return { kind: 'nothing-to-do', code: 'nothing-to-restore', message };
+  }
+  const points = survey.points.filter((point) =>
+    namespaces.some(({ from, changes }) => from === point.from && changes > 0),
+  );
+  const work: KastenWork = {
+    ...{ cluster: input.cluster, region: settings.region, artefactBucket: settings.artefactBucket },
+    ...{ points, list, expected, unserved: counts.unserved },
+    ...(isNarrowed(input) && { narrowed: true }),
+    ...(mismatchedClaims.length > 0 && { mismatchedClaims }),
+    transforms: input.transforms ?? [],
+    targets: points.map(({ target }) => target),
+    namespaceMapping: input.namespaceMapping ?? {},
+    ...{ emptyClaims: [], claimsWithData: expected.claims, dataFrom: oldestOf(points) },
+  };
+  return {
+    kind: 'proceed',
+    reason: `${counts.create} objects of ${source} are missing`,
+    work,
+    draft: extendDraft(
+      draftOf(work, survey, now),
+      input.volumeSource === 'backup' ? [] : (survey.retained ?? []).slice(0, 5).map(describeRetained),
+      [...mismatchedClaims.map(describeMismatch), ...listIgnoredByKasten(input, work)],
+    ),
+  };
+}
+
+function describeRetained({ claim, volumeName }: { readonly claim: string; readonly volumeName: string }): string {
+  return `retained PV ${volumeName} has newer data of PVC ${claim}, and K10 does not use it. To keep that data, use \`tool: velero\`, or bind the PV with volume-rebind first`;
+}
+
+/** Several namespaces are as old as the oldest of their points. */
+export function oldestOf(points: readonly ChosenPoint[]): string {
+  return new Date(Math.min(...points.map(({ takenAt }) => Date.parse(takenAt)))).toISOString();
+}
+
+export function namesOf(points: readonly Pick<ChosenPoint, 'name'>[]): string {
+  return `K10 restore point ${points.map(({ name }) => name).join(', ')}`;
+}
+
+function draftOf({ cluster, points, dataFrom, transforms }: KastenWork, survey: KastenPlan, now: number): PlanDraft {
+  return {
+    summary: `${survey.counts.create} objects created in ${cluster} from ${namesOf(points)}`,
+    recoveryPoint: {
+      seconds: Math.max(0, Math.round((now - Date.parse(dataFrom)) / 1000)),
+      basis: `${namesOf(points)} was taken at ${dataFrom}`,
+    },
+    preconditions: [],
+    warnings: [
+      ...objectLines(survey, { keep: 'existing and kept, not compared' }),
+      ...points.map(({ name, profile }) =>
+        profile === null
+          ? `${name} is a snapshot in the cluster's own storage: the restore fails if that was lost too`
+          : `${name} is an export, read through profile ${profile.namespace}/${profile.name}`,
+      ),
+      ...survey.namespaces
+        .filter(({ state }) => state === 'absent')
+        .map(
+          ({ name }) =>
+            `Namespace ${name} is created without labels: create it first if pod security or network policies depend on them`,
+        ),
+      ...transforms.map(
+        ({ name, json }) => `Transform ${name}: ${json.map(({ op, path }) => `${op} ${path}`).join(', ')}`,
+      ),
+      'A cancel asks K10 to stop; what it has created by then stays.',
+    ],
+  };
+}

@@ -1,0 +1,137 @@
+import type { ActionInput, ActionState, ChosenPoint, Presence } from '../../../../activities/kasten/contract.ts';
+import type { Check, ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
+import { listed } from '../direct-steps.ts';
+import type { Judged } from '../judge-evidence.ts';
+import type { KastenWork, RestoreMemory } from '../model.ts';
+import { locateList } from '../model.ts';
+import { restoreName } from '../restore-object.ts';
+import { failure } from '../run-restore.ts';
+import { runningChecks } from '../verify.ts';
+import { cancelKastenRestore, findKastenRestored, limits, startKastenRestore, watchKastenRestore } from './proxies.ts';
+
+/** One RestoreAction for each namespace, in the order of the input. */
+export function kastenSteps(work: KastenWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  return work.points.map((point, index) => {
+    const name = () => actionName(memory, context, index);
+    return {
+      id: `kasten-restore-${index + 1}`,
+      title: 'Restore with Kasten K10, and wait for its end',
+      target: `namespace ${point.target} from ${point.name}`,
+      effect: 'create',
+      // Not measured: it depends on the size of the volumes, which K10 does not give for an export.
+      expectedSeconds: work.claimsWithData > 0 ? 300 : 60,
+      skippable: true,
+      undo: {
+        kind: 'revert',
+        title: 'Ask K10 to cancel, and name what it created',
+        run: () => cancel(work, point, name(), context),
+      },
+      run: async () => {
+        // K10 has tried three times by itself: only an operator's retry makes another action.
+        const before = memory.actions?.[name()];
+        if (before !== undefined && before.state !== 'Complete')
+          memory.attempts[index] = (memory.attempts[index] ?? 1) + 1;
+        await startKastenRestore({ ...listed(work, context), name: name(), point, transforms: work.transforms });
+        const ended = await untilEnded({ cluster: work.cluster, namespace: point.target, name: name() }, context);
+        memory.actions = { ...memory.actions, [name()]: ended };
+        if (ended.state !== 'Complete') throw failure('kasten-restore-failed', described(name(), ended));
+        return described(name(), ended);
+      },
+    };
+  });
+}
+
+/** Of the current attempt. */
+export function actionName({ attempts }: RestoreMemory, { recoveryId }: ScenarioContext, index: number): string {
+  return restoreName(recoveryId, index + 1, attempts[index] ?? 1);
+}
+
+export function described(name: string, { state, ended, percent, problems }: ActionState): string {
+  return [`RestoreAction ${name} is ${state}${ended || percent === null ? '' : ` at ${percent}%`}`, ...problems].join(
+    '; ',
+  );
+}
+
+async function untilEnded(action: Omit<ActionInput, 'limitSeconds'>, context: ScenarioContext): Promise<ActionState> {
+  let shown = '';
+  let changedAt = Date.now();
+  for (;;) {
+    const seen = await watchKastenRestore({ ...action, limitSeconds: shown === '' ? 2 : limits.watch });
+    if (seen.ended) return seen;
+    const line = described(action.name, seen);
+    if (line !== shown) changedAt = Date.now();
+    shown = line;
+    context.report(line);
+    const still = Math.round((Date.now() - changedAt) / 1000);
+    if (still >= limits.stall) throw failure('kasten-restore-stalled', `${line}, and has been for ${still} s`);
+  }
+}
+
+async function cancel(
+  work: KastenWork,
+  { target: namespace }: ChosenPoint,
+  name: string,
+  context: ScenarioContext,
+): ReturnType<StepUndo['run']> {
+  const { recoveryId, workflowId } = context;
+  const seen = await cancelKastenRestore({
+    cluster: work.cluster,
+    namespace,
+    name,
+    limitSeconds: limits.cancel,
+    recoveryId,
+    workflowId,
+  });
+  const { present } = await findKastenRestored({ ...listed(work, context), namespace });
+  const action = `${described(name, seen)}${seen.ended ? '' : ' and goes on despite the cancel'}`;
+  if (seen.ended && present.count === 0)
+    return `${action}; nothing was restored, and namespace ${namespace} is not deleted`;
+  const partial =
+    work.claimsWithData > 0 && seen.state !== 'Complete'
+      ? '; new claims may lack data: delete them before restoring again'
+      : '';
+  return { left: `${action}; ${present.count} objects exist: ${present.samples.join(', ') || 'none yet'}${partial}` };
+}
+
+/** Each namespace by its action and by its objects; then as after any restore. */
+export function kastenChecks(work: KastenWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
+  const namespaces = work.points.map(({ target: namespace }, index) =>
+    restored(`namespace ${namespace}`, async () => {
+      const name = actionName(memory, context, index);
+      return judgeAction(
+        name,
+        memory.actions?.[name],
+        await findKastenRestored({ ...listed(work, context), namespace }),
+      );
+    }),
+  );
+  const unserved = restored(`${work.unserved} objects of kinds that are not served`, async () => ({
+    outcome: 'disproved',
+    detail: `they were left out; ${locateList(work.list)} names them`,
+    next: 'Install what defines these kinds, then start again.',
+  }));
+  return [...namespaces, ...(work.unserved > 0 ? [unserved] : []), ...runningChecks(work, memory, context)];
+}
+
+function restored(target: string, judge: () => Promise<Judged>): Check {
+  const about = { claim: 'restored', target, source: 'RestoreAction; LIST of every kind' } as const;
+  return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
+}
+
+/** Neither is a proof alone: `Complete` may have left objects out, and a claim exists before its data is back. Pure. */
+export function judgeAction(name: string, action: ActionState | undefined, { present, missing }: Presence): Judged {
+  const detail = [
+    action === undefined ? `the end of RestoreAction ${name} was not seen` : described(name, action),
+    `${present.count} objects exist, not compared with the restore point`,
+    ...(missing.count > 0 ? [`${missing.count} are missing: ${missing.samples.join(', ')}`] : []),
+  ].join('; ');
+  const failed = action !== undefined && (action.state !== 'Complete' || action.problems.length > 0);
+  if (failed || missing.count > 0) {
+    return {
+      outcome: 'disproved',
+      detail,
+      next: 'Read the action in K10’s dashboard, then start again for what is missing.',
+    };
+  }
+  return { outcome: action === undefined || present.count === 0 ? 'unknown' : 'proved', detail };
+}

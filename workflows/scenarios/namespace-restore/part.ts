@@ -1,0 +1,41 @@
+/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+
+import { restoreTarget } from '../../../contracts/restore-point-key.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
+import type { NamespaceRestoreInput } from './contract.ts';
+import { kastenChecks, kastenSteps } from './kasten/steps.ts';
+import type { KastenWork, RestoreMemory, RestoreWork, ToolFacts } from './model.ts';
+import { identifyPlan, restoredFromKasten, restoredFromVelero } from './plan-identity.ts';
+import { steps } from './steps.ts';
+import { assessTools } from './tools/assess.ts';
+import { chooseTool } from './tools/choose.ts';
+import { checks } from './verify.ts';
+
+export { assess, type RestoringInput } from './assess.ts';
+export { assessClaimData } from './claim-data/verify.ts';
+export { decide } from './decide.ts';
+export { noCancel } from './draft.ts';
+export type { ClaimDataFacts, RestoreFacts, RestoreMemory, RestoreWork } from './model.ts';
+export { identifyVeleroRestore, restoredFromVelero } from './plan-identity.ts';
+export { directName } from './restore-object.ts';
+export { needsVelero, steps } from './steps.ts';
+export { checks } from './verify.ts';
+
+/** Objects of a backup come back, and each of them is looked for in the cluster itself. */
+export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestoreWork | KastenWork, RestoreMemory> = {
+  slug: 'namespace-restore',
+  checkpointed: true,
+  target: (input) => restoreTarget(input, input.backup),
+  assess: assessTools,
+  decide: chooseTool,
+  identify: identifyPlan,
+  scopes: ({ targets }) => targets?.map((name) => `namespaces/${name}`) ?? [''],
+  memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),
+  steps: (work, ...rest) => ('points' in work ? kastenSteps(work, ...rest) : steps(work, ...rest)),
+  verify: (work, ...rest) => ('points' in work ? kastenChecks(work, ...rest) : checks(work, ...rest)),
+  outcomeScope: (input, { velero }, work) =>
+    getRestoreOutcomeScope(input, work !== null && 'points' in work ? null : (velero?.survey ?? null)),
+  restoredFrom: (work, memory) =>
+    'points' in work ? restoredFromKasten(work, memory) : restoredFromVelero(work, memory),
+};

@@ -1,0 +1,110 @@
+/** Keeps GitOps controllers paused while a restore writes, so that they do not recreate PVCs empty or overwrite restored objects. */
+import { condition, isCancellation } from '@temporalio/workflow';
+import type { PauseInput, Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
+import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { describeExternalManager, recordRevert } from '../../shared/volumes/paused-workloads.ts';
+import { endedHolders, findRevertedPauses, pauseReconcilers, resumeReconcilers } from '../../shared/volumes/proxies.ts';
+import { listWithRest } from './held-back.ts';
+import type { RestoreMemory, RestoreWork } from './model.ts';
+
+/** Each check adds events to the history, so the interval grows with the duration of the step. */
+const checkInterval = { minMs: 3_000, maxMs: 30_000, perElapsed: 0.05 } as const;
+
+function describeAll(reconcilers: readonly Reconciler[]): string {
+  const names = reconcilers.slice(0, 20).map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`);
+  return listWithRest(names, reconcilers.length);
+}
+
+/** Pure. */
+export function listGitOpsWarnings({ gitOps }: Pick<RestoreSurvey, 'gitOps'>): string[] {
+  const { reconcilers = [], unpaused = [], externalManagers = [] } = gitOps ?? {};
+  const paused = `Paused while the restore writes: ${describeAll(reconcilers)}. Afterwards they sync again, and revert restored objects that differ from Git.`;
+  return [
+    ...(reconcilers.length === 0 ? [] : [paused]),
+    ...unpaused.map((reason) => `Not paused, and may change objects during the restore: ${reason}`),
+    ...externalManagers.map((manager) => describeExternalManager(manager, 'A restored object')),
+  ];
+}
+
+/**
+ * Puts a pause before the steps and a resume after them. A reverted pause does not stop the restore, because Velero cannot be stopped: it is shown at
+ * once, and makes the result partial.
+ */
+export function withGitOpsPaused(
+  { cluster, reconcilers }: RestoreWork,
+  memory: RestoreMemory,
+  context: ScenarioContext,
+  listSteps: (context: ScenarioContext) => readonly Step[],
+): readonly Step[] {
+  if (reconcilers === undefined) return listSteps(context);
+  const input = { cluster, reconcilers, recoveryId: context.recoveryId, workflowId: context.workflowId };
+  const withFinding = (detail: string) => [...(memory.reverted ?? []), detail].join('; ');
+  const steps = listSteps({ ...context, report: (detail) => context.report(withFinding(detail)) });
+  const resume = () => resumeAll(input);
+  const common = { target: describeAll(reconcilers), effect: 'change', expectedSeconds: 2 } as const;
+  return [
+    {
+      ...common,
+      id: 'pause-gitops',
+      title: 'Pause the GitOps controllers of the restored objects',
+      skippable: true,
+      undo: { kind: 'put-back', title: 'Resume the GitOps controllers', run: resume },
+      run: async () => `${(await pauseReconcilers(input)).length} paused`,
+    },
+    ...steps.map((step) => ({ ...step, run: () => runWatched(step, input, memory, context) })),
+    {
+      ...common,
+      id: 'resume-gitops',
+      title: 'Resume the GitOps controllers',
+      skippable: false,
+      undo: null,
+      run: resume,
+    },
+  ];
+}
+
+/** A recovery that was terminated resumes nothing, so its share of a pause is released too. */
+async function resumeAll(input: PauseInput): Promise<string> {
+  let { states, otherHolders: holders } = await resumeReconcilers(input);
+  const ended = holders.length === 0 ? [] : await endedHolders({ holders, unknownIsEnded: false });
+  for (const { recoveryId, workflowId } of ended)
+    ({ states } = await resumeReconcilers({ ...input, recoveryId, workflowId }));
+  return listWithRest(states.slice(0, 20), states.length);
+}
+
+/** Checks the pauses while the step runs, and once after it. */
+async function runWatched(step: Step, input: PauseInput, memory: RestoreMemory, context: ScenarioContext) {
+  let finding: string | null = null;
+  let hasEnded = false;
+  const check = async () => {
+    if (memory.reverted !== undefined) return;
+    finding = await findRevertedPauses(input);
+    if (finding === null) return;
+    recordRevert(memory, finding);
+    context.report(finding);
+  };
+  const watch = async () => {
+    const { minMs, maxMs, perElapsed } = checkInterval;
+    const began = Date.now();
+    const getInterval = () => Math.min(maxMs, Math.max(minMs, Math.round((Date.now() - began) * perElapsed)));
+    while (memory.reverted === undefined && !(await condition(() => hasEnded, getInterval()))) await check();
+  };
+  // If this fails, the check after the step still runs.
+  const watching = watch().catch(() => {});
+  let line: string;
+  try {
+    line = await step.run();
+  } finally {
+    hasEnded = true;
+    await watching;
+  }
+  // A failure here must not repeat the step.
+  await check().catch((error: unknown) => {
+    if (isCancellation(error)) throw error;
+    finding = `the pauses could not be checked: ${failureFacts(error).message}`;
+    recordRevert(memory, finding);
+  });
+  return finding === null ? line : `${line}; ${finding}`;
+}

@@ -1,0 +1,88 @@
+import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import { kastenKey, veleroKey } from '../../../contracts/restore-point-key.ts';
+import type { KastenWork, RestoredWork, RestoreMemory, RestoreWork, ToolFacts } from './model.ts';
+
+/** What the plan hash covers. Pure. */
+export function identifyPlan(work: RestoreWork | KastenWork, { velero, veleroFailure, kasten }: ToolFacts): unknown {
+  const kastenPlan = kasten?.kind === 'planned' ? kasten : undefined;
+  // A backup that is not restored may hold newer data than the one that is.
+  const alternatives = {
+    veleroBackup: velero?.found.backup?.name,
+    unreadableBackups: velero?.unreadable,
+    hasVeleroFailed: veleroFailure !== undefined,
+    kastenPoints: kastenPlan?.points.map(({ name }) => name),
+    ...(kastenPlan?.retained && { retainedVolumes: kastenPlan.retained }),
+    kastenRefusal: kasten?.kind === 'refused' ? kasten.code : undefined,
+    skippedPoints: kasten?.passedOver.map(({ name, code }) => ({ name, code })),
+  };
+  if (!('points' in work)) {
+    return { restore: identifyVeleroRestore(work, velero?.found ?? null, velero?.survey ?? null), alternatives };
+  }
+  const newNamespaces = kastenPlan?.namespaces.filter(({ state }) => state === 'absent').map(({ name }) => name);
+  return {
+    restore: { ...work, ...identifyMismatches(work), list: identifyObjects(work, kastenPlan), newNamespaces },
+    alternatives,
+  };
+}
+
+/** Findings that activities return as sentences are counted. Pure. */
+export function identifyVeleroRestore(
+  work: RestoreWork,
+  found: FoundBackup | null,
+  survey: RestoreSurvey | null,
+): unknown {
+  // The expectations follow from the backup and the object list, and their key names the run.
+  const { expectations: _expectations, ...identity } = work;
+  return {
+    ...identity,
+    ...identifyMismatches(work),
+    ...(survey?.claimData?.doubts.length && { volumeDoubts: survey.claimData.doubts.length }),
+    ...(survey?.gitOps && { unpausedGitOps: [survey.gitOps.unpaused.length, survey.gitOps.externalManagers] }),
+    list: identifyObjects(work, survey),
+    webhooks: work.webhooks.map(({ why: _why, ...webhook }) => webhook),
+    backupErrors: work.backupErrors.length,
+    backupPhase: survey?.backup.phase,
+    isBackupIncomplete: Boolean(found?.lacks),
+    skippedBackups: found?.others.length,
+    unreachableApis: survey?.silences.length,
+    changedNodePorts: survey?.nodePorts.taken.length,
+  };
+}
+
+function identifyMismatches({ mismatchedClaims }: RestoredWork) {
+  return mismatchedClaims && { mismatchedClaims: mismatchedClaims.map(({ target }) => target) };
+}
+
+/** The list's key names the run, and its digest covers explanations. The digest is used only for a survey of release 0.1.0. */
+function identifyObjects(
+  { list }: RestoredWork,
+  survey: Pick<RestoreSurvey, 'actionsSha256'> | null | undefined,
+): string {
+  return survey?.actionsSha256 ?? list.sha256;
+}
+
+/** The backup where all of its kinds were restored, and its copy of each claim that came back with data. Pure. */
+export function restoredFromVelero(work: RestoreWork, { filledClaims = [] }: RestoreMemory): readonly string[] {
+  const { backup, includedResources, labelSelector, namespaceMapping } = work;
+  const whole = includedResources === null && labelSelector === null && !work.claimData?.retainedCount;
+  const claims = filledClaims.flatMap((path) => {
+    const [namespace = '', name] = path.split('/');
+    const sources = Object.keys(namespaceMapping).filter((from) => namespaceMapping[from] === namespace);
+    // Of namespaces that became one, nobody knows any more which had the claim.
+    return sources.length > 1 ? [] : [`${sources[0] ?? namespace}/${name}`];
+  });
+  return [...(whole ? [veleroKey(backup)] : []), ...claims.map((claim) => veleroKey(backup, claim))];
+}
+
+/** Each restore point where all of it was restored, and its copy of each claim that came back with data. Pure. */
+export function restoredFromKasten(
+  { points, narrowed }: KastenWork,
+  { filledClaims = [] }: RestoreMemory,
+): readonly string[] {
+  return points.flatMap(({ content, from, target }) => [
+    ...(narrowed ? [] : [kastenKey(content)]),
+    ...filledClaims
+      .filter((path) => path.startsWith(`${target}/`))
+      .map((path) => kastenKey(content, from + path.slice(target.length))),
+  ]);
+}

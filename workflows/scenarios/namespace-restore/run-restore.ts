@@ -1,0 +1,177 @@
+import { ApplicationFailure } from '@temporalio/workflow';
+import type { RestoreProgress } from '../../../activities/restore/core/contract.ts';
+import { failureDetails } from '../../../errors/advice.ts';
+import type { Code } from '../../../errors/codes.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
+import { makeVolume } from '../../shared/volumes/make-volume.ts';
+import { deleteRecoveryVolume, removeStaging } from '../../shared/volumes/proxies.ts';
+import type { VolumeToMake } from '../../shared/volumes/snapshot-volume.ts';
+import { stageOrRefuse, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
+import type { RestoreMemory, RestoreWave, RestoreWork } from './model.ts';
+import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.ts';
+
+/** A restarted Velero gives up what was in progress. More than three restarts in one restore are another problem. */
+const mostAttempts = 3;
+
+/**
+ * Makes the Restore of a wave and waits for its end; after a restart of Velero, another one under the name of the next attempt. Each
+ * attempt is counted before its Restore is made. Returns one line. Safe to run again: the attempt that runs is found by its name.
+ */
+export async function runRestore(
+  work: RestoreWork,
+  memory: RestoreMemory,
+  context: ScenarioContext,
+  index: number,
+  wave: RestoreWave,
+): Promise<string> {
+  const { recoveryId, workflowId } = context;
+  const { cluster, veleroNamespace } = work;
+  let given = 0;
+  for (;;) {
+    const attempt = memory.attempts[index] ?? 1;
+    memory.attempts[index] = attempt;
+    const name = restoreName(recoveryId, index + 1, attempt);
+    if (!memory.restores.includes(name)) memory.restores.push(name);
+    const spec = restoreSpec(work, wave, recoveryId);
+    await createRestore({ cluster, veleroNamespace, name, spec, ...approvedOf(work), recoveryId, workflowId });
+    const ended = await untilEnded(work, context, name, wave);
+    if (ended.phase === 'Completed' || ended.phase === 'PartiallyFailed') {
+      return `${name}: ${ended.phase}, ${ended.itemsRestored} items, ${ended.errors} errors, ${ended.warnings} warnings`;
+    }
+    // Whoever decides to retry gets a new Restore: one that has failed stays failed.
+    memory.attempts[index] = attempt + 1;
+    given += 1;
+    if (!ended.abandoned || given >= mostAttempts) {
+      throw failure(
+        'restore-failed',
+        `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero gives no reason'}`,
+        `Fix the cause that Velero reports (\`velero restore describe ${name} -n ${veleroNamespace}\`), then decide \`retry\` to create a new Restore.`,
+      );
+    }
+    context.report(`Velero was restarted and gave ${name} up: attempt ${attempt + 1}`);
+  }
+}
+
+function approvedOf(work: RestoreWork) {
+  const { backup, content } = work;
+  return content === undefined ? {} : { approved: { backup, content, modifiers: listVeleroModifiers(work) } };
+}
+
+async function untilEnded(
+  { cluster, veleroNamespace }: RestoreWork,
+  context: ScenarioContext,
+  name: string,
+  { changes }: RestoreWave,
+): Promise<RestoreProgress> {
+  let seen: number | null = null;
+  let phase = '';
+  let progressAt = Date.now();
+  for (;;) {
+    const progress: RestoreProgress = await watchRestore({
+      cluster,
+      veleroNamespace,
+      name,
+      seen,
+      limitSeconds: seen === null ? 2 : limits.watch,
+    });
+    if (progress.standing === 'ended') return progress;
+    const { itemsRestored } = progress;
+    if (itemsRestored !== seen || progress.phase !== phase) progressAt = Date.now();
+    seen = itemsRestored;
+    phase = progress.phase;
+    const still = Math.round((Date.now() - progressAt) / 1000);
+    const idle = still < limits.watch ? '' : `, nothing new for ${still} s`;
+    context.report(`${name}: ${phase || 'not begun'}, ${itemsRestored} items restored, ${changes} planned${idle}`);
+    if (still >= limits.stall) {
+      throw failure('restore-stalled', `${name} is ${phase || 'not begun'} and has made no progress for ${still} s`);
+    }
+  }
+}
+
+export function failure(type: Code, message: string, advice?: string): ApplicationFailure {
+  return ApplicationFailure.create({
+    type,
+    message,
+    nonRetryable: true,
+    ...(advice !== undefined && { details: failureDetails({}, advice) }),
+  });
+}
+
+/** kopia notices altered data only when it reads it. One claim at a time, into an emptyDir that is thrown away. */
+export function verifyFileSteps({ cluster, files = [] }: RestoreWork, context: ScenarioContext): readonly Step[] {
+  const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
+  return files.map(({ claim, from }, index) => {
+    const target = `files of claim ${from.namespace}/${claim}`;
+    return {
+      id: `verify-files-${index + 1}`,
+      title: 'Read the files into a scratch namespace',
+      ...{ target, effect: 'create', expectedSeconds: stagingSeconds(from.sizeBytes), skippable: false },
+      undo: stagingUndo(place),
+      run: async () => {
+        const { detail } = await stageOrRefuse(
+          { ...place, claim, from, volume: null, like: null, zones: [] },
+          target,
+          context,
+        );
+        await removeStaging(place);
+        return detail;
+      },
+    };
+  });
+}
+
+/** Volumes from their snapshots, side by side, without Velero; their PersistentVolumes come with the other objects. */
+export function volumesStep(
+  { cluster, region }: RestoreWork,
+  volumes: readonly VolumeToMake[],
+  memory: RestoreMemory,
+  context: ScenarioContext,
+): Step {
+  const { recoveryId, workflowId } = context;
+  const holder = { region, recoveryId, workflowId };
+  const made = () => {
+    memory.made ??= {};
+    return memory.made;
+  };
+  const makeOne = async (volume: VolumeToMake) => {
+    const { pvName } = volume;
+    if (made()[pvName] !== undefined) return;
+    memory.volumeTries ??= {};
+    const tries = { attempt: memory.volumeTries[pvName] ?? 1 };
+    try {
+      made()[pvName] = (await makeVolume({ ...volume, ...holder }, tries, context)).volumeId;
+    } finally {
+      memory.volumeTries[pvName] = tries.attempt;
+    }
+  };
+  const takeBack = async () => {
+    const kept = memory.applied?.keptVolumes ?? [];
+    const deleted: string[] = [];
+    const left: string[] = [];
+    for (const { pvName } of volumes) {
+      // Its PersistentVolume stands for it, and a pod may have written to it.
+      if (kept.includes(pvName)) left.push(`${made()[pvName]} of ${pvName}`);
+      else deleted.push(...(await deleteRecoveryVolume({ ...holder, pvName, volumeId: null })).deleted);
+    }
+    const gone = `deleted ${deleted.join(', ') || 'no volume'}`;
+    return left.length === 0 ? gone : { left: `${gone}; ${left.join(', ')} stay with their PersistentVolumes` };
+  };
+  return {
+    id: 'make-volumes',
+    title: 'Make the volumes from their snapshots',
+    target: `${volumes.length} volumes of ${cluster}`,
+    effect: 'create',
+    expectedSeconds: 15,
+    // A claim without its volume would wait for ever.
+    skippable: false,
+    undo: { kind: 'revert', title: 'Delete the volumes', run: takeBack },
+    run: async () => {
+      const settled = await Promise.allSettled(volumes.map(makeOne));
+      // Once all have settled: an undo must not race with a creation.
+      const failed = settled.find((one) => one.status === 'rejected');
+      if (failed !== undefined) throw failed.reason;
+      return volumes.map(({ pvName }) => `${made()[pvName]} for ${pvName}`).join(', ');
+    },
+  };
+}

@@ -1,0 +1,249 @@
+import type { StoredList } from '../../../activities/restore/core/contract.ts';
+import { describeHistory } from '../../engine/bucket-outage.ts';
+import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
+import {
+  holdWebhooks,
+  judgeRestored,
+  limits,
+  putBackReplaced,
+  putResourceModifiers,
+  releaseWebhooks,
+  removeReplaced,
+  removeResourceModifiers,
+  saveReplaced,
+  settleRestores,
+  waitRestoredReady,
+} from '../../shared/velero/proxies.ts';
+import { listClaimDataSteps } from './claim-data/steps.ts';
+import { applyStep, listed, ownersStep } from './direct-steps.ts';
+import type { RestoreMemory, RestoreWave, RestoreWork } from './model.ts';
+import { locateList } from './model.ts';
+import { withGitOpsPaused } from './pause-gitops.ts';
+import { listVeleroModifiers, modifiersName } from './restore-object.ts';
+import { runRestore, verifyFileSteps, volumesStep } from './run-restore.ts';
+
+/** Webhooks out of the way, definitions saved and removed where the policy asks for it, one Restore a wave, then the judgement. */
+export function steps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  return [
+    ...verifyFileSteps(work, context),
+    ...(work.webhooks.length > 0 ? [holdStep(work, context)] : []),
+    ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
+    ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched)),
+    judgeStep(work, memory, context),
+    ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
+  ];
+}
+
+function listWritingSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  return [
+    ...listClaimDataSteps(work, memory, context),
+    ...(work.recreated > 0 ? replaceSteps(work, memory, context) : []),
+    ...work.waves.map((wave, index) => restoreStep(work, memory, context, index, wave)),
+    ...(work.direct?.volumes === undefined ? [] : [volumesStep(work, work.direct.volumes, memory, context)]),
+    ...(work.direct === undefined ? [] : [applyStep(work, work.direct, memory, context)]),
+    ...laterWaves(work).map((wave, index) => restoreStep(work, memory, context, work.waves.length + index, wave)),
+    ...(work.direct === undefined || work.direct.owned === 0 ? [] : [ownersStep(work, work.direct, context)]),
+  ];
+}
+
+/** Whether Velero restores any of it. */
+export function needsVelero(work: RestoreWork): boolean {
+  return work.waves.length + laterWaves(work).length > 0;
+}
+
+function laterWaves({ direct }: RestoreWork): readonly RestoreWave[] {
+  return direct?.later ?? [];
+}
+
+function holdStep({ cluster, webhooks }: RestoreWork, { recoveryId, workflowId }: ScenarioContext): Step {
+  const input = { cluster, webhooks, recoveryId, workflowId };
+  return {
+    id: 'hold-webhooks',
+    title: 'Stop waiting for webhooks whose backend is unreachable',
+    target: [...new Set(webhooks.map(({ configuration }) => configuration))].join(', '),
+    effect: 'change',
+    expectedSeconds: 1,
+    skippable: true,
+    undo: { kind: 'put-back', title: 'Put the webhooks back', run: () => releaseWebhooks(input) },
+    run: () => holdWebhooks(input),
+  };
+}
+
+/** Webhooks are re-enabled after the last step. A webhook whose own pod does not exist by then would reject that pod for good. */
+function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expectations }: RestoreWork): Step {
+  return {
+    id: 'wait-for-pods',
+    title: 'Wait for the pods to start before the admission webhooks are re-enabled',
+    target: `workloads of ${cluster}`,
+    effect: 'read',
+    expectedSeconds: 30,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const input = { cluster, list, lists: { region, bucket }, ...(expectations !== undefined && { expectations }) };
+      const { workloads, others } = await waitRestoredReady({ ...input, limitSeconds: limits.webhookHold });
+      const missing = [...workloads.missing, ...(others?.missing ?? [])];
+      return missing.length === 0 ? 'all workloads are ready' : `not ready: ${missing.join('; ')}`;
+    },
+  };
+}
+
+function modifiersStep(work: RestoreWork, { recoveryId, workflowId }: ScenarioContext): Step {
+  const { cluster, veleroNamespace } = work;
+  const name = modifiersName(recoveryId);
+  const input = { cluster, veleroNamespace, name, rules: listVeleroModifiers(work), recoveryId, workflowId };
+  return {
+    id: 'put-modifiers',
+    title: 'Configure the changes that Velero makes on the way',
+    target: `ConfigMap ${veleroNamespace}/${name}`,
+    effect: 'create',
+    expectedSeconds: 1,
+    skippable: false,
+    undo: { kind: 'put-back', title: 'Take the modifiers away', run: () => removeResourceModifiers(input) },
+    run: () => putResourceModifiers(input),
+  };
+}
+
+function replaceSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+  const target = `${work.recreated} objects of ${work.cluster}`;
+  return [
+    {
+      id: 'save-replaced',
+      title: 'Save the definitions of what is recreated',
+      target,
+      effect: 'create',
+      expectedSeconds: 2,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        memory.saved = await saveDefinitions(work, context);
+        return `${memory.saved.objects} objects, sealed, in ${locateList(memory.saved)}`;
+      },
+    },
+    {
+      id: 'remove-replaced',
+      title: 'Delete what cannot be changed and is recreated',
+      target,
+      effect: 'delete',
+      expectedSeconds: 5,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: 'Make the deleted objects again',
+        run: async () => {
+          const { detail, left } = await putBackReplaced({ ...listed(work, context), saved: memory.saved });
+          if (left.length === 0) return detail;
+          const where = memory.saved === null ? '' : `; their definitions: ${locateList(memory.saved)}`;
+          return { left: `${detail}; not made again: ${left.slice(0, 10).join(', ')}${where}` };
+        },
+      },
+      run: async () => {
+        const { saved } = memory;
+        if (saved === null) return 'nothing was saved, nothing is deleted';
+        return removeReplaced({ ...listed(work, context), saved });
+      },
+    },
+  ];
+}
+
+/** The definitions are encrypted with the codec key, so no Secret value is readable in the history. */
+async function saveDefinitions(work: RestoreWork, context: ScenarioContext): Promise<StoredList> {
+  const { bucketOutage } = context;
+  for (;;) {
+    const saved = await saveReplaced(listed(work, context));
+    if (saved.inline === undefined) return saved;
+    const failure = { code: 'unavailable', message: saved.inline.reason } as const;
+    if (await bucketOutage.accept(failure, 'keep the encrypted definitions in the workflow history')) {
+      bucketOutage.record(
+        `The previous definitions of the recreated objects are in ${describeHistory()}, encrypted, as the result of the saveReplaced activity.`,
+      );
+      return saved;
+    }
+  }
+}
+
+const partNames = {
+  definitions: 'definitions of custom kinds of ',
+  volumes: 'claims of ',
+  'cluster-scoped': '',
+  rest: '',
+} as const;
+
+function restoreStep(
+  work: RestoreWork,
+  memory: RestoreMemory,
+  context: ScenarioContext,
+  index: number,
+  wave: RestoreWave,
+): Step {
+  return {
+    id: `restore-${index + 1}`,
+    title: 'Restore with Velero, and wait for its end',
+    target: `${wave.resources === undefined ? partNames[wave.part ?? 'rest'] : `${wave.resources.join(', ')} of `}${wave.namespaces === null ? `backup ${work.backup}` : `namespaces ${wave.namespaces.join(', ')}`}`,
+    effect: 'create',
+    // Measured: 47 objects a second on two cores.
+    expectedSeconds: 10 + Math.ceil(wave.changes / 40),
+    // What was deleted to be recreated must not stay away because of a skip.
+    skippable: work.recreated === 0,
+    undo: settle(work, memory, context, index),
+    run: () => runRestore(work, memory, context, index, wave),
+  };
+}
+
+/** A Restore that has begun cannot be stopped: what it created is named and stays. */
+function settle(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext, index: number): StepUndo {
+  const { cluster, veleroNamespace } = work;
+  return {
+    kind: 'revert',
+    title: 'Withdraw the restore, or name what it created',
+    run: async () => {
+      const { lists, recoveryId, workflowId } = listed(work, context);
+      const names = memory.restores.filter((name) => name.startsWith(`rekindle-${recoveryId}-${index + 1}-`));
+      if (names.length === 0) return 'no restore was made';
+      const limitSeconds = limits.settle;
+      const seen = await settleRestores({
+        cluster,
+        veleroNamespace,
+        names,
+        lists,
+        limitSeconds,
+        recoveryId,
+        workflowId,
+      });
+      if (seen.created === 0 && seen.running.length === 0) return `${names.join(', ')}: nothing was created`;
+      const where = seen.list === null ? '' : `; all of them: ${locateList(seen.list)}`;
+      const on = seen.running.length === 0 ? '' : `${seen.running.join(', ')} goes on, Velero knows no cancel; `;
+      const unseen = seen.silences?.length ? `; not looked for: ${seen.silences.join('; ')}` : '';
+      return { left: `${on}${seen.created} objects are there: ${seen.samples.join(', ')}${where}${unseen}` };
+    },
+  };
+}
+
+function judgeStep(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): Step {
+  const { veleroNamespace, backup, store, content, modifiers, compareNodePorts: nodePorts = false } = work;
+  return {
+    id: 'judge-objects',
+    title: 'Look for every object in the cluster itself',
+    target: `${work.list.objects} objects of ${work.cluster}`,
+    effect: 'read',
+    expectedSeconds: 5,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const { restores } = memory;
+      memory.judgement = await judgeRestored({
+        ...listed(work, context),
+        veleroNamespace,
+        restores,
+        backup,
+        ...(store !== undefined && { store }),
+        ...(content !== undefined && { content }),
+        modifiers,
+        nodePorts,
+        ...(memory.applied !== undefined && { applied: memory.applied.lists }),
+      });
+      const { restored, asSaved, failed } = memory.judgement;
+      return `${restored} restored, ${asSaved} were as saved, ${failed} failed`;
+    },
+  };
+}

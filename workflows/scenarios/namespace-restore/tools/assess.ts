@@ -1,0 +1,54 @@
+import { isCancellation, patched } from '@temporalio/workflow';
+import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { failureFacts } from '../../../engine/failure.ts';
+import type { ScenarioContext } from '../../../engine/scenario.ts';
+import { settledSurvey } from '../../../shared/velero/proxies.ts';
+import { assess } from '../assess.ts';
+import type { NamespaceRestoreInput } from '../contract.ts';
+import { surveyKastenRestore } from '../kasten/proxies.ts';
+import type { RestoreFacts, ToolFacts } from '../model.ts';
+import { againstKasten, againstVelero } from './choose.ts';
+
+/** Asks the tools that the input allows; changes nothing. A name that Velero knows is Velero's. */
+export async function assessTools(
+  admitted: Admitted<NamespaceRestoreInput>,
+  context: ScenarioContext,
+): Promise<ToolFacts> {
+  const { input } = admitted;
+  const fitsKasten = againstKasten(input) === null;
+  if (againstVelero(input) !== null) return fitsKasten ? { kasten: await askKasten(admitted, context) } : {};
+  const latest = input.backup === 'latest';
+  // Even where an option rules K10 out: the plan says what that costs.
+  const mayAsk = () => input.tool === undefined && input.namespaces !== undefined && patched('restore-by-kasten');
+  let velero: RestoreFacts;
+  try {
+    velero = await assess(admitted, context);
+  } catch (error) {
+    if (isCancellation(error) || !fitsKasten || !mayAsk()) throw error;
+    const kasten = await askKasten(admitted, context);
+    if (kasten.kind !== 'planned') throw error;
+    return { kasten, veleroFailure: failureFacts(error).message };
+  }
+  if ((!latest && velero.found.backup !== null) || !mayAsk()) return { velero };
+  return { velero, kasten: await askKasten(admitted, context) };
+}
+
+function askKasten(
+  { input, settings }: Admitted<NamespaceRestoreInput>,
+  context: ScenarioContext,
+): Promise<KastenSurvey> {
+  const {
+    cluster,
+    backup,
+    namespaces = [],
+    resources = null,
+    selector = null,
+    namespaceMapping = {},
+    profile = null,
+  } = input;
+  const { recoveryId, workflowId } = context;
+  const lists = { region: settings.region, bucket: settings.artefactBucket };
+  const wanted = { cluster, backup, namespaces, resources, selector, namespaceMapping, profile };
+  return settledSurvey(() => surveyKastenRestore({ ...wanted, lists, recoveryId, workflowId }), context);
+}

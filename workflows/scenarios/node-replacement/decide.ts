@@ -1,0 +1,253 @@
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import type { RefusalCode } from '../../../errors/codes.ts';
+import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
+import type { NodeReplacementInput } from './contract.ts';
+import { draftOf } from './draft.ts';
+import { formatNames, planFencing } from './fence-plan.ts';
+import { type Extent, type JudgedNode, judgeExtent, judgeNodes, namesOf } from './judge.ts';
+import { planKarpenter } from './karpenter-plan.ts';
+import type { GroupPlan, NodeFacts, ReplacementWork } from './model.ts';
+import { listDeadInstances } from './model.ts';
+import { findLeftAlone, findUnreplaceable, leftAlone, missingNodes, reports, tally } from './skipped-nodes.ts';
+import { type Candidate, planWaves } from './waves.ts';
+
+const defaults = {
+  maxParallel: 10,
+  maxPodsPerWave: 300,
+  maxUnhealthyPercent: 20,
+  joinTimeoutSeconds: 600,
+  launchPatienceSeconds: 120,
+  drainTimeoutSeconds: 600,
+  stuckPodSeconds: 90,
+};
+/** Share of a wave's pods that may still be starting when the next one begins. */
+const startingShare = 0.1;
+
+/** Whether and which nodes are replaced. Pure: equal facts give an equal plan. */
+export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFacts): Verdict<ReplacementWork> {
+  const verdict = planReplacement(admitted, facts);
+  const { waves = [], groups = [], fenced = [], karpenter } = verdict.kind === 'proceed' ? verdict.work : {};
+  const replacesDead = waves.some(({ kind }) => kind === 'dead') || karpenter !== undefined;
+  const grows = groups.some(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
+  const noWaves = waves.length === 0 && karpenter === undefined && 'no node is replaced';
+  const noLaunch =
+    waves.length === 0 && !grows && (karpenter ? 'Karpenter launches the nodes' : 'no instance is launched');
+  const replaced = new Set(waves.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+  const kept = (admitted.input.drainNodes ?? []).filter((name) => !replaced.has(name));
+  return warnOfIneffectiveOptions(verdict, admitted.input, {
+    desiredCapacity: !grows && 'the groups already have this desired capacity',
+    drainNodes: kept.length > 0 && `${formatNames(kept)} cannot be drained or replaced by this run`,
+    drainTimeoutSeconds: !waves.some(({ kind }) => kind === 'drained') && 'no node is drained',
+    stuckPodSeconds: !replacesDead && fenced.length === 0 && 'no dead node is replaced or fenced',
+    maxUnhealthyPercent: !replacesDead && 'no dead node is replaced',
+    maxParallel: noWaves,
+    maxPodsPerWave: noWaves,
+    joinTimeoutSeconds: noLaunch,
+    launchPatienceSeconds: noLaunch,
+  });
+}
+
+function planReplacement(
+  { input, settings }: Admitted<NodeReplacementInput>,
+  facts: NodeFacts,
+): Verdict<ReplacementWork> {
+  const { cloud } = facts;
+  const judged = judgeNodes(facts);
+  const fenced = planFencing(facts, judged, input);
+  const podsPerWave = input.maxPodsPerWave ?? defaults.maxPodsPerWave;
+  const waveLimits = { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave };
+  const karpenter = planKarpenter(facts, judged, input, waveLimits);
+  const outsideGroups = [...fenced, ...(karpenter?.waves.flat() ?? [])];
+  const lacksGroups = cloud.groups.length === 0 && outsideGroups.length === 0;
+  // A group of the inventory that is gone keeps nobody from repairing the others.
+  const unknown = `Auto Scaling knows no group ${cloud.unknown.join(', ')} in ${settings.region}`;
+  if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || lacksGroups)) {
+    return refuse('group-unknown', unknown);
+  }
+  if (lacksGroups && facts.requiresGroups) {
+    const message = `no Auto Scaling group is named for cluster ${input.cluster}`;
+    return refuse('group-unknown', [message, ...leftAlone(judged, new Set(), 'cluster')].join('; '));
+  }
+  const held = cloud.groups.find(({ heldBy }) => heldBy !== null);
+  if (held !== undefined) return refuse('scope-held', `group ${held.name} is held by recovery ${held.heldBy}`);
+  const extent = judgeExtent(judged);
+  if (extent.kind === 'observer') return refuse('observer-suspected', extent.reason);
+  const refused = undrainable(facts, judged, input.drainNodes ?? []);
+  if (refused !== null) return refuse(refused.code, refused.message);
+  const drained = drainedNodes(judged, input.drainNodes ?? []);
+  const dead = deadNodes(judged, cloud.groups, outsideGroups.length > 0);
+  const replaced = [...dead, ...drained];
+  const groups = groupPlans(facts, judged, replaced, input.desiredCapacity ?? null);
+  const names = groups.map(({ name }) => name).join(', ');
+  const shrunk = groups.find(({ grownTo, desired }) => grownTo !== null && grownTo < desired);
+  if (shrunk !== undefined) {
+    return refuse(
+      'capacity-below-present',
+      `group ${shrunk.name} has desired capacity ${shrunk.desired}, asked for ${shrunk.grownTo}`,
+    );
+  }
+  const growing = groups.some(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
+  const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
+  const aside = [
+    ...(cloud.unknown.length === 0 ? [] : [`${unknown}: correct the inventory`]),
+    ...leftAlone(judged, new Set([...replaced, ...outsideGroups].map(({ instanceId }) => instanceId)), scope),
+  ];
+  const missing = [...missingNodes(facts, judged), ...checkHasNodes(facts, judged)];
+  if (replaced.length === 0 && outsideGroups.length === 0 && !growing) {
+    const seen = `${tally(judged)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
+    return idle(extent, [...aside, ...missing, ...reports(judged)], seen);
+  }
+  const involved = groups.filter(
+    ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
+  );
+  const stopped = cloud.groups.filter((group) => involved.some(({ name }) => name === group.name) && isStopped(group));
+  if (stopped.length > 0) {
+    const told = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
+    return refuse('launch-suspended', `processes are suspended that a replacement needs: ${told}`);
+  }
+  const unreplaceable = findUnreplaceable(judged, scope);
+  const work: ReplacementWork = {
+    cluster: input.cluster,
+    region: settings.region,
+    groups: involved,
+    waves: planWaves(dead, drained, involved, waveLimits),
+    ...(fenced.length > 0 && { fenced }),
+    ...(karpenter !== null && { karpenter }),
+    ...(unreplaceable.length > 0 && { unreplaceable }),
+    joinTimeoutSeconds: input.joinTimeoutSeconds ?? defaults.joinTimeoutSeconds,
+    launchPatienceSeconds: input.launchPatienceSeconds ?? defaults.launchPatienceSeconds,
+    drainTimeoutSeconds: input.drainTimeoutSeconds ?? defaults.drainTimeoutSeconds,
+    stuckPodSeconds: input.stuckPodSeconds ?? defaults.stuckPodSeconds,
+    startingPods: Math.ceil(podsPerWave * startingShare),
+  };
+  const maxUnhealthyPercent = input.maxUnhealthyPercent ?? defaults.maxUnhealthyPercent;
+  const draft = draftOf({ work, facts, judged, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
+  const fallback =
+    fenced.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : 'no node is dead';
+  const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
+  return { kind: 'proceed', reason: [reason, tally(judged), ...missing].join('; '), work, draft };
+}
+
+/** Without groups and nodes nothing shows that the cluster is healthy, unless Karpenter has scaled it to zero. */
+function checkHasNodes({ cluster, cloud }: NodeFacts, judged: readonly JudgedNode[]): readonly string[] {
+  const isScaledToZero = cluster.nodePools !== undefined && cluster.pending.length === 0;
+  if (judged.length > 0 || cloud.groups.length > 0 || isScaledToZero) return [];
+  return [
+    'the cluster has no nodes and no known Auto Scaling group: check its node groups, NodePools or Fargate profiles',
+  ];
+}
+
+/** Nothing is to be replaced or added. Only a cluster in which every node and every member is accounted for is called healthy. */
+function idle({ kind }: Extent, open: readonly string[], seen: string): Verdict<ReplacementWork> {
+  if (open.length === 0) return { kind: 'nothing-to-do', code: 'nodes-healthy', message: `no node is dead; ${seen}` };
+  const code = kind === 'partition' ? 'nodes-partitioned' : kind === 'settling' ? 'nodes-settling' : 'nodes-unhealthy';
+  return refuse(code, `nothing can be replaced; ${open.join('; ')}; ${seen}`);
+}
+
+function groupPlans(
+  { cloud }: NodeFacts,
+  judged: readonly JudgedNode[],
+  replaced: readonly Candidate[],
+  grownTo: number | null,
+): readonly GroupPlan[] {
+  const alive = new Set(judged.flatMap(({ node, state }) => (state === 'alive' ? (node.instanceId ?? []) : [])));
+  const going = new Set(replaced.map(({ instanceId }) => instanceId));
+  return cloud.groups.map(({ name, min, max, desired, memberIds }) => ({
+    name,
+    min,
+    max,
+    desired,
+    members: [...memberIds].sort(),
+    ready: memberIds.filter((id) => alive.has(id)).length,
+    leftAlone: memberIds.filter((id) => !alive.has(id) && !going.has(id)).sort(),
+    grownTo,
+  }));
+}
+
+/**
+ * Dead workers, each with its group. Control-plane and etcd nodes are never replaced here: their quorum is not ours to judge. Those of a
+ * group that is stopped, refreshed or updated by EKS are left for later if the run has other work.
+ */
+function deadNodes(
+  judged: readonly JudgedNode[],
+  groups: NodeFacts['cloud']['groups'],
+  hasOtherWork: boolean,
+): readonly Candidate[] {
+  const all = judged.flatMap((one) => (one.state === 'dead' ? (candidateOf(one) ?? []) : []));
+  const busy = new Set(
+    groups.filter((one) => isStopped(one) || one.refresh !== null || one.busyNodeGroup).map(({ name }) => name),
+  );
+  const free = all.filter(({ group }) => !busy.has(group));
+  return free.length > 0 || hasOtherWork ? free : all;
+}
+
+function isStopped({ suspended }: NodeFacts['cloud']['groups'][number]): boolean {
+  return suspended.includes('Launch') || suspended.includes('Terminate');
+}
+
+/** Why the named nodes cannot be drained, or null. A silent node cannot: nobody would end the pods that are evicted. Pure. */
+function undrainable(
+  { cluster }: NodeFacts,
+  judged: readonly JudgedNode[],
+  named: readonly string[],
+): { readonly code: RefusalCode; readonly message: string } | null {
+  const unknown = cluster.unknown.filter((name) => named.includes(name));
+  if (unknown.length > 0) return { code: 'node-unknown', message: `the cluster has no node ${unknown.join(', ')}` };
+  const unfit = judged.filter(
+    (one) => named.includes(one.node.name ?? '') && one.state !== 'dead' && !isDrainable(one),
+  );
+  if (unfit.length === 0) return null;
+  const why = unfit.map(({ state, group, node, lifecycle }) => {
+    if (node.controlPlane) return 'of the control plane';
+    if (node.computeType === 'karpenter')
+      return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
+    return group === null ? 'of no named group' : (lifecycle ?? state);
+  });
+  return { code: 'node-not-drainable', message: `${namesOf(unfit)}: ${[...new Set(why)].join(', ')}` };
+}
+
+/** The named nodes that live; a named one that is dead is replaced as such. */
+function drainedNodes(judged: readonly JudgedNode[], named: readonly string[]): readonly Candidate[] {
+  return judged.flatMap((one) =>
+    named.includes(one.node.name ?? '') && isDrainable(one) ? (candidateOf(one) ?? []) : [],
+  );
+}
+
+function isDrainable(one: JudgedNode): boolean {
+  return (one.state === 'alive' || one.state === 'ill') && one.lifecycle === null && candidateOf(one) !== null;
+}
+
+/** Null for nodes of the control plane or of etcd, whose quorum is not ours to judge, and of no named group. */
+function candidateOf({ node, machine, group }: JudgedNode): Candidate | null {
+  const { name, uid, zone, pods = 0 } = node;
+  if (name === undefined || uid === undefined || machine === null || group === null || node.controlPlane) return null;
+  return { node: name, nodeUid: uid, instanceId: machine.instanceId, group, zone, pods, ready: node.ready === 'True' };
+}
+
+/** What the plan hash covers. Pure. */
+export function identifyPlan(work: ReplacementWork, facts: NodeFacts, input: NodeReplacementInput): unknown {
+  const judged = judgeNodes(facts);
+  const dead = new Set(listDeadInstances(work));
+  const planned = [...work.waves.flatMap(({ nodes }) => nodes), ...(work.fenced ?? [])];
+  const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
+  const leftAlone = findLeftAlone(judged, new Set([...dead, ...planned.map(({ instanceId }) => instanceId)]), scope);
+  const { controlPlane, repairers, shiftedZones } = facts.cluster;
+  return {
+    ...work,
+    statefulNodes: judged
+      .map(({ node: { instanceId, statefulPods = 0, attachments = 0 } }) => ({ instanceId, statefulPods, attachments }))
+      .filter(
+        ({ instanceId, statefulPods, attachments }) => dead.has(instanceId ?? '') && statefulPods + attachments > 0,
+      ),
+    leftAlone: leftAlone.map(({ node, state }) => ({ node: node.name, instanceId: node.instanceId, state })),
+    hasLostQuorum: controlPlane.members > 0 && controlPlane.ready * 2 <= controlPlane.members,
+    repairers,
+    ...(shiftedZones !== undefined && { shiftedZones }),
+    unknownGroups: facts.cloud.unknown,
+    launches: facts.cloud.groups.map(({ name, launchHooks, warmPool, lastFailure }) => ({
+      ...{ name, launchHooks, warmPool },
+      hasFailed: lastFailure !== null,
+    })),
+  };
+}

@@ -1,0 +1,191 @@
+import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
+import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
+import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
+import type { JudgedNode } from './judge.ts';
+import { listKarpenterWarnings, summarizeKarpenter } from './karpenter-plan.ts';
+import type { NodeFacts, Wave } from './model.ts';
+import { listDeadInstances, nodesOf, type ReplacementWork } from './model.ts';
+
+export interface DraftParts {
+  readonly work: ReplacementWork;
+  readonly facts: NodeFacts;
+  readonly judged: readonly JudgedNode[];
+  /** What is not well and not touched, one sentence each. */
+  readonly leftAlone: readonly string[];
+  readonly maxUnhealthyPercent: number;
+  readonly approval: 'automatic' | 'required';
+}
+
+/** Nodes that a plan names one by one; the plan of a mass failure must stay readable. */
+const mostToldNodes = 20;
+
+/** What an operator reads before approving. Pure. */
+export function draftOf(parts: DraftParts): PlanDraft {
+  const { work, judged } = parts;
+  const { members, ready } = parts.facts.cluster.controlPlane;
+  const dead = nodesOf(work, 'dead');
+  const drained = nodesOf(work, 'drained');
+  const replaced = new Set(listDeadInstances(work));
+  const { repairers, shiftedZones = [] } = parts.facts.cluster;
+  const paused = work.karpenter?.nodePools.map((name) => `Karpenter NodePool ${name}`) ?? [];
+  const ours = judged.filter(({ node }) => replaced.has(node.instanceId ?? ''));
+  return {
+    summary: [
+      ...summaryOf(work, dead.length, drained.length),
+      ...(work.karpenter === undefined ? [] : [summarizeKarpenter(work.karpenter)]),
+      ...(work.fenced === undefined ? [] : [summarizeFencing(work.fenced)]),
+    ].join('. '),
+    recoveryPoint: {
+      seconds: 0,
+      basis: 'volumes stay; what pods of dead nodes held in memory or on local disks is lost',
+    },
+    preconditions: preconditionsOf(parts),
+    warnings: [
+      ...(work.fenced ?? []).slice(0, mostToldNodes).flatMap(listFenceWarnings),
+      ...(work.karpenter === undefined ? [] : listKarpenterWarnings(work.karpenter)),
+      ...shiftedZones.map(
+        (zone) =>
+          `A zonal shift is active for ${zone}. Its cordons and taints are kept, so pods with an EBS volume in that zone stay Pending, and Karpenter may not terminate instances there until it ends`,
+      ),
+      ...parts.leftAlone.map((line) => `left alone: ${line}`),
+      ...ours
+        .filter(({ node: { statefulPods = 0, attachments = 0 } }) => statefulPods + attachments > 0)
+        .slice(0, mostToldNodes)
+        .map(
+          ({ node }) =>
+            `${node.name}: ${node.statefulPods} StatefulSet pods, ${node.attachments} attached volumes; moved only after EC2 proved the instance dead`,
+        ),
+      ...(drained.length === 0
+        ? []
+        : [`living nodes are drained within their budgets and ended: ${drained.map(({ node }) => node).join(', ')}`]),
+      ...(members > 0 && ready * 2 <= members
+        ? [`${ready} of ${members} control-plane nodes are Ready: see etcd-restore before anything else`]
+        : []),
+      ...repairers
+        .filter((name) => !paused.includes(name))
+        .map((name) => `${name} replaces nodes too: pause it while this runs`),
+      ...parts.facts.cloud.groups.flatMap(({ name, launchHooks, warmPool, lastFailure }) => [
+        ...(launchHooks.length === 0
+          ? []
+          : [`group ${name}: launches wait for lifecycle hook ${launchHooks.join(', ')}`]),
+        ...(lastFailure === null ? [] : [`group ${name}: a launch failed lately: ${lastFailure}`]),
+        ...(warmPool ? [`group ${name} has a warm pool: launches may come from it`] : []),
+      ]),
+    ],
+  };
+}
+
+function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: number): readonly string[] {
+  const grown = groups.filter(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
+  const growth = grown.map(({ name, desired, grownTo }) => `${name} from ${desired} to ${grownTo}`).join(', ');
+  const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} living`] : [])].join(' and ');
+  const replace = `Replace ${which} nodes in ${waves.length} ${waves.length === 1 ? 'wave' : 'waves'}`;
+  if (dead + drained === 0) return growth === '' ? [] : [`Add nodes: ${growth}`];
+  return [growth === '' ? replace : `${replace}, then add nodes: ${growth}`];
+}
+
+function preconditionsOf({ work, facts, judged, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
+  const dead = listDeadInstances(work);
+  const groups = facts.cloud.groups.filter(({ name }) => work.groups.some((one) => one.name === name));
+  const refreshed = groups.filter(({ refresh }) => refresh !== null);
+  const updated = groups.flatMap(({ busyNodeGroup }) => busyNodeGroup ?? []);
+  const ours = judged.filter(({ state }) => state !== 'foreign').length;
+  const share = ours === 0 ? 0 : Math.round((100 * dead.length) / ours);
+  const beyond = share > maxUnhealthyPercent;
+  return [
+    {
+      name: 'approval where many nodes are dead',
+      blocking: true,
+      fix: 'Start again with `--approval required`, or raise `maxUnhealthyPercent`.',
+      met: !beyond || approval === 'required',
+      detail: `${share} % of the nodes are dead, up to ${maxUnhealthyPercent} % need no approval${beyond ? '; start with approval: required' : ''}`,
+    },
+    {
+      name: 'no instance refresh is under way',
+      blocking: true,
+      fix: 'Wait for the instance refresh, or cancel it with `aws autoscaling cancel-instance-refresh`, then start again.',
+      met: refreshed.length === 0,
+      detail: refreshed.length === 0 ? 'none' : refreshed.map(({ name, refresh }) => `${name}: ${refresh}`).join(', '),
+    },
+    ...updated.map(({ name, status }) => ({
+      name: `EKS is not changing managed node group ${name}`,
+      blocking: true,
+      fix: `Wait until \`aws eks describe-nodegroup\` shows ACTIVE or DEGRADED for ${name}, then start again.`,
+      met: false,
+      detail: `its status is ${status}`,
+    })),
+    // Karpenter chooses the instance types, so its launches cannot be estimated.
+    ...(work.karpenter !== undefined && work.groups.length === 0 ? [] : [vcpuPrecondition(work, facts)]),
+  ];
+}
+
+/** Code under which AWS raises it: running on-demand vCPUs of the standard families. */
+const code = 'L-1216C47A';
+const name = `the vCPU quota ${code} covers the launches`;
+
+type Known = Exclude<VcpuQuota, { readonly unread: string }>;
+
+/**
+ * Whether the instances that the waves launch fit beside what runs. Blocking where not even the first wave does: nothing would come of
+ * it. A later wave that does not fit stops the run there, as `quota-exceeded`, until the quota was raised. Pure.
+ */
+function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): Precondition {
+  if (quota === null) return { name, blocking: false, met: true, detail: 'nothing is launched' };
+  if ('unread' in quota)
+    return {
+      name,
+      blocking: false,
+      fix: 'Grant `servicequotas:GetServiceQuota` to the role of the worker.',
+      met: false,
+      detail: `not read: ${quota.unread}`,
+    };
+  const unknown = work.groups.map((group) => group.name).filter((group) => eachOf(quota, group) === null);
+  const blind = unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to judge by`;
+  const running = new Set(
+    cloud.machines.filter(({ state }) => state === 'running').map(({ instanceId }) => instanceId),
+  );
+  let used = quota.used;
+  for (const [index, wave] of work.waves.entries()) {
+    const needed = used + launchedBy(wave, work, quota);
+    if (needed > quota.limit)
+      return tooMuch(quota, needed, `wave ${index + 1} of ${work.waves.length}`, index === 0, blind);
+    used = needed - endedBy(wave, quota, running);
+  }
+  const needed = used + work.groups.reduce((sum, group) => sum + grownBy(group) * (eachOf(quota, group.name) ?? 0), 0);
+  if (needed > quota.limit) return tooMuch(quota, needed, 'the added nodes', work.waves.length === 0, blind);
+  return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs run${blind}` };
+}
+
+function tooMuch({ used, limit }: Known, needed: number, what: string, blocking: boolean, blind: string): Precondition {
+  const lower = blocking ? ', or lower maxParallel or desiredCapacity' : '';
+  const detail = `${used} of ${limit} vCPUs run, ${what} would need ${needed}: raise ${code} to that${lower}${blind}`;
+  return {
+    name,
+    blocking,
+    fix: `Request an increase of EC2 quota ${code} to ${needed} in Service Quotas${lower}.`,
+    met: false,
+    detail,
+  };
+}
+
+function launchedBy(wave: Wave, work: ReplacementWork, quota: Known): number {
+  return wave.groups.reduce((sum, { name: group, desired }) => {
+    const before = work.groups.find((one) => one.name === group)?.desired ?? desired;
+    return sum + (desired - before) * (eachOf(quota, group) ?? 0);
+  }, 0);
+}
+
+/** An instance that was stopped or terminated before takes nothing from the quota; one that is drained, or impaired, does until its end. */
+function endedBy({ kind, nodes }: Wave, quota: Known, running: ReadonlySet<string>): number {
+  return nodes
+    .filter(({ instanceId }) => kind === 'drained' || running.has(instanceId))
+    .reduce((sum, { group }) => sum + (eachOf(quota, group) ?? 0), 0);
+}
+
+function grownBy({ grownTo, desired }: ReplacementWork['groups'][number]): number {
+  return grownTo === null ? 0 : grownTo - desired;
+}
+
+function eachOf({ each }: Known, group: string): number | null {
+  return each.find((one) => one.group === group)?.vcpus ?? null;
+}

@@ -1,0 +1,96 @@
+/** Plans the fencing of dead nodes that this scenario does not replace. Pure. */
+import type { NodeReplacementInput } from './contract.ts';
+import { isKarpenterNode, type JudgedNode } from './judge.ts';
+import type { FencedNode, NodeFacts } from './model.ts';
+
+/** Names in one sentence; the plan of a mass failure must stay readable. */
+const maxNames = 5;
+
+/**
+ * Whether the node is in scope but never replaced: a control-plane node, or a node with neither a known Auto Scaling group nor a NodeClaim. A run that
+ * names `autoScalingGroups` touches no node outside them.
+ */
+export function isFenceOnly(one: JudgedNode, { autoScalingGroups }: NodeReplacementInput): boolean {
+  if (one.group !== null) return one.node.controlPlane === true;
+  return autoScalingGroups === undefined && !isKarpenterNode(one);
+}
+
+/** Only `stopped` and `terminated` prove that nothing writes to the volumes. An impaired or unknown instance may still run. */
+export function findFenceCandidates(judged: readonly JudgedNode[], input: NodeReplacementInput): readonly FencedNode[] {
+  return judged.flatMap((one) => {
+    const { node, machine, state } = one;
+    if (state !== 'dead' || !isFenceOnly(one, input) || node.name === undefined || node.uid === undefined) return [];
+    if (machine === null || (machine.state !== 'stopped' && machine.state !== 'terminated')) return [];
+    if ((node.pods ?? 0) + (node.attachments ?? 0) === 0) return [];
+    return {
+      node: node.name,
+      nodeUid: node.uid,
+      instanceId: machine.instanceId,
+      instanceState: machine.state,
+      controlPlane: node.controlPlane === true,
+      notReadySince: node.since ?? null,
+      workloads: [],
+      pinnedPods: [],
+      unmanagedPods: [],
+    };
+  });
+}
+
+/** The candidates on which the out-of-service taint frees at least one pod that a controller recreates. */
+export function planFencing(
+  { workloads = [] }: NodeFacts,
+  judged: readonly JudgedNode[],
+  input: NodeReplacementInput,
+): readonly FencedNode[] {
+  const byNode = new Map(workloads.map((one) => [one.node, one]));
+  return findFenceCandidates(judged, input)
+    .map((candidate) => ({ ...candidate, ...byNode.get(candidate.node) }))
+    .filter((node) => countMovablePods([node]) > 0)
+    .sort((left, right) => (left.node < right.node ? -1 : 1));
+}
+
+/** Also the summary of the result, so it says that the nodes stay down. */
+export function summarizeFencing(nodes: readonly FencedNode[]): string {
+  const count = countMovablePods(nodes);
+  const names = formatNames(nodes.map(({ node }) => node));
+  const action = `Fence ${names} and reschedule ${count} ${count === 1 ? 'pod' : 'pods'}`;
+  const [first] = nodes;
+  if (first !== undefined && nodes.length === 1) return `${action}. Node ${names} stays down. ${describeRepair(first)}`;
+  return `${action}. These ${nodes.length} nodes stay down: start or replace their instances.`;
+}
+
+export function listFenceWarnings(node: FencedNode): readonly string[] {
+  const { node: name, instanceId, instanceState, controlPlane, workloads, pinnedPods, unmanagedPods } = node;
+  const reason = controlPlane ? 'is a control-plane node' : 'is in no Auto Scaling group of the inventory';
+  const moved = formatNames(workloads.map((one) => `${one.kind} ${one.namespace}/${one.name}`));
+  return [
+    `${name} (${instanceId}, ${instanceState}) ${reason}, so it is not replaced and stays down. ${describeRepair(node)}`,
+    `${name}: pods are force-deleted and their volumes detached for ${moved}`,
+    ...(pinnedPods.length === 0
+      ? []
+      : [`${name}: these pods tolerate the out-of-service taint and will not move: ${formatNames(pinnedPods)}`]),
+    ...(unmanagedPods.length === 0
+      ? []
+      : [`${name}: these pods have no controller and will not be recreated: ${formatNames(unmanagedPods)}`]),
+  ];
+}
+
+/** What the operator does about the node itself. */
+export function describeRepair({ instanceId, instanceState, controlPlane }: FencedNode): string {
+  if (instanceState === 'terminated') {
+    const etcd = controlPlane ? ', and see etcd-restore for its etcd member' : '';
+    return `Instance ${instanceId} is terminated: replace the host${etcd}.`;
+  }
+  const lost = controlPlane ? 'see etcd-restore' : 'replace it and delete the Node';
+  return `Start its instance (aws ec2 start-instances --instance-ids ${instanceId}). If the host is lost for good, ${lost}.`;
+}
+
+export function formatNames(names: readonly string[]): string {
+  const listed = names.slice(0, maxNames).join(', ');
+  return names.length > maxNames ? `${listed} and ${names.length - maxNames} more` : listed;
+}
+
+function countMovablePods(nodes: readonly FencedNode[]): number {
+  const displaced = nodes.flatMap(({ workloads }) => workloads.flatMap(({ pods }) => pods));
+  return displaced.length - nodes.flatMap(({ pinnedPods }) => pinnedPods).length;
+}

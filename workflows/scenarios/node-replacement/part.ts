@@ -1,0 +1,23 @@
+/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { NodeReplacementInput } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { NodeFacts, ReplacementMemory, ReplacementWork } from './model.ts';
+import { steps } from './steps.ts';
+import { checks, getOutcomeScope } from './verify.ts';
+
+/** Dead nodes are proved dead, replaced in waves, and their pods back on their feet. */
+export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementWork, ReplacementMemory> = {
+  slug: 'node-replacement',
+  checkpointed: true,
+  target: ({ autoScalingGroups, cluster }) => autoScalingGroups?.join(', ') ?? `nodes of ${cluster}`,
+  assess,
+  decide,
+  identify: identifyPlan,
+  scopes: () => ['nodes'],
+  memory: () => ({ grown: false }),
+  steps,
+  verify: checks,
+  outcomeScope: getOutcomeScope,
+};

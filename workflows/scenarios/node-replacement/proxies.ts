@@ -1,0 +1,51 @@
+import { proxyActivities } from '@temporalio/workflow';
+import type { QuotaActivities } from '../../../activities/aws/quotas/contract.ts';
+import type { KarpenterActivities } from '../../../activities/kubernetes/karpenter/contract.ts';
+import type { AutoscalingActivities } from '../../../activities/kubernetes/node-groups/contract.ts';
+import type { NodeActivities } from '../../../activities/kubernetes/nodes/contract.ts';
+import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
+import { withBucketRetries } from '../../engine/bucket-outage.ts';
+import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
+
+/** Limits of the waits, seconds, each with its reason. */
+export const limits = {
+  /** Auto Scaling ends an instance in a few minutes. In a managed node group, EKS first drains it for up to 15 minutes. */
+  terminated: 1_500,
+  /** Covers a restart of the Karpenter controller, its drain and the termination. */
+  nodeClaimsRemoved: 600,
+  /** With the taint pods go within half a minute; without it volumes are detached by force after six. */
+  empty: 480,
+  /** Longer than a usual image pull; after that the next wave does not wait. */
+  started: 180,
+  /** Covers a 300 s toleration, a volume attach, an image pull and a database's crash recovery. */
+  rescheduled: 600,
+} as const;
+
+/** An activity gives up by itself and says why; the server's limit lies behind it. */
+const margin = 30;
+/** Behind the longest limit that an input may name, and what comes on top of it. */
+const longest = 7_200 + limits.empty;
+
+export const { readNodes, readNodeWorkloads } = proxyActivities<NodeActivities>(reading);
+export const { readGroups } = proxyActivities<AutoscalingActivities>(reading);
+export const { readVcpuQuota } = proxyActivities<QuotaActivities>(reading);
+export const { holdGroups, raiseCapacity } = proxyActivities<AutoscalingActivities>(changing);
+export const { fenceNodes } = proxyActivities<NodeActivities>(changing);
+export const { waitReplacements } = proxyActivities<AutoscalingActivities>(waiting(longest + margin));
+export const { retireMachines } = proxyActivities<AutoscalingActivities>(waiting(limits.terminated + margin));
+export const { clearNodes } = proxyActivities<NodeActivities>(waiting(longest + margin));
+export const { drainNodes } = proxyActivities<NodeActivities>(waiting(longest + margin));
+export const { waitPodsStarted } = proxyActivities<NodeActivities>(waiting(limits.started + margin));
+export const { waitPodsRescheduled } = proxyActivities<NodeActivities>(waiting(limits.rescheduled + margin));
+export const { releaseGroups } = proxyActivities<AutoscalingActivities>(undoing);
+export const { unfenceNodes, uncordonNodes } = proxyActivities<NodeActivities>(undoing);
+export const { readNodeClaims, findRemainingNodeClaims } = proxyActivities<KarpenterActivities>(reading);
+export const { pauseDisruption, deleteNodeClaims } = proxyActivities<KarpenterActivities>(changing);
+export const { waitNodeClaimsRemoved } = proxyActivities<KarpenterActivities>(
+  waiting(limits.nodeClaimsRemoved + margin),
+);
+export const { resumeDisruption } = proxyActivities<KarpenterActivities>(undoing);
+
+export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
+  return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
+}

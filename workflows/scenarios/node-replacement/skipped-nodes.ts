@@ -1,0 +1,204 @@
+import { instanceStates, memberState } from '../../../contracts/aws-states.ts';
+import { isKarpenterNode, type JudgedNode, namesOf } from './judge.ts';
+import type { NodeFacts, UnreplaceableNode } from './model.ts';
+
+/** What is wrong with a node that is not replaced, and what a person can do. Equal texts are listed once, with all their nodes. */
+interface Remark {
+  readonly what: string;
+  readonly next: string;
+}
+
+/** For nodes that no Auto Scaling group replaces and that have no NodeClaim to delete. */
+export const unreplaceableRemarks: Readonly<Record<UnreplaceableNode['computeType'], Remark>> = {
+  fargate: {
+    what: 'NotReady Fargate node, which has no EC2 instance to verify or replace',
+    next: 'delete its pod with `kubectl delete pod`, and Fargate starts the replacement on a new node',
+  },
+  hybrid: {
+    what: 'NotReady hybrid node, whose host is outside EC2 and may still be running',
+    next: 'repair the host, or power it off and then apply the `node.kubernetes.io/out-of-service` taint to move its pods',
+  },
+  karpenter: {
+    what: 'dead Karpenter node whose NodeClaim was not found',
+    next: 'apply deploy/rbac/node-replacement.yaml so that the worker can list NodeClaims, or run `kubectl delete node` to have Karpenter remove it',
+  },
+};
+
+/** The nodes in scope that are down and that this scenario cannot replace because of their kind. Pure. */
+export function findUnreplaceable(judged: readonly JudgedNode[], scope: 'cluster' | 'groups'): UnreplaceableNode[] {
+  if (scope === 'groups') return [];
+  return judged.flatMap((one) => {
+    const { name, uid, computeType, ready } = one.node;
+    if (name === undefined || uid === undefined || computeType === undefined || one.group !== null) return [];
+    const isDown = computeType === 'karpenter' ? one.state === 'dead' && !isKarpenterNode(one) : ready !== 'True';
+    return isDown ? [{ node: name, nodeUid: uid, computeType }] : [];
+  });
+}
+
+/**
+ * Every node that is not as it should be and that this recovery leaves alone, with what a person can do. `scope` says whether all nodes of
+ * the cluster are asked about or those of the named groups; one without an instance may be of any group. Pure, and the same for as long as
+ * the nodes are in this state, because an approval is given for it.
+ */
+export function leftAlone(
+  judged: readonly JudgedNode[],
+  replaced: ReadonlySet<string>,
+  scope: 'cluster' | 'groups',
+): readonly string[] {
+  const lines = new Map<string, { readonly remark: Remark; readonly nodes: JudgedNode[] }>();
+  for (const one of findLeftAlone(judged, replaced, scope)) {
+    const remark = remarkOn(one);
+    if (remark === null) continue;
+    const key = `${remark.what} ${remark.next}`;
+    const line = lines.get(key) ?? { remark, nodes: [] };
+    line.nodes.push(one);
+    lines.set(key, line);
+  }
+  return [...lines.values()].map(({ remark, nodes }) => `${remark.what}: ${namesOf(nodes)}; ${remark.next}`);
+}
+
+/** The unhealthy nodes in scope that are not replaced. Pure. */
+export function findLeftAlone(
+  judged: readonly JudgedNode[],
+  replaced: ReadonlySet<string>,
+  scope: 'cluster' | 'groups',
+): readonly JudgedNode[] {
+  return judged
+    .filter(({ machine }) => !replaced.has(machine?.instanceId ?? ''))
+    .filter(
+      ({ group, state, node }) => scope === 'cluster' || group !== null || (state === 'foreign' && !node.computeType),
+    )
+    .filter((one) => remarkOn(one) !== null);
+}
+
+function remarkOn(one: JudgedNode): Remark | null {
+  const { node, machine, lifecycle, group, state } = one;
+  const told = node.troubles?.join(', ') || 'without a reason';
+  const replace = isKarpenterNode(one) ? '`kubectl delete node`' : '`drainNodes`';
+  switch (state) {
+    case 'changing':
+      return null;
+    case 'alive':
+      if ((node.troubles ?? []).length === 0) return null;
+      return { what: `Ready, but reports ${told}`, next: `look at these nodes; ${replace} replaces them` };
+    case 'dead':
+      if (node.controlPlane) return { what: 'dead, but of the control plane', next: 'see etcd-restore' };
+      if (group === null && node.computeType !== undefined) return unreplaceableRemarks[node.computeType];
+      if (group === null) return remarkOnUnlisted(machine?.group ?? null);
+      return {
+        what: 'dead, in a group that is being updated or refreshed or whose Launch or Terminate is suspended',
+        next: 'start again when the update or refresh is over or the process resumed',
+      };
+    case 'partitioned':
+      if (machine?.state === 'missing') {
+        return { what: 'NotReady, and EC2 knows no instance here', next: 'check the account and region of the worker' };
+      }
+      return machine?.checks === 'ok'
+        ? { what: 'NotReady while EC2 finds the instance well', next: instanceStates.running.next }
+        : { what: 'NotReady, and EC2 has no status checks of the instance', next: instanceStates.running.next };
+    case 'settling':
+      return remarkOnSettling(one);
+    case 'ill':
+      return {
+        what: `NotReady although its kubelet reports (${told})`,
+        next: `repair what it reports, or have these nodes replaced with ${replace}`,
+      };
+    case 'aside':
+      return { what: `NotReady, and ${lifecycle} in its group`, next: memberState(lifecycle ?? '').next ?? '' };
+    case 'foreign':
+      if (node.ready === 'True') return null;
+      if (node.computeType === 'fargate' || node.computeType === 'hybrid')
+        return unreplaceableRemarks[node.computeType];
+      return {
+        what: 'NotReady, and spec.providerID names no EC2 instance',
+        next: 'the cloud controller manager sets it; until then it is unknown which instance to look at',
+      };
+  }
+}
+
+function remarkOnUnlisted(group: string | null): Remark {
+  if (group === null) {
+    return {
+      what: 'dead, but of no named group',
+      next: 'EC2 reports no Auto Scaling group for the instance: start or replace it yourself',
+    };
+  }
+  return {
+    what: `dead, but its Auto Scaling group ${group} is not in the inventory`,
+    next: `add the group to the inventory, or start again with \`autoScalingGroups: ["${group}"]\``,
+  };
+}
+
+function remarkOnSettling({ machine }: JudgedNode): Remark {
+  const state = machine?.state ?? 'unknown';
+  if (state === 'running') return { what: 'NotReady while its instance starts', next: 'wait until it has joined' };
+  if (state === 'unknown') {
+    return {
+      what: 'NotReady, and EC2 does not report the state of the instance, so its pods may still be running',
+      next: 'check AWS Health for a zone outage, and start again when `aws ec2 describe-instances --instance-ids` returns the instance',
+    };
+  }
+  if (state === 'missing' || instanceStates[state].provesDeath) {
+    return {
+      what: 'the kubelet still reports although EC2 says that the instance is gone',
+      next: 'start again in a minute; if it stays so, check that spec.providerID names the right instance',
+    };
+  }
+  return { what: `NotReady while its instance is ${state}`, next: instanceStates[state].next };
+}
+
+/** Members that no node stands for, and groups that are short of members: launches under way, or ones that never join. Pure. */
+export function missingNodes({ cloud }: NodeFacts, judged: readonly JudgedNode[]): readonly string[] {
+  const joined = new Set(judged.flatMap(({ machine }) => machine?.instanceId ?? []));
+  const machines = new Map(cloud.machines.map((machine) => [machine.instanceId, machine.state]));
+  return cloud.groups.flatMap(({ name, memberIds, desired, lastFailure, busyNodeGroup }) => {
+    // EKS is launching and terminating its members.
+    if (busyNodeGroup !== undefined) return [];
+    const alone = memberIds.filter((id) => !joined.has(id)).map((id) => `${id} (${machines.get(id) ?? 'running'})`);
+    const most = alone.length > 5 ? `${alone.slice(0, 5).join(', ')} and ${alone.length - 5} more` : alone.join(', ');
+    return [
+      ...(alone.length === 0
+        ? []
+        : [`group ${name}: no node has joined from ${most}; look at their console output, or end them`]),
+      ...(memberIds.length >= desired
+        ? []
+        : [
+            `group ${name} has ${memberIds.length} of ${desired} members${lastFailure === null ? '' : `: ${lastFailure}`}`,
+          ]),
+    ];
+  });
+}
+
+/** Different words in which nodes are listed. */
+const mostReports = 3;
+
+/** What kubelets say is wrong, once for all that say the same. Not part of the plan: the words change from look to look. Pure. */
+export function reports(judged: readonly JudgedNode[]): readonly string[] {
+  const said = new Map<string, string>();
+  for (const { node, state } of judged) {
+    if (!node.message || (state !== 'ill' && state !== 'alive') || said.has(node.message)) continue;
+    said.set(node.message, `${node.name} reports: ${node.message}`);
+  }
+  return [...said.values()].slice(0, mostReports);
+}
+
+const words: Readonly<Record<JudgedNode['state'], string>> = {
+  alive: 'Ready',
+  dead: 'dead',
+  partitioned: 'cut off',
+  settling: 'undecided',
+  ill: 'not Ready by their own report',
+  aside: 'set aside in their group',
+  changing: 'being launched or terminated by Karpenter',
+  foreign: 'of no EC2 instance',
+};
+
+/** How many nodes were seen, and what became of each: the numbers add up. Pure. */
+export function tally(judged: readonly JudgedNode[]): string {
+  const states = Object.keys(words) as JudgedNode['state'][];
+  const counts = states.flatMap((state) => {
+    const count = judged.filter((one) => one.state === state).length;
+    return count === 0 ? [] : [`${count} ${words[state]}`];
+  });
+  return `${judged.length} nodes seen${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
+}

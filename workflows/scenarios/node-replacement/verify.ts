@@ -1,0 +1,159 @@
+import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import type { Check } from '../../engine/scenario.ts';
+import type { NodeReplacementInput } from './contract.ts';
+import { formatNames } from './fence-plan.ts';
+import { createRescheduleChecks } from './fence-steps.ts';
+import { createKarpenterChecks } from './karpenter-steps.ts';
+import type { NodeFacts } from './model.ts';
+import { type GroupPlan, nodesOf, type ReplacementMemory, type ReplacementWork } from './model.ts';
+import { readGroups, readNodes } from './proxies.ts';
+import { unreplaceableRemarks } from './skipped-nodes.ts';
+
+/**
+ * What must hold before the groups' hold is a thing of the past is checked after it was put back: capacity restored, nodes Ready,
+ * and nothing left on what died. All checks look at one and the same moment, however many groups there are.
+ */
+export function checks(work: ReplacementWork, memory: ReplacementMemory): readonly Check[] {
+  let seen: Promise<Seen> | null = null;
+  const look = () => {
+    seen ??= lookAt(work);
+    return seen;
+  };
+  return [
+    ...work.groups.flatMap((group) => [capacity(memory, group, look), ...bystanders(work, group, look)]),
+    ...(work.groups.length === 0 ? [] : [left(work, look)]),
+    ...createKarpenterChecks(work),
+    ...createRescheduleChecks(work),
+    ...createUnreplaceableChecks(work),
+  ];
+}
+
+/** Replacing the other nodes does not make the run `recovered` while one of these is down. */
+function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementWork): readonly Check[] {
+  if (unreplaceable === undefined) return [];
+  const about = { claim: 'ready', target: 'nodes that Rekindle cannot replace', source: 'GET nodes' } as const;
+  const run = async (): Promise<Evidence> => {
+    const { nodes } = await readNodes({ cluster, named: [] });
+    const notReady = new Set(nodes.filter(({ ready }) => ready !== 'True').map(({ uid }) => uid));
+    const down = unreplaceable.filter(({ nodeUid }) => notReady.has(nodeUid));
+    if (down.length === 0) {
+      const detail = `Ready again or deleted: ${formatNames(unreplaceable.map(({ node }) => node))}`;
+      return { ...about, outcome: 'proved', detail };
+    }
+    const remarks = [...new Set(down.map(({ computeType }) => unreplaceableRemarks[computeType]))];
+    const detail = `still NotReady: ${formatNames(down.map(({ node }) => node))}`;
+    return {
+      ...about,
+      outcome: 'disproved',
+      detail,
+      next: remarks.map(({ what, next }) => `For a ${what}: ${next}.`).join(' '),
+    };
+  };
+  return [{ ...about, run }];
+}
+
+/** The pods that the failure of these nodes may have affected, wherever they are now. Pure. */
+export function getOutcomeScope({ autoScalingGroups }: NodeReplacementInput, { cluster }: NodeFacts): OutcomeScope {
+  const failedAt = cluster.nodes.flatMap(({ ready, since }) =>
+    ready === 'True' || since === null ? [] : Date.parse(since),
+  );
+  return {
+    namespaces: null,
+    infrastructureOnly: true,
+    ...(autoScalingGroups !== undefined && { autoScalingGroups }),
+    ...(failedAt.length > 0 && { nodesFailedAt: Math.min(...failedAt) }),
+  };
+}
+
+type Seen = Awaited<ReturnType<typeof lookAt>>;
+
+async function lookAt(work: ReplacementWork) {
+  const { cluster, region } = work;
+  const names = work.groups.map(({ name }) => name);
+  const { groups } = await readGroups({ cluster, region, groups: names, instanceIds: [] });
+  return { groups, nodes: await readNodes({ cluster, named: [] }) };
+}
+
+function capacity(memory: ReplacementMemory, planned: GroupPlan, look: () => Promise<Seen>): Check {
+  const { name } = planned;
+  const about = {
+    claim: 'restored',
+    target: `group ${name}`,
+    source: 'Auto Scaling DescribeAutoScalingGroups',
+  } as const;
+  return {
+    ...about,
+    run: async (): Promise<Evidence> => {
+      const { groups, nodes } = await look();
+      const group = groups.find((one) => one.name === name);
+      if (group === undefined) return { ...about, outcome: 'disproved', detail: 'the group is gone' };
+      const ready = new Set(readyIds(nodes));
+      const joined = group.memberIds.filter((id) => ready.has(id)).length;
+      const desired = memory.grown ? (planned.grownTo ?? planned.desired) : planned.desired;
+      // Other controllers may resize the group. A scale-down lowers the target; nodes of a scale-up are not waited for.
+      const right = group.heldBy === null && joined >= Math.min(desired, group.desired) - planned.leftAlone.length;
+      const detail = `min ${group.min}, max ${group.max}, desired ${group.desired}, ${joined} Ready nodes, suspended: ${group.suspended.join(', ') || 'none'}`;
+      return { ...about, outcome: right ? 'proved' : 'disproved', detail };
+    },
+  };
+}
+
+/** Whether anything died that was not to be replaced. Not asked where all of a group was. */
+function bystanders(
+  work: ReplacementWork,
+  { name, members, leftAlone, desired }: GroupPlan,
+  look: () => Promise<Seen>,
+): readonly Check[] {
+  const replaced = new Set(work.waves.flatMap(({ nodes }) => nodes.map(({ instanceId }) => instanceId)));
+  const others = members.filter((id) => !replaced.has(id) && !leftAlone.includes(id));
+  if (others.length === 0) return [];
+  const about = {
+    claim: 'ready',
+    target: `machines of group ${name} that were not replaced`,
+    source: 'Auto Scaling DescribeAutoScalingGroups, GET nodes',
+  } as const;
+  const run = async (): Promise<Evidence> => {
+    const { groups, nodes } = await look();
+    const memberIds = new Set(groups.find((one) => one.name === name)?.memberIds);
+    const ready = new Set(readyIds(nodes));
+    const lost = others.filter((id) => !memberIds.has(id) || !ready.has(id));
+    if (lost.length === 0) return { ...about, outcome: 'proved', detail: `${others.length} are there and Ready` };
+    const scaledDown = desired - (groups.find((one) => one.name === name)?.desired ?? desired);
+    if (lost.length <= scaledDown && lost.every((id) => !memberIds.has(id))) {
+      const detail = `${others.length - lost.length} are Ready; another controller scaled the group down by ${scaledDown}`;
+      return { ...about, outcome: 'proved', detail };
+    }
+    const named = lost.slice(0, 10).map((id) => `${id} (${memberIds.has(id) ? 'no longer Ready' : 'left the group'})`);
+    const more = lost.length > named.length ? ` and ${lost.length - named.length} more` : '';
+    return { ...about, outcome: 'disproved', detail: `${named.join(', ')}${more}` };
+  };
+  return [{ ...about, run }];
+}
+
+/** Nodes that report a problem are listed in full, Ready or not. */
+function readyIds({ ready, nodes }: Seen['nodes']): readonly string[] {
+  const inFull = nodes.filter((node) => node.ready === 'True').map(({ instanceId }) => instanceId);
+  return [...ready.map(([instanceId]) => instanceId), ...inFull].flatMap((id) => id ?? []);
+}
+
+function left(work: ReplacementWork, look: () => Promise<Seen>): Check {
+  const about = {
+    claim: 'ready',
+    target: `cluster ${work.cluster}`,
+    source: 'GET nodes, pods, volumeattachments',
+  } as const;
+  return {
+    ...about,
+    run: async (): Promise<Evidence> => {
+      const { nodes, pending } = (await look()).nodes;
+      const dead = new Set(nodesOf(work, 'dead').map(({ nodeUid }) => nodeUid));
+      const busy = nodes.filter(({ uid, pods, attachments }) => dead.has(uid) && pods + attachments > 0);
+      const waiting = pending.map(({ cause, count, examples }) => `${count} for ${cause} (${examples.join(', ')})`);
+      const rest =
+        busy.length === 0 ? 'nothing is left on dead nodes' : `${busy.length} dead nodes still hold pods or volumes`;
+      const detail = `${rest}; pending pods: ${waiting.join('; ') || 'none'}`;
+      return { ...about, outcome: busy.length === 0 ? 'proved' : 'disproved', detail };
+    },
+  };
+}

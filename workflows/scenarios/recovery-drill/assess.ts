@@ -1,0 +1,176 @@
+import { isCancellation, patched } from '@temporalio/workflow';
+import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
+import type { NamesInDrill } from '../../../activities/drills/contract.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { restoreTarget } from '../../../contracts/restore-point-key.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import { admitRecovery } from '../../engine/retries.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { readControlPlane } from '../../shared/etcd/proxies.ts';
+import { isUsable } from '../../shared/velero/newest-holding.ts';
+import type { CrossClusterRestoreInput } from '../cross-cluster-restore/contract.ts';
+import { type CrossFacts, type CrossWork, scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
+import type { RecoveryDrillInput } from './contract.ts';
+
+import { checkClusterIsolation } from './judge-ground.ts';
+import type { DrillFacts } from './model.ts';
+import { newRecord } from './model.ts';
+import {
+  findEarlierDrills,
+  findStoredBackup,
+  readBackupStore,
+  readVeleroSettings,
+  surveyDrillGround,
+} from './proxies.ts';
+
+const longest = 63;
+
+/**
+ * What a namespace may be called in the drill cluster, the best first. Applications name each other by their namespaces, so the own name stays
+ * wherever it is free; the last is for a drill that finds what an earlier one has left. Pure.
+ */
+export function drillNames(namespace: string): readonly string[] {
+  const second = namespace.slice(0, longest - 'drill-'.length - '-2'.length).replace(/-+$/, '');
+  return [namespace, `drill-${second}`, `drill-${second}-2`];
+}
+
+/** The first that is free of each; one without a free name keeps the last, which is taken. Pure. */
+export function namesInDrill(namespaces: readonly string[], taken: readonly string[]): NamesInDrill {
+  return Object.fromEntries(
+    namespaces.map((name) => {
+      const names = drillNames(name);
+      return [name, names.find((one) => !taken.includes(one)) ?? names.at(-1) ?? name];
+    }),
+  );
+}
+
+/** A cluster that does not answer ends a drill: nobody waits for one, and nothing was made yet. */
+export async function assess(admitted: Admitted<RecoveryDrillInput>, context: ScenarioContext): Promise<DrillFacts> {
+  try {
+    return await look(admitted, context);
+  } catch (error) {
+    const { ends, code, message, next } = failureFacts(error);
+    if (isCancellation(error) || ends) throw error;
+    const store = { region: '', bucket: null, readCredential: null, artefactBucket: '' };
+    const nothing = {
+      namespaces: [],
+      store,
+      earlier: { drills: [], skipped: [] },
+      ground: null,
+      etcdHosts: [],
+      names: {},
+      restore: null,
+    };
+    return { ...nothing, silence: { message: `${code}: ${message}`, next } };
+  }
+}
+
+/** Who the two clusters are comes first: only where they are apart is anything else asked. */
+async function look({ input, settings }: Admitted<RecoveryDrillInput>, context: ScenarioContext): Promise<DrillFacts> {
+  const { cluster: source, drillCluster: cluster } = input;
+  const { criticalNamespaces } = await readVeleroSettings({ cluster: source });
+  const store = await readBackupStore({ cluster: source });
+  const namespaces = input.namespaces ?? criticalNamespaces.map(({ name }) => name);
+  const earlier = await findEarlierDrills({
+    ...{ source, cluster },
+    ...{ region: settings.region, bucket: settings.artefactBucket },
+  });
+  const nothing = { ground: null, etcdHosts: [], names: {}, restore: null, silence: null };
+  const none = { ...nothing, namespaces, store, earlier };
+  const begun = { source, cluster, backup: input.backup ?? 'latest', isolation: [], previous: earlier.drills };
+  context.record(newRecord(begun));
+  if (namespaces.length === 0) return none;
+  const { workflowId } = context;
+  const ground = await surveyDrillGround({ source, cluster, workflowId, namespaces: namespaces.flatMap(drillNames) });
+  const isolation = checkClusterIsolation(input, ground);
+  context.record(newRecord({ ...begun, isolation }));
+  const names = namesInDrill(namespaces, ground.taken);
+  const apart = isolation.every(({ outcome }) => outcome === 'proved');
+  const free = Object.values(names).every((name) => !ground.taken.includes(name));
+  const allowed = input.kind === undefined || ground.mayBreak;
+  const etcdHosts = input.kind === 'etcd' ? (await readControlPlane({ cluster })).hosts : [];
+  if (!apart || !free || !allowed || store.bucket === null) return { ...none, ground, etcdHosts, names };
+  const { restore, restoreFacts } = await planRestore(input, { names, store, recoveryId: context.recoveryId }, context);
+  if (restore.kind === 'proceed' && restore.work.kind === 'restore') {
+    const { backup } = restore.work.restore;
+    const target = `${restoreTarget({ namespaces }, `${backup} of ${source}`)}, in ${cluster}`;
+    context.record(newRecord({ ...begun, isolation, backup }), target);
+  }
+  return { ...none, ground, etcdHosts, names, restore, restoreFacts };
+}
+
+interface Wanted extends Pick<DrillFacts, 'names' | 'store'> {
+  readonly recoveryId: string;
+}
+
+/** By the assessment and the decision of the scenario that restores, as it would be started on the day. */
+async function planRestore(
+  input: RecoveryDrillInput,
+  { names, store, recoveryId }: Wanted,
+  context: ScenarioContext,
+  empty: readonly string[] = [],
+): Promise<{ restore: Verdict<CrossWork>; restoreFacts: CrossFacts }> {
+  const { cluster: fromCluster, drillCluster: toCluster } = input;
+  const namespaces = Object.keys(names);
+  const renamed = Object.fromEntries(Object.entries(names).filter(([from, to]) => from !== to));
+  const drawn = input.backup === 'random' ? await randomBackup(store, namespaces, recoveryId, empty) : null;
+  const wanted: CrossClusterRestoreInput = {
+    ...{ cluster: toCluster, fromCluster, toCluster, namespaces },
+    backup: drawn ?? input.backup ?? 'latest',
+    ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
+    modifiers: heldBack,
+  };
+  const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };
+  const admitted = (await admitRecovery(request)) as Admitted<CrossClusterRestoreInput>;
+  const facts = await crossClusterRestore.assess(admitted, { ...context, settings: admitted.settings });
+  const verdict = crossClusterRestore.decide(admitted, facts, Date.now());
+  // A backup of all namespaces may be older than these: only its content shows that.
+  const holdsNothing = verdict.kind !== 'proceed' && verdict.code === 'nothing-selected';
+  if (!holdsNothing || drawn === null || drawn === 'latest' || !patched('random-draws-again')) {
+    return { restore: verdict, restoreFacts: facts };
+  }
+  context.report(`${drawn} holds nothing of ${namespaces.join(', ')}: another backup is drawn`);
+  return planRestore(input, { names, store, recoveryId }, context, [...empty, drawn]);
+}
+
+/** No backup is called so: Velero takes names of Kubernetes, and asked for it the newest are named instead. */
+const unknownBackup = 'rekindle.any.backup';
+
+/** Chosen by the end of the drill's id, which is random, so that a second look chooses the same. `latest` where none of them can be used. */
+async function randomBackup(
+  { region, bucket, prefix }: BackupStoreFacts,
+  namespaces: readonly string[],
+  recoveryId: string,
+  empty: readonly string[],
+): Promise<string> {
+  const store = { region, bucket: bucket ?? '', ...(prefix !== undefined && { prefix }) };
+  const from = { store, namespaces };
+  const { others } = await findStoredBackup({ ...from, backup: unknownBackup });
+  const start = others.length === 0 ? 0 : Number.parseInt(recoveryId.slice(-8), 16) % others.length;
+  for (const name of [...others.slice(start), ...others.slice(0, start)]) {
+    if (empty.includes(name)) continue;
+    const found = await findStoredBackup({ ...from, backup: name });
+    if (isUsable(found) && !found.lacks) return name;
+  }
+  return 'latest';
+}
+
+type Rule = NonNullable<CrossClusterRestoreInput['modifiers']>[number];
+
+function rule(groupResource: string, patch: object): Rule {
+  return { conditions: { groupResource }, mergePatches: [{ patchData: JSON.stringify(patch) }] };
+}
+
+/**
+ * What a drill changes on the way beyond what every restore into another cluster holds back (CronJobs, load balancers, ingresses, DNS records).
+ * Policies add up: a restored one that lets pods out would open what the drill has closed, so it selects none.
+ */
+export const heldBack: readonly Rule[] = [
+  rule('serviceaccounts', { metadata: { annotations: { 'eks.amazonaws.com/role-arn': null } } }),
+  rule('networkpolicies.networking.k8s.io', {
+    spec: { podSelector: { matchLabels: { 'rekindle.io/drill': 'none' } } },
+  }),
+  // The drill makes them itself, closed.
+  rule('namespaces', { metadata: { labels: null, annotations: null } }),
+];

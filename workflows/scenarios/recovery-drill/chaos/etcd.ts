@@ -1,0 +1,42 @@
+import { detailOf } from '../../../../contracts/recovery/result.ts';
+import { runChildRecovery } from '../../../engine/child-recovery.ts';
+import { EndedByStep } from '../../../engine/failure.ts';
+import { undoing } from '../../../engine/retries.ts';
+import type { ScenarioContext } from '../../../engine/scenario.ts';
+import { onHost } from '../../../shared/etcd/on-host.ts';
+import { awaiting, limits } from '../../../shared/etcd/proxies.ts';
+import * as etcdBackup from '../../etcd-backup/contract.ts';
+import type { DrillMemory } from '../model.ts';
+
+/** Without a snapshot from after the restore, the recovery of etcd would take back what the drill has restored. */
+export async function saveEtcd(cluster: string, memory: DrillMemory, context: ScenarioContext): Promise<string> {
+  const { workflowId: drill } = context;
+  const input: etcdBackup.EtcdBackupInput = { cluster, lockDays: 0, approval: 'automatic', reason: `drill ${drill}` };
+  const workflowId = etcdBackup.workflowId(input);
+  const { workflowType } = etcdBackup;
+  const result = await runChildRecovery({ workflowType, workflowId, input }, context, (id) => memory.children.push(id));
+  const told = `${workflowId} ended ${result.status}: ${detailOf(result)}`;
+  // `partial`: it is stored, and what a restore would lack is named.
+  if (result.status === 'recovered' || result.status === 'partial') return told;
+  throw new EndedByStep({ code: 'child-not-recovered', target: `etcd of ${cluster}`, message: told });
+}
+
+/** As a disk that has died: etcd does not run, and there is nothing that it could start with. What it had is moved aside, not deleted. */
+export async function loseEtcdData(cluster: string, host: string, recoveryId: string): Promise<string> {
+  const agent = onHost(cluster, host, awaiting(limits.stop));
+  await agent.stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
+  const aside = await agent.setAsideEtcdData({ recoveryId });
+  return `etcd of ${host} is stopped and has no data any more; what it had is in ${aside?.path ?? 'no place: it had none'}`;
+}
+
+/** Only where etcd still does not answer: what its recovery has put there is newer. */
+export async function mendEtcd(cluster: string, host: string, recoveryId: string): Promise<string> {
+  const agent = onHost(cluster, host, undoing);
+  const { etcd } = await agent.readHostFacts();
+  if (etcd.status !== null) return `etcd of ${host} answers; what it had before the drill stays beside its data`;
+  await agent.stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
+  const told = await agent.putBackEtcdData({ recoveryId });
+  await agent.startStaticPods({ pods: ['etcd'], limitSeconds: limits.start, untilListening: true });
+  await agent.waitApiServerReady({ limitSeconds: limits.apiServer });
+  return told;
+}

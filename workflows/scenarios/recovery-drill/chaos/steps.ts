@@ -1,0 +1,257 @@
+import { sleep } from '@temporalio/workflow';
+import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
+import type { Evidence } from '../../../../contracts/recovery/result.ts';
+import { detailOf } from '../../../../contracts/recovery/result.ts';
+import type { ChildRecovery } from '../../../engine/child-recovery.ts';
+import { runChildRecovery } from '../../../engine/child-recovery.ts';
+import { EndedByStep } from '../../../engine/failure.ts';
+import type { Foreseen } from '../../../engine/preview-plan.ts';
+import { previewPlan } from '../../../engine/preview-plan.ts';
+import type { Scenario, ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { readVolume } from '../../../shared/volumes/proxies.ts';
+import { locationSteps } from '../../cross-cluster-restore/part.ts';
+import * as etcdContract from '../../etcd-restore/contract.ts';
+import { scenario as etcdRestore } from '../../etcd-restore/part.ts';
+import * as namespaceContract from '../../namespace-restore/contract.ts';
+import { scenario as namespaceRestore, needsVelero } from '../../namespace-restore/part.ts';
+import * as nodeContract from '../../node-replacement/contract.ts';
+import { scenario as nodeReplacement } from '../../node-replacement/part.ts';
+import * as volumeContract from '../../volume-rebind/contract.ts';
+import { scenario as volumeRebind } from '../../volume-rebind/part.ts';
+import type { Chaos, DrillMemory, DrillWork, LostVolume } from '../model.ts';
+import {
+  breakDrillCluster,
+  findDrillRemains,
+  isolateNamespaces,
+  limits,
+  readGroups,
+  resumeReplacement,
+} from '../proxies.ts';
+import { loseEtcdData, mendEtcd, saveEtcd } from './etcd.ts';
+
+const pauseSeconds = 5;
+
+/** What runs is broken, and the scenario that would recover production recovers it, as a recovery of its own with a report of its own. */
+export function chaosSteps(work: DrillWork, memory: DrillMemory, context: ScenarioContext): readonly Step[] {
+  const { chaos, cluster } = work;
+  if (chaos === null) return [];
+  const { host, instanceIds } = chaos;
+  const { recoveryId } = context;
+  const common = { target: `${chaos.victim} of ${cluster}`, skippable: false, undo: null } as const;
+  // namespace-restore takes only backups that the cluster knows, and a direct restore has read the bucket past it.
+  const isUnknown = chaos.kind === 'namespace' && !needsVelero(work.restore.restore);
+  return [
+    ...(isUnknown ? locationSteps(work.restore, context).map((step) => ({ ...step, undo: null })) : []),
+    ...(host === null
+      ? []
+      : [
+          {
+            ...common,
+            id: 'save-etcd',
+            title: 'Save etcd as its schedule does',
+            effect: 'create',
+            expectedSeconds: 30,
+            run: () => saveEtcd(cluster, memory, context),
+          } as const,
+        ]),
+    {
+      ...common,
+      id: `break-${chaos.kind}`,
+      title: 'Break the drill cluster on purpose',
+      effect: 'delete',
+      expectedSeconds: 30,
+      ...(host !== null && {
+        undo: {
+          kind: 'put-back',
+          title: 'Give etcd its data back if nothing else did',
+          run: () => mendEtcd(cluster, host, recoveryId),
+        },
+      }),
+      ...(instanceIds.length > 0 && {
+        undo: {
+          kind: 'put-back',
+          title: 'Let the Auto Scaling groups replace dead nodes again',
+          run: () => letGroupsReplace(work, memory, context),
+        },
+      }),
+      run: () => breakOnPurpose(work, chaos, memory, context),
+    },
+    {
+      ...common,
+      id: `recover-${chaos.kind}`,
+      title: 'Let the production scenario recover it',
+      effect: 'change',
+      expectedSeconds: 180,
+      run: () => recover(work, chaos, memory, context),
+    },
+  ];
+}
+
+async function breakOnPurpose(
+  work: DrillWork,
+  chaos: Chaos,
+  memory: DrillMemory,
+  context: ScenarioContext,
+): Promise<string> {
+  const { cluster } = work;
+  const { kind, instanceIds, namespaces, host } = chaos;
+  const { recoveryId, workflowId } = context;
+  memory.heldGroups = await groupsInTheWay(work, chaos);
+  if (kind === 'volume') memory.lostVolume = await chooseVolume(work, memory, context);
+  const volumeIds = memory.lostVolume === null ? [] : [memory.lostVolume.volumeId];
+  const { region } = work.restore.restore;
+  // Of etcd it breaks nothing itself: it answers whether that may be done.
+  const told = await breakDrillCluster({
+    ...{ cluster, region, recoveryId, workflowId },
+    ...{ instanceIds, namespaces, volumeIds, groups: memory.heldGroups },
+  });
+  return host === null ? told : loseEtcdData(cluster, host, recoveryId);
+}
+
+async function recover(work: DrillWork, chaos: Chaos, memory: DrillMemory, context: ScenarioContext): Promise<string> {
+  const { recoveryId, workflowId } = context;
+  const { cluster, source, names: namespaces } = work;
+  // What was deleted took its policies along.
+  if (chaos.kind === 'namespace') await isolateNamespaces({ source, cluster, namespaces, recoveryId, workflowId });
+  const { child, foresees } = recoveryOf(work, chaos, memory, context);
+  const foreseen = await untilPlanned(foresees, context);
+  // A plan that a person would have to agree to is agreed to with the drill; any other may drift while it is waited for.
+  const asks = foreseen.kind === 'planned' && foreseen.plan.approvalBecause !== undefined;
+  const planHash = asks ? { planHash: foreseen.plan.hash } : {};
+  const asked = { approval: 'automatic', reason: `drill ${workflowId}`, requestedBy: workflowId } as const;
+  const started = { ...child, input: { ...child.input, ...asked, ...planHash } };
+  const result = await runChildRecovery(started, context, (id) => memory.children.push(id));
+  const told = `${child.workflowId} ended ${result.status}: ${detailOf(result)}`;
+  memory.evidence = [...memory.evidence, evidenceOf(chaos, result.status === 'recovered', told)];
+  return told;
+}
+
+/** Kubernetes takes a node for dead after its grace period: until then there is nothing to recover. */
+async function untilPlanned(foresees: () => Promise<Foreseen>, context: ScenarioContext): Promise<Foreseen> {
+  for (let waited = 0; ; waited += pauseSeconds) {
+    const foreseen = await foresees();
+    if (foreseen.kind !== 'nothing-to-do' || waited >= limits.noticing) return foreseen;
+    context.report(`Nothing is seen to be lost yet: ${foreseen.message}`);
+    await sleep(pauseSeconds * 1000);
+  }
+}
+
+function evidenceOf({ victim }: Chaos, recovered: boolean, detail: string): Evidence {
+  return {
+    claim: 'restored',
+    target: `${victim}, which the drill had broken`,
+    outcome: recovered ? 'proved' : 'disproved',
+    detail,
+    source: 'its own recovery',
+    next: 'Read the report of that recovery: on the day it would end the same way.',
+  };
+}
+
+const replacing = 'ReplaceUnhealthy';
+
+/**
+ * Groups that would replace the nodes before anybody is called. On the day it is their failure to do so that calls somebody. One in which that is
+ * suspended already is not ours to resume.
+ */
+async function groupsInTheWay(
+  { cluster, restore: { restore } }: DrillWork,
+  { instanceIds }: Chaos,
+): Promise<readonly string[]> {
+  if (instanceIds.length === 0) return [];
+  const { groups } = await readGroups({
+    cluster,
+    region: restore.region,
+    groups: null,
+    allowNoGroups: true,
+    instanceIds,
+  });
+  return groups
+    .filter(
+      ({ memberIds, suspended }) => !suspended.includes(replacing) && memberIds.some((id) => instanceIds.includes(id)),
+    )
+    .map(({ name }) => name);
+}
+
+function letGroupsReplace(
+  { cluster, restore: { restore } }: DrillWork,
+  { heldGroups: groups }: DrillMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+): Promise<string> {
+  return resumeReplacement({ cluster, region: restore.region, groups, recoveryId, workflowId });
+}
+
+/** The first bound claim on EBS among those that came back, and the snapshot that its volume was made from: on the day it is the newest one. */
+async function chooseVolume(
+  { cluster, store, names, restore: { restore } }: DrillWork,
+  { volumeIds }: DrillMemory,
+  { recoveryId }: ScenarioContext,
+): Promise<LostVolume> {
+  const { region, veleroNamespace } = restore;
+  const { volumes } = await findDrillRemains({ cluster, region, veleroNamespace, recoveryId, volumeIds, store });
+  const [first] = volumes
+    .flatMap(({ claim, volumeId }) => (claim === null || volumeId === null ? [] : [{ ...claim, volumeId }]))
+    .sort((left, right) => (`${left.namespace}/${left.name}` < `${right.namespace}/${right.name}` ? -1 : 1));
+  if (first === undefined) {
+    throw new EndedByStep({
+      code: 'drill-kind-impossible',
+      target: `claims in ${Object.values(names).join(', ')} of ${cluster}`,
+      message: 'none of the restored claims has an EBS volume that it could lose',
+    });
+  }
+  const { namespace, name: pvc, volumeId } = first;
+  const { sourceSnapshotId: snapshotId } = await readVolume({ region, volumeId });
+  // Gone from the cluster by the time of the clean-up, which has to prove that it is gone from EC2 as well.
+  if (!volumeIds.includes(volumeId)) volumeIds.push(volumeId);
+  return { namespace, pvc, volumeId, snapshotId };
+}
+
+export interface ProductionRecovery {
+  readonly child: ChildRecovery;
+  /** What it would do if it were started now. */
+  readonly foresees: () => Promise<Foreseen>;
+}
+
+interface Contract<Input> {
+  readonly workflowType: string;
+  workflowId(input: Input): string;
+}
+
+/** The recovery that somebody on call would start for what was broken. */
+export function recoveryOf(
+  { cluster, names, restore: { restore } }: DrillWork,
+  { kind }: Chaos,
+  { lostVolume }: DrillMemory,
+  context: ScenarioContext,
+): ProductionRecovery {
+  const by = <Input extends RecoveryInput, Facts, Work, Memory>(
+    scenario: Scenario<Input, Facts, Work, Memory>,
+    { workflowType, workflowId }: Contract<NoInfer<Input>>,
+    input: NoInfer<Input>,
+  ): ProductionRecovery => ({
+    child: { workflowType, workflowId: workflowId(input), input },
+    foresees: () => previewPlan(scenario, input, context),
+  });
+  switch (kind) {
+    case 'node':
+    case 'zone':
+      // In a small cluster one node is a large share.
+      return by(nodeReplacement, nodeContract, { cluster, maxUnhealthyPercent: 100 });
+    case 'etcd':
+      return by(etcdRestore, etcdContract, { cluster });
+    case 'volume': {
+      const { namespace = '', pvc = '', snapshotId = null } = lostVolume ?? {};
+      return by(volumeRebind, volumeContract, { cluster, namespace, pvc, ...(snapshotId !== null && { snapshotId }) });
+    }
+    case 'namespace': {
+      const renamed = Object.fromEntries(Object.entries(names).filter(([from, to]) => from !== to));
+      return by(namespaceRestore, namespaceContract, {
+        ...{ cluster, backup: restore.backup, namespaces: Object.keys(names) },
+        ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
+        // The drill has made the namespaces again, closed, and with them comes a ServiceAccount: everything is held back as at the first time.
+        existing: 'update',
+        ...(restore.heldBack !== undefined && { holdBackCustomResources: true }),
+        modifiers: restore.modifiers as NonNullable<namespaceContract.NamespaceRestoreInput['modifiers']>,
+      });
+    }
+  }
+}

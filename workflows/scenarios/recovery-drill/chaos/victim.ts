@@ -1,0 +1,52 @@
+import type { DrillGround, NamesInDrill, WorkerNode } from '../../../../activities/drills/contract.ts';
+import type { DrillKind } from '../contract.ts';
+import type { Chaos } from '../model.ts';
+
+interface Ground extends Pick<DrillGround, 'workers'> {
+  /** Control-plane hosts of the drill cluster; none where its etcd is out of reach. */
+  readonly etcdHosts: readonly string[];
+}
+
+/**
+ * What is broken: the same for the same facts, so that a second look agrees. A node or a zone only where the cluster has another one left; without one
+ * the victim is empty. Pure.
+ */
+export function chaosOf(
+  kind: DrillKind | undefined,
+  { workers, etcdHosts }: Ground,
+  names: NamesInDrill,
+): Chaos | null {
+  if (kind === undefined) return null;
+  const nobody: Chaos = { kind, victim: '', instanceIds: [], namespaces: [], host: null };
+  const sorted = workers.toSorted((left, right) => (left.name < right.name ? -1 : 1));
+  const [first] = sorted;
+  const inDrill = Object.values(names);
+  switch (kind) {
+    case 'namespace':
+      return { ...nobody, victim: `namespaces ${inDrill.join(', ')}`, namespaces: inDrill };
+    case 'volume':
+      return { ...nobody, victim: `the EBS volume of a claim in ${inDrill.join(', ')}` };
+    case 'node':
+      return first === undefined || sorted.length < 2
+        ? nobody
+        : { ...nobody, victim: `node ${first.name}`, instanceIds: [first.instanceId] };
+    case 'zone': {
+      const zone = smallestZone(sorted);
+      const own = sorted.filter((worker) => worker.zone === zone);
+      return own.length === 0 || own.length === sorted.length
+        ? nobody
+        : { ...nobody, victim: `zone ${zone}`, instanceIds: own.map(({ instanceId }) => instanceId) };
+    }
+    case 'etcd': {
+      const host = etcdHosts.toSorted().at(-1);
+      return host === undefined ? nobody : { ...nobody, victim: `the data of etcd on ${host}`, host };
+    }
+  }
+}
+
+/** The rest has to carry what ran there. */
+function smallestZone(workers: readonly WorkerNode[]): string | undefined {
+  const zones = [...new Set(workers.map(({ zone }) => zone))].sort();
+  const sizeOf = (zone: string) => workers.filter((worker) => worker.zone === zone).length;
+  return zones.toSorted((left, right) => sizeOf(left) - sizeOf(right))[0];
+}

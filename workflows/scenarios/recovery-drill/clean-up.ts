@@ -1,0 +1,175 @@
+import { sleep } from '@temporalio/workflow';
+import type { DrillRemains } from '../../../activities/drills/contract.ts';
+import type { SettledRestores } from '../../../activities/restore/core/contract.ts';
+import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { settleRestores, limits as velero } from '../../shared/velero/proxies.ts';
+import { releaseSnapshots } from '../cross-cluster-restore/part.ts';
+import { directName } from '../namespace-restore/part.ts';
+import type { DrillMemory, DrillWork } from './model.ts';
+import { findDrillRemains, limits, removeDrillRemains } from './proxies.ts';
+
+/** Velero knows no cancel, and recreates what was deleted while it works: half an hour, then it is taken for dead. */
+const mostWaits = 20;
+/** A volume may be provisioned while the others are taken away. */
+const mostRounds = 5;
+const pause = '3 seconds';
+
+/**
+ * Takes everything away that the drill has made, and asks again until nothing is listed. What cannot be taken away is named. Safe to run again, and
+ * after any step: it looks for marks, not for what the steps remember.
+ */
+export async function cleanUp(
+  work: DrillWork,
+  memory: DrillMemory,
+  context: ScenarioContext,
+): Promise<string | { readonly left: string }> {
+  let settled = await settle(work, memory, context);
+  for (let wait = 1; settled.running.length > 0 && wait < mostWaits; wait += 1) {
+    settled = await settle(work, memory, context);
+  }
+  const { remains: own, told } = await remove(work, context.recoveryId, memory.volumeIds, context);
+  // What the recoveries that it started have made carries their ids. Afterwards: a volume of theirs goes only with the claim in a namespace of the drill.
+  const all = [own];
+  for (const child of memory.children) all.push((await remove(work, child, memory.volumeIds, context)).remains);
+  const remains = together(all);
+  const listed = await settle(work, memory, context);
+  const restored = restoreNames(memory, context.recoveryId).length > 0;
+  const cleanup = judgeCleanup(work, remains, restored ? listed : null, memory.volumeIds);
+  memory.record = { ...memory.record, cleanup };
+  context.record(memory.record);
+  const left = cleanup.filter(({ outcome }) => outcome !== 'proved');
+  if (left.length === 0) return `${told}; a listing of the drill cluster, EC2 and the bucket has nothing of it`;
+  return { left: left.map(({ question, detail }) => `${question}: ${detail}`).join('; ') };
+}
+
+/** Of drills that were terminated, or whose cluster did not answer at their end. The lease says that none of them is under way. */
+export async function removeLeftovers(work: DrillWork, context: ScenarioContext): Promise<string> {
+  for (const recoveryId of work.leftovers) {
+    context.report(`Taking away what drill ${recoveryId} left`);
+    await remove(work, recoveryId, [], context);
+    await releaseSnapshots(work.restore, recoveryId);
+  }
+  return work.leftovers.length === 0 ? '' : `what ${work.leftovers.join(', ')} left is taken away; `;
+}
+
+/** `volumeIds` grows by the volumes that are found. */
+async function remove(
+  { cluster, store, restore: { restore } }: DrillWork,
+  recoveryId: string,
+  volumeIds: string[],
+  context: ScenarioContext,
+): Promise<{ readonly remains: DrillRemains; readonly told: string }> {
+  const { region, veleroNamespace } = restore;
+  const find = async () => {
+    const found = await findDrillRemains({ cluster, region, veleroNamespace, recoveryId, volumeIds, store });
+    const ids = found.volumes.flatMap(({ volumeId }) => volumeId ?? []);
+    volumeIds.push(...ids.filter((id) => !volumeIds.includes(id)));
+    return found;
+  };
+  let remains = await find();
+  let told = 'nothing had been made';
+  for (let round = 1; round <= mostRounds && countOf(remains) > 0; round += 1) {
+    context.report(`${countOf(remains)} resources of the drill are not deleted yet`);
+    if (round > 1) await sleep(pause);
+    const holder = { recoveryId: context.recoveryId, workflowId: context.workflowId };
+    const done = await removeDrillRemains({
+      cluster,
+      veleroNamespace,
+      remains,
+      ...holder,
+      limitSeconds: limits.removal,
+    });
+    if (round === 1) told = done;
+    remains = await find();
+  }
+  return { remains, told };
+}
+
+/** Pure. */
+function together(all: readonly DrillRemains[]): DrillRemains {
+  return {
+    namespaces: all.flatMap(({ namespaces }) => namespaces),
+    volumes: all.flatMap(({ volumes }) => volumes),
+    definitions: all.flatMap(({ definitions }) => definitions),
+    ingressClasses: all.flatMap(({ ingressClasses = [] }) => ingressClasses),
+    restores: all.flatMap(({ restores }) => restores),
+    locations: all.flatMap(({ locations }) => locations),
+    configMaps: all.flatMap(({ configMaps }) => configMaps),
+    ec2Volumes: [...new Set(all.flatMap(({ ec2Volumes }) => ec2Volumes))],
+    bucketObjects: all.flatMap(({ bucketObjects }) => bucketObjects),
+  };
+}
+
+/** Nothing of ours can take away what lies in the bucket. */
+function countOf({ bucketObjects: _beyond, ...ours }: DrillRemains): number {
+  return Object.values(ours).reduce((sum, list) => sum + list.length, 0);
+}
+
+/** What restored objects are labelled with, by Velero or by the drill itself. */
+function restoreNames({ restore: { restores, applied } }: DrillMemory, recoveryId: string): string[] {
+  return [...restores, ...(applied === undefined ? [] : [directName(recoveryId)])];
+}
+
+function settle(
+  { restore: { restore } }: DrillWork,
+  memory: DrillMemory,
+  { recoveryId, workflowId }: ScenarioContext,
+): Promise<SettledRestores> {
+  const { cluster, veleroNamespace, region, artefactBucket: bucket } = restore;
+  const lists = { region, bucket };
+  const limitSeconds = velero.settle;
+  return settleRestores({
+    cluster,
+    veleroNamespace,
+    names: restoreNames(memory, recoveryId),
+    lists,
+    limitSeconds,
+    recoveryId,
+    workflowId,
+  });
+}
+
+/**
+ * One line for each kind of thing that a drill makes, by what was listed after it was taken away. `listed` is null where no restore was begun: then
+ * nobody has looked for objects of one, and nothing is said of them. Pure.
+ */
+function judgeCleanup(
+  { cluster, store, restore }: Pick<DrillWork, 'cluster' | 'store' | 'restore'>,
+  remains: DrillRemains,
+  listed: SettledRestores | null,
+  volumeIds: readonly string[],
+): readonly DrillFinding[] {
+  const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
+  const none = (question: string, left: readonly string[], detail: string): DrillFinding => ({
+    question,
+    outcome: left.length === 0 ? 'proved' : 'disproved',
+    detail: left.length === 0 ? detail : `still there: ${left.slice(0, 10).join(', ')}`,
+  });
+  const velero = [...(listed?.running ?? []), ...remains.restores, ...remains.locations, ...remains.configMaps];
+  return [
+    none('no namespace', names(remains.namespaces), `none in ${cluster} carries its mark`),
+    ...(listed === null ? [] : [{ question: 'no restored object', ...objectsLeft(cluster, listed) }]),
+    none('no PersistentVolume', names(remains.volumes), `none in ${cluster} is of its claims`),
+    none('no EC2 volume', remains.ec2Volumes, volumeIds.length === 0 ? 'it had none' : `gone: ${volumeIds.join(', ')}`),
+    none('nothing in Velero', velero, 'no Restore, location or rule of it'),
+    none('no custom kind', names(remains.definitions), 'no definition came along and stayed'),
+    ...(restore.needsIngressClass
+      ? [none('no IngressClass', names(remains.ingressClasses ?? []), 'the drill left no unused placeholder')]
+      : []),
+    none(
+      'nothing in the bucket of the source',
+      remains.bucketObjects,
+      `s3://${store.bucket} has nothing of its restores`,
+    ),
+  ];
+}
+
+function objectsLeft(
+  cluster: string,
+  { created, samples, silences = [] }: SettledRestores,
+): Pick<DrillFinding, 'outcome' | 'detail'> {
+  if (created > 0) return { outcome: 'disproved', detail: `${created} are still there: ${samples.join(', ')}` };
+  if (silences.length > 0) return { outcome: 'unknown', detail: `not looked for: ${silences.join('; ')}` };
+  return { outcome: 'proved', detail: `no object of any kind in ${cluster} carries the label of its restores` };
+}

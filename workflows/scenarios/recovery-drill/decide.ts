@@ -1,0 +1,118 @@
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
+import { medians } from '../../engine/eta.ts';
+import { refuse } from '../../engine/scenario.ts';
+import { identifyCrossRestore } from '../cross-cluster-restore/part.ts';
+import { noCancel } from '../namespace-restore/part.ts';
+import { chaosOf } from './chaos/victim.ts';
+import type { RecoveryDrillInput } from './contract.ts';
+import { checkClusterIsolation } from './judge-ground.ts';
+import type { DrillFacts, DrillWork } from './model.ts';
+
+/** Whether the drill cluster is fit for it, and what is rehearsed there. Pure: equal facts give an equal plan. */
+export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFacts): Verdict<DrillWork> {
+  const { cluster: source, drillCluster: cluster } = input;
+  const { ground, names, store, restore, earlier, silence } = facts;
+  if (silence !== null)
+    return refuse('precondition-unmet', `the drill could not be planned: ${silence.message}`, silence.next);
+  if (ground === null) {
+    const message = `the inventory names no critical namespaces of ${source}`;
+    return refuse('nothing-selected', message, 'Name some under `criticalNamespaces`, or with `namespaces`.');
+  }
+  const isolation = checkClusterIsolation(input, ground);
+  const shared = isolation.find(({ outcome }) => outcome !== 'proved');
+  if (shared !== undefined) return refuse('drill-not-isolated', `${shared.question}: ${shared.detail}`);
+  const taken = Object.values(names).filter((name) => ground.taken.includes(name));
+  if (taken.length > 0) {
+    return refuse('drill-namespace-taken', `${cluster} has ${taken.join(', ')} and every other name for it`);
+  }
+  const chaos = chaosOf(input.kind, { ...ground, etcdHosts: facts.etcdHosts }, names);
+  if (chaos !== null && !ground.mayBreak) {
+    return refuse('drill-cluster-unmarked', `the inventory does not say \`drill: true\` of ${cluster}`);
+  }
+  if (chaos?.victim === '') {
+    return refuse('drill-kind-impossible', `${cluster} has no ${input.kind} that it could lose and go on`);
+  }
+  const { bucket } = store;
+  if (bucket === null || restore === null) {
+    return refuse(
+      'precondition-unmet',
+      `the inventory names no bucket for the Velero of ${source} (buckets.velero)`,
+      `Set \`buckets.velero\` of ${source} in the inventory to the bucket of its Velero backups.`,
+    );
+  }
+  if (restore.kind === 'nothing-to-do') return refuse('nothing-selected', restore.message);
+  if (restore.kind === 'refuse') return restore;
+  if (restore.work.kind !== 'restore') return refuse('nothing-selected', 'nothing would be restored');
+  if (input.kind === 'volume' && facts.restoreFacts?.sharing !== undefined) {
+    return refuse(
+      'drill-kind-impossible',
+      `${cluster} is in another AWS account than ${source}, and volume-rebind uses a snapshot of another account only after an approval`,
+      `Run this kind of drill in a cluster in the account of ${source}.`,
+    );
+  }
+  // A drill is never promoted.
+  const { followUp: _followUp, ...rehearsal } = restore.work;
+  const work: DrillWork = {
+    ...{ source, cluster, names, isolation },
+    store: { region: store.region, bucket, ...(store.prefix !== undefined && { prefix: store.prefix }) },
+    restore: rehearsal,
+    leftovers: ground.leftovers.map(({ recoveryId }) => recoveryId),
+    previous: earlier.drills,
+    chaos,
+    expected: medians(earlier.drills),
+  };
+  return { kind: 'proceed', reason: restore.reason, work, draft: draftOf(work, restore.draft, facts) };
+}
+
+function draftOf(
+  { source, cluster, names, restore, leftovers, previous, chaos }: DrillWork,
+  base: PlanDraft,
+  { store, earlier }: DrillFacts,
+): PlanDraft {
+  const credential = store.readCredential;
+  const renamed = Object.entries(names).filter(([from, to]) => from !== to);
+  // What a person would have to agree to on the day is no question of a drill: nothing is lost by it.
+  const { approvalBecause, ...rest } = base;
+  return {
+    ...rest,
+    summary: `the loss of ${Object.keys(names).join(', ')} of ${source} is rehearsed in ${cluster} from backup ${restore.restore.backup}, and everything is taken away again`,
+    recoveryPoint: { ...base.recoveryPoint, ifLostNow: true },
+    preconditions: [
+      ...base.preconditions,
+      {
+        name: 'the bucket of the source can only be read',
+        blocking: true,
+        fix: `Create a Secret with read-only credentials for the bucket, and set it as \`velero.readCredential\` of ${source} in the inventory.`,
+        met: credential !== null,
+        detail:
+          credential === null
+            ? `the inventory names no velero.readCredential of ${source}: Velero would write the results of the drill into ${store.bucket}`
+            : `${cluster} reads ${store.bucket} with the credential ${credential.secret}`,
+      },
+    ],
+    warnings: [
+      ...(chaos === null ? [] : [`Broken on purpose in ${cluster}: ${chaos.victim}`]),
+      ...(approvalBecause === undefined ? [] : [`On the day a person would be asked: ${approvalBecause}`]),
+      ...(renamed.length === 0
+        ? []
+        : [
+            `Under other names, because theirs are taken: ${renamed.map(([from, to]) => `${from} as ${to}`).join(', ')}`,
+          ]),
+      ...(leftovers.length === 0 ? [] : [`First what earlier drills left is taken away: ${leftovers.join(', ')}`]),
+      ...earlier.skipped.map((why) => `Not compared with an earlier drill: ${why}`),
+      ...(previous.length === 0 ? ['There is no earlier drill to compare with'] : []),
+      ...base.warnings.filter((warning) => warning !== noCancel),
+    ],
+  };
+}
+
+/** What the plan hash covers. Earlier drills only give estimates and a comparison, and a plan exists only if every isolation check passed. Pure. */
+export function identifyPlan(work: DrillWork, { restoreFacts }: DrillFacts): unknown {
+  const { isolation: _isolation, previous: _previous, expected: _expected, chaos, restore, ...rest } = work;
+  return {
+    ...rest,
+    chaos: chaos === null ? null : { ...chaos, victim: undefined },
+    restore: restoreFacts === undefined ? restore : identifyCrossRestore(restore, restoreFacts),
+  };
+}

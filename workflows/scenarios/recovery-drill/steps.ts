@@ -1,0 +1,271 @@
+import { isCancellation } from '@temporalio/workflow';
+import type { CheckedData } from '../../../activities/drills/contract.ts';
+import type { DrillFinding, DrillMeasures } from '../../../contracts/recovery/drill.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { asRehearsed } from '../../engine/eta.ts';
+import { EndedByStep, failureFacts } from '../../engine/failure.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { verifyAll } from '../../engine/verify.ts';
+import { judgeAgainst, noBaseline, searchBaseline } from '../../shared/database-checks/check-recovered.ts';
+import { scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
+import { chaosSteps } from './chaos/steps.ts';
+import { cleanUp, removeLeftovers } from './clean-up.ts';
+import { judgeProbe } from './judge-ground.ts';
+import type { DrillMemory, DrillWork } from './model.ts';
+import { checkDrillData, isolateNamespaces, limits, probeProduction } from './proxies.ts';
+
+/** A place that nothing gets out of, proved; then the restore as on the day, step by step; then every question to what came back. */
+export function steps(work: DrillWork, memory: DrillMemory, context: ScenarioContext): readonly Step[] {
+  const restore = crossClusterRestore.steps(work.restore, memory.restore, context);
+  const asDrilled = (step: Step): Step => ({
+    ...asRehearsed(step, work.expected),
+    skippable: false,
+    run: () => endingDrill(step, memory, step.run),
+  });
+  return [
+    prepareStep(work, memory, context),
+    proveStep(work, memory, context),
+    ...restore.map((step, index) => ({
+      ...step,
+      // Everything is taken away at the end: what only a cancelled restore takes back is among it.
+      undo: step.undo?.kind === 'put-back' ? step.undo : null,
+      run: () => {
+        if (index === 0) declare(memory, context);
+        return step.run();
+      },
+    })),
+    checkStep(work, memory, context),
+    dataStep(work, memory, context),
+    outsideStep(work, memory, context),
+    ...chaosSteps(work, memory, context),
+  ].map(asDrilled);
+}
+
+/** Nobody waits for a drill at night: what a recovery would ask a person about ends it, with the reason, and everything is taken away. */
+async function endingDrill(step: Step, memory: DrillMemory, run: () => Promise<string>): Promise<string> {
+  try {
+    return await run();
+  } catch (error) {
+    if (isCancellation(error) || error instanceof EndedByStep) throw error;
+    const { code, message, next } = failureFacts(error);
+    throw new EndedByStep({
+      ...{ code, next, evidence: memory.evidence },
+      target: step.target,
+      message: `${step.title}: ${message}`,
+    });
+  }
+}
+
+/** From here on the recovery counts: what came before belongs to the drill alone. */
+function declare(memory: DrillMemory, context: ScenarioContext): void {
+  if (memory.record.declaredAt !== null) return;
+  memory.record = { ...memory.record, declaredAt: new Date(Date.now()).toISOString() };
+  context.record(memory.record);
+}
+
+function prepareStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+  const { source, cluster, names, leftovers } = work;
+  const { recoveryId, workflowId } = context;
+  return {
+    id: 'isolate',
+    title: 'Make a place that nothing gets out of',
+    target: `namespaces ${Object.values(names).join(', ')} of ${cluster}`,
+    effect: 'create',
+    expectedSeconds: leftovers.length === 0 ? 2 : 60,
+    skippable: false,
+    undo: {
+      kind: 'put-back',
+      title: 'Take away everything that the drill has made',
+      run: () => cleanUp(work, memory, context),
+    },
+    run: async () => {
+      context.record(memory.record);
+      const before = await removeLeftovers(work, context);
+      const told = await isolateNamespaces({ source, cluster, namespaces: names, recoveryId, workflowId });
+      return `${before}${told}`;
+    },
+  };
+}
+
+function proveStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+  const { source, cluster, names } = work;
+  return {
+    id: 'prove-isolation',
+    title: 'Try to reach production from there',
+    target: `a pod in each of ${Object.values(names).join(', ')}`,
+    effect: 'create',
+    expectedSeconds: 15,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const findings = await probe(work, context, 'probe', limits.probe);
+      note(memory, context, findings);
+      const open = findings.find(({ outcome }) => outcome !== 'proved');
+      if (open === undefined) return findings.map(({ detail }) => detail).join('; ');
+      throw new EndedByStep({
+        code: 'drill-not-isolated',
+        target: `${cluster}, drill of ${source}`,
+        message: `nothing was restored: ${open.detail}`,
+      });
+    },
+  };
+}
+
+async function probe(
+  { source, cluster, names }: DrillWork,
+  { recoveryId, workflowId }: ScenarioContext,
+  from: 'probe' | 'restored',
+  limitSeconds: number,
+): Promise<readonly DrillFinding[]> {
+  return Promise.all(
+    Object.values(names).map(async (namespace) => {
+      const asked = { source, cluster, namespace, from, limitSeconds, recoveryId, workflowId };
+      const when = from === 'probe' ? 'before anything is restored' : 'for what came back';
+      return judgeProbe(`production is out of reach of ${namespace} ${when}`, await probeProduction(asked));
+    }),
+  );
+}
+
+function note(memory: DrillMemory, context: ScenarioContext, findings: readonly DrillFinding[]): void {
+  const asked = findings.map(({ question }) => question);
+  const before = memory.record.isolation.filter(({ question }) => !asked.includes(question));
+  memory.record = { ...memory.record, isolation: [...before, ...findings] };
+  context.record(memory.record);
+}
+
+function checkStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+  return {
+    id: 'check-restored',
+    title: 'Check what came back as the recovery itself does',
+    target: `${work.restore.restore.list.objects} objects of ${work.cluster}`,
+    effect: 'read',
+    expectedSeconds: 30,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const checks = crossClusterRestore.verify(work.restore, memory.restore, context);
+      const evidence = await verifyAll(checks);
+      memory.evidence = [...evidence];
+      return told(evidence);
+    },
+  };
+}
+
+function dataStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+  return {
+    id: 'check-data',
+    title: 'Ask the data by the checks of the inventory, and how old its newest row is',
+    target: `checks of ${work.source}`,
+    effect: 'read',
+    expectedSeconds: 10,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const { evidence, recoveryPoint } = await checkNamedData(work, memory, context);
+      memory.evidence = [...memory.evidence, ...evidence];
+      const { declaredAt } = memory.record;
+      const since = declaredAt === null ? null : (Date.now() - Date.parse(declaredAt)) / 1000;
+      memory.record = { ...memory.record, recoveryTimeSeconds: since, ...recoveryPoint };
+      context.record(memory.record);
+      return `${told(evidence)}; ${recoveryPoint.recoveryPointBasis}`;
+    },
+  };
+}
+
+/** A restored policy or a pod with rights of its own may open what was closed before. */
+function outsideStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+  return {
+    id: 'prove-still-isolated',
+    title: 'Try to reach production from what came back',
+    target: `a restored pod in each of ${Object.values(work.names).join(', ')}`,
+    effect: 'read',
+    expectedSeconds: 10,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const findings = await probe(work, context, 'restored', limits.probeRestored);
+      note(memory, context, findings);
+      memory.evidence = [
+        ...memory.evidence,
+        ...findings.map(
+          ({ question, outcome, detail }): Evidence => ({
+            claim: 'isolated',
+            target: question,
+            ...{ outcome, detail },
+            source: 'exec in a pod',
+            next: 'Look for what lets it out: policies of the network plugin itself, or pods on the network of their node.',
+          }),
+        ),
+      ];
+      return findings.map(({ detail }) => detail).join('; ');
+    },
+  };
+}
+
+function told(evidence: readonly Evidence[]): string {
+  const proved = evidence.filter(({ outcome }) => outcome === 'proved').length;
+  return `${proved} of ${evidence.length} claims proved`;
+}
+
+/** The figure of the inventory that says when the newest row was written, in seconds since 1970. */
+const newestRow = 'figure newest-row';
+
+export interface NamedData {
+  readonly evidence: readonly Evidence[];
+  readonly recoveryPoint: Pick<DrillMeasures, 'recoveryPointSeconds' | 'recoveryPointBasis'>;
+}
+
+/** The checks of the source, asked of what came back, and measured against the last baseline of the source from before the backup. */
+async function checkNamedData(
+  { source, cluster, names: namespaces, restore: { restore } }: DrillWork,
+  { record: { declaredAt } }: DrillMemory,
+  { recoveryId, settings }: ScenarioContext,
+): Promise<NamedData> {
+  const { dataFrom } = restore;
+  const checked = await checkDrillData({ source, cluster, namespaces, recoveryId, limitSeconds: limits.data });
+  const place = { cluster: source, region: settings.region, bucket: settings.artefactBucket };
+  const known = checked.length > 0 && dataFrom !== 'unknown';
+  const wanted = checked.map(({ check: { namespace, name } }) => ({ namespace, name }));
+  // Without a baseline the data is judged by what the check itself finds.
+  const found = known ? await searchBaseline({ ...place, before: dataFrom, checks: wanted }) : noBaseline;
+  const evidence = checked.map(({ check, answer }): Evidence => {
+    return {
+      claim: 'consistent',
+      target: `check ${check.name} of ${check.namespace}`,
+      source: check.kind,
+      ...judgeAgainst(check, answer, found),
+    };
+  });
+  return { evidence, recoveryPoint: recoveryPointOf(checked, dataFrom, declaredAt) };
+}
+
+/** The oldest of the newest rows: what is lost of one database is lost. Pure. */
+export function recoveryPointOf(
+  checked: readonly CheckedData[],
+  dataFrom: string,
+  declaredAt: string | null,
+): NamedData['recoveryPoint'] {
+  const disaster = Date.parse(declaredAt ?? '');
+  const backup = Date.parse(dataFrom);
+  const since = (at: number) => Math.max(0, Math.round((disaster - at) / 1000));
+  const rows = checked.flatMap(({ check, answer }) => {
+    const seconds = answer.figures[newestRow];
+    return seconds === undefined ? [] : [{ name: check.name, at: seconds * 1000 }];
+  });
+  const [oldest] = rows.toSorted((left, right) => left.at - right.at);
+  if (Number.isNaN(disaster)) return { recoveryPointSeconds: null, recoveryPointBasis: 'no disaster was declared' };
+  if (oldest !== undefined) {
+    const before = Math.max(0, Math.round((backup - oldest.at) / 1000));
+    const age = Number.isNaN(backup) ? '' : `, ${before} s before the backup was begun`;
+    const when = new Date(oldest.at).toISOString();
+    return {
+      recoveryPointSeconds: since(oldest.at),
+      recoveryPointBasis: `newest row of ${oldest.name}: ${when}${age}`,
+    };
+  }
+  if (Number.isNaN(backup)) return { recoveryPointSeconds: null, recoveryPointBasis: 'the age of the data is unknown' };
+  return {
+    recoveryPointSeconds: since(backup),
+    recoveryPointBasis: `by the start of the backup, ${dataFrom}; no check has a figure newest-row`,
+  };
+}

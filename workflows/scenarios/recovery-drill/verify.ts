@@ -1,0 +1,49 @@
+import type { DrillMeasures } from '../../../contracts/recovery/drill.ts';
+import type { RunSettings } from '../../../contracts/recovery/input.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import type { DrillMemory, DrillWork } from './model.ts';
+
+/** What was found while it was there, whether it was in time, and whether it is gone. */
+export function verify({ cluster }: DrillWork, memory: DrillMemory, { settings }: ScenarioContext): readonly Check[] {
+  const { record } = memory;
+  return [...memory.evidence, ...inTime(record, settings), cleanedUp(cluster, record.cleanup)].map((evidence) => ({
+    claim: evidence.claim,
+    target: evidence.target,
+    run: async () => evidence,
+  }));
+}
+
+/** A target that the inventory does not set is none that could be met. Pure. */
+export function inTime(measures: DrillMeasures, { targets }: Pick<RunSettings, 'targets'>): readonly Evidence[] {
+  const judged = (target: string, measured: number | null, wanted: number | null, source: string): Evidence[] => {
+    if (wanted === null) return [];
+    const outcome = measured === null ? 'unknown' : measured <= wanted ? 'proved' : 'disproved';
+    const detail = measured === null ? 'it was not measured' : `${Math.round(measured)} s of ${wanted} s`;
+    const next = 'Look at the phases for what takes longest, or correct the target in the inventory.';
+    return [{ claim: 'in-time', target, outcome, detail, source, next }];
+  };
+  return [
+    ...judged('recovery time', measures.recoveryTimeSeconds, targets.recoveryTimeSeconds, 'the clock of the drill'),
+    ...judged(
+      'recovery point',
+      measures.recoveryPointSeconds,
+      targets.recoveryPointSeconds,
+      measures.recoveryPointBasis ?? 'nothing',
+    ),
+  ];
+}
+
+function cleanedUp(cluster: string, cleanup: DrillMemory['record']['cleanup']): Evidence {
+  const left = cleanup.filter(({ outcome }) => outcome !== 'proved');
+  const outcome = cleanup.length === 0 ? 'unknown' : (left[0]?.outcome ?? 'proved');
+  const shown = left.length === 0 ? cleanup : left;
+  return {
+    claim: 'cleaned-up',
+    target: cluster,
+    outcome,
+    detail: shown.map(({ question, detail }) => `${question}: ${detail}`).join('; ') || 'nobody has looked',
+    source: 'lists of the drill cluster, EC2 DescribeVolumes, S3 ListObjectsV2',
+    next: 'Take away by hand what is named; the next drill tries it again.',
+  };
+}

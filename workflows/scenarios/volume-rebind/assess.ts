@@ -1,0 +1,154 @@
+import { patched } from '@temporalio/workflow';
+import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
+import type { ReadDefinitionsResult } from '../../../activities/storage/reports/contract.ts';
+import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import {
+  dryRunChanges,
+  findMoreSnapshots,
+  findSnapshots,
+  listClusterSnapshots,
+  readClaimFacts,
+  readDefinitions,
+  readVolume,
+} from '../../shared/volumes/proxies.ts';
+import type { VolumeRebindInput } from './contract.ts';
+import { decide } from './decide.ts';
+import { everyVolume } from './ebs/every-volume.ts';
+import { dryRunInput } from './effects.ts';
+import { toSiblingRequest } from './lineage/siblings.ts';
+import type { RebindFacts } from './model.ts';
+import { orWithout, trySource, withOtherSources } from './sources/assess.ts';
+import { believed, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
+
+/**
+ * Reads everything that `decide` looks at; changes nothing. What the facts lead to is tried as a dry run in EC2 and in the cluster, so
+ * that a missing permission, a zone without EBS, a policy or a quota shows in the plan, before anybody approves it.
+ */
+export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
+  const facts = await withSiblings(admitted, await withOtherSources(admitted, await look(admitted)));
+  const verdict = decide(admitted, facts, Date.now());
+  if (verdict.kind !== 'proceed') return facts;
+  const { work } = verdict;
+  const tried = await trySource(work, facts, context);
+  // Runs that began before the cluster was asked go on without it.
+  if (!patched('volume-rebind-dry-run')) return { ...facts, ...tried };
+  const dryRun = await dryRunChanges(dryRunInput(work, context));
+  const refusal = dryRun.refused.find(({ change }) => /^(patch|delete) Pod /.test(change));
+  if (refusal === undefined) return { ...facts, ...tried, dryRun };
+  // The pod cannot be stopped alone, so the plan offers to scale the StatefulSet down.
+  const consumers = facts.cluster.consumers.map((one) =>
+    one.member === undefined
+      ? one
+      : { ...one, member: { ...one.member, refusal: `${refusal.change}: ${refusal.message}` } },
+  );
+  const scaled = { ...facts, ...tried, cluster: { ...facts.cluster, consumers } };
+  const fallback = decide(admitted, scaled, Date.now());
+  return fallback.kind === 'proceed'
+    ? { ...scaled, dryRun: await dryRunChanges(dryRunInput(fallback.work, context)) }
+    : scaled;
+}
+
+/** Each sibling costs about five activities. Any further ones count as live, which needs approval. */
+const maxSiblings = 16;
+
+async function withSiblings(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): Promise<RebindFacts> {
+  const claims = facts.cluster.siblings?.slice(0, maxSiblings) ?? [];
+  if (claims.length === 0) return facts;
+  const verdict = decide(admitted, facts, Date.now());
+  if (verdict.kind !== 'proceed' || verdict.work.source.kind === 'ebs-volume') return facts;
+  const unread = [...(facts.unread ?? [])];
+  const read = async (claim: string) => [{ claim, facts: await look(toSiblingRequest(admitted, claim)) }];
+  const siblings = await Promise.all(claims.map((claim) => orWithout(`PVC ${claim}`, () => read(claim), [], unread)));
+  return { ...facts, siblings: siblings.flat(), unread };
+}
+
+async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts> {
+  const { input, settings } = admitted;
+  const { cluster: name, namespace, pvc } = input;
+  const { region, artefactBucket: bucket } = settings;
+  const claim = { namespace, name: pvc };
+  const cluster = await readClaimFacts({ cluster: name, namespace, claim: pvc });
+  const incomplete = cluster.namespaceFound && (cluster.claim === null || cluster.volume === null);
+  const preferKinds = [
+    ...(cluster.claim === null ? ['PersistentVolumeClaim'] : []),
+    ...(cluster.volume === null ? ['PersistentVolume'] : []),
+  ];
+  const unread: string[] = [];
+  const definitions: ReadDefinitionsResult = incomplete
+    ? await orWithout(
+        'saved definitions',
+        () => readDefinitions({ region, bucket, cluster: name, claim, preferKinds }),
+        { found: null },
+        unread,
+      )
+    : { found: null };
+  const kept = definitions.found;
+  unread.push(...(definitions.skipped ?? []));
+  const saved = believed(kept?.definitions ?? [], cluster.claim);
+  const savedAt = kept?.savedAt ?? null;
+  const doubt = saved.length > 0 && kept?.authenticity === 'unsigned' ? { savedByAnybody: kept.uri } : {};
+  const none = { saved, savedAt, ...doubt, unread, ec2Volume: null, volumeIdBasis: null, ec2Snapshots: null } as const;
+  const noSnapshots = { supported: true, snapshots: [] };
+  const route = storageRoute(cluster, saved);
+  if (!cluster.namespaceFound || route.kind === 'unsupported')
+    return { cluster, ...none, clusterSnapshots: noSnapshots };
+
+  const known = knownVolumeId(cluster.volume, saved);
+  const list = () =>
+    listClusterSnapshots({
+      cluster: name,
+      claim,
+      volumeHandle: route.kind === 'csi' ? route.handle : (known?.volumeId ?? null),
+      driver: route.kind === 'csi' ? route.driver : null,
+      named: route.kind === 'csi' ? (input.snapshotId ?? null) : null,
+    });
+  // EC2 knows the snapshots of its volumes by itself.
+  const clusterSnapshots =
+    route.kind === 'csi' ? await list() : await orWithout('VolumeSnapshots', list, noSnapshots, unread);
+  unread.push(...(clusterSnapshots.skipped ?? []));
+  if (route.kind === 'csi') return { cluster, ...none, clusterSnapshots };
+
+  const { regions = [], accounts = [] } = settings.snapshotCopies ?? {};
+  const search = {
+    volumeId: known?.volumeId ?? null,
+    pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? savedVolume(saved)?.metadata.name ?? null,
+    claim,
+  };
+  const found = await findSnapshots({
+    region,
+    ...search,
+    snapshotHandles: clusterSnapshots.snapshots.flatMap(({ content }) => content.snapshotHandle ?? []),
+    snapshotId: input.snapshotId ?? null,
+  });
+  const askShared = async () => (await findMoreSnapshots({ region, sharedBy: accounts })).shared ?? [];
+  const shared =
+    accounts.length === 0 ? [] : await orWithout('snapshots that other accounts share', askShared, [], unread);
+  const ec2Snapshots = { ...found, shared };
+  const copies: SnapshotSearchResult[] = [];
+  for (const other of regions.filter((one) => one !== region)) {
+    const nothing = { vantage: { ...ec2Snapshots.vantage, region: other }, candidates: [], missing: [] };
+    const ask = () => findMoreSnapshots({ region: other, ...search, snapshotId: input.snapshotId ?? null });
+    copies.push(await orWithout(`snapshots in ${other}`, ask, nothing, unread));
+  }
+  // A snapshot remembers its volume, also when every object that named it is gone. Copies carry an id that means nothing.
+  const remembered = ec2Snapshots.candidates.find(
+    ({ matches, volumeId }) =>
+      volumeId !== null && volumeId !== unrelatedVolume && matches.some((match) => match !== 'named'),
+  );
+  const volumeId = known?.volumeId ?? remembered?.volumeId ?? null;
+  const facts: RebindFacts = {
+    cluster,
+    saved,
+    savedAt,
+    unread,
+    ...doubt,
+    ec2Snapshots,
+    ...(copies.length > 0 && { copies }),
+    clusterSnapshots,
+    ec2Volume: volumeId === null ? null : await readVolume({ region, volumeId }),
+    volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
+  };
+  return { ...facts, ...(await everyVolume(admitted, facts)) };
+}

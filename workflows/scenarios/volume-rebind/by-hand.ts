@@ -1,0 +1,175 @@
+import type { NamedCluster } from '../../shared/by-hand/procedure.ts';
+import { type ByHand, listed, type Procedure } from '../../shared/by-hand/procedure.ts';
+import { makeClaim, makeVolume } from '../../shared/volumes/by-hand.ts';
+
+export const procedure: Procedure = {
+  repairs: true,
+  symptom: () =>
+    'Pods hang in `ContainerCreating` with `FailedAttachVolume` or `InvalidVolume.NotFound`, a claim is `Lost`, or a claim is gone ' +
+    '(`persistentvolumeclaim "..." not found`).',
+  starts: (cluster) => [
+    {
+      when: 'Put the names of the claim and of its namespace in place of the words in capitals',
+      cluster: cluster.name,
+      input: { namespace: 'NAMESPACE', pvc: 'CLAIM' },
+    },
+  ],
+  byHand: (cluster) => [survivingClaim(cluster), missingClaim(cluster)],
+};
+
+function survivingClaim(cluster: NamedCluster): ByHand {
+  const { aws, kubectl, facts } = cluster;
+  const inNamespace = `${kubectl} -n "\${NAMESPACE:?}"`;
+  return {
+    title: 'the claim still exists, its EBS volume is lost',
+    before:
+      'EBS snapshot → new volume → PersistentVolume of the same name → the same claim. The claim is never deleted, so it keeps its identity.',
+    steps: [
+      {
+        what: 'Say which claim it is, and keep its definitions before anything is changed.',
+        commands: `
+NAMESPACE=
+CLAIM=
+mkdir "\${CLAIM:?}-$(date -u +%Y%m%dT%H%M%SZ)" && cd "$_"
+${inNamespace} get pvc "\${CLAIM:?}" -o json > claim.json
+PV=$(jq -r '.spec.volumeName // empty' claim.json)
+${kubectl} get pv "\${PV:?}" -o json > volume.json
+VOLUME=$(jq -r '.spec.csi.volumeHandle // .spec.awsElasticBlockStore.volumeID // empty | sub("^aws://[^/]*/"; "")' volume.json)
+echo "PersistentVolume $PV, EBS volume $VOLUME"`,
+        note:
+          `Critical namespaces here: ${listed(namesOf(cluster), 'none in the inventory')}. If \`VOLUME\` does not begin with \`vol-\`, the volume is ` +
+          'not EBS: restore it from a VolumeSnapshot of its own driver instead.',
+      },
+      {
+        what: 'Make sure that it is lost.',
+        commands: `
+${aws} sts get-caller-identity --query Account --output text
+${aws} ec2 describe-volumes --volume-ids "\${VOLUME:?}" --query 'Volumes[].[State,AvailabilityZone,VolumeType,Iops,Throughput,Size]' --output text`,
+        note:
+          '`InvalidVolume.NotFound` in the account of this cluster, or the state `error` or `deleting`: it is lost. `available` or `in-use`: it is alive, ' +
+          '**stop here** and find out why it does not attach.',
+      },
+      {
+        what: 'Choose a snapshot: the newest one, at the end of the list.',
+        commands: `
+for FILTER in "volume-id,Values=\${VOLUME:?}" "tag:kubernetes.io/created-for/pv/name,Values=\${PV:?}" "tag:velero.io/pv,Values=\${PV:?}"; do
+  ${aws} ec2 describe-snapshots --owner-ids self --filters "Name=$FILTER" Name=status,Values=completed \\
+    --query 'Snapshots[].[StartTime,SnapshotId,VolumeSize,Description]' --output text
+done | sort -u
+
+SNAPSHOT=`,
+        note: 'Everything written after its start is lost. If another cluster of this account has a PersistentVolume of the same name, compare the tags.',
+      },
+      {
+        what: 'Find the workload.',
+        commands: `
+${inNamespace} get pods -o json | jq -r --arg claim "\${CLAIM:?}" '.items[]
+  | select(any(.spec.volumes[]?; .persistentVolumeClaim.claimName == $claim))
+  | .metadata.name + " of " + ((.metadata.ownerReferences // [])[0] | if . then .kind + "/" + .name else "nobody" end)'
+${inNamespace} get hpa
+
+WORKLOAD=`,
+        note:
+          'Such as `statefulset/db` or `deployment/web` (the Deployment of a ReplicaSet has its name without the last part). Pause whatever would scale it ' +
+          'up again: an autoscaler, KEDA, Argo CD, Flux, an operator. Unlike Rekindle, this procedure also stops the healthy members of a StatefulSet.',
+      },
+      {
+        what: 'Stop it, and wait until nothing holds the volume.',
+        commands: `
+${inNamespace} get "\${WORKLOAD:?}" -o json > workload.json
+if [ "$(jq -r .kind workload.json)" = StatefulSet ]; then
+  ${inNamespace} patch "\${WORKLOAD:?}" --type merge -p '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'
+fi && ${inNamespace} scale "\${WORKLOAD:?}" --replicas=0
+until FOUND=$(${inNamespace} get pods -o json) && jq -e --arg claim "\${CLAIM:?}" 'all(.items[]; all(.spec.volumes[]?; .persistentVolumeClaim.claimName != $claim))' <<< "$FOUND" > /dev/null; do sleep 5; done &&
+until FOUND=$(${kubectl} get volumeattachments -o json) && jq -e --arg pv "\${PV:?}" 'all(.items[]; .spec.source.persistentVolumeName != $pv)' <<< "$FOUND" > /dev/null; do sleep 5; done &&
+echo "nothing holds $PV"`,
+        note:
+          'The patch keeps a StatefulSet from deleting its claims when it is scaled down. If this waits for more than six minutes, the node is dead: see ' +
+          'node-replacement. Never delete a VolumeAttachment by hand.',
+      },
+      {
+        what: 'Choose zone and size.',
+        commands: `
+ZONE=$(jq -r '[.spec.nodeAffinity.required.nodeSelectorTerms[]?.matchExpressions[]? | select(.key | endswith("zone")) | .values[]] | .[0] // empty' volume.json)
+SIZE=$(jq -r '.spec.capacity.storage | capture("^(?<n>[0-9]+)Gi$").n' volume.json)
+echo "zone $ZONE, $SIZE GiB"
+${kubectl} get nodes -L topology.kubernetes.io/zone`,
+        note:
+          `A zone of ${facts.region} in which the pod can run: if the old one has no ready node, set \`ZONE\` to another. \`SIZE\` is in GiB, and never less than ` +
+          'that of the snapshot.',
+      },
+      makeVolume(cluster),
+      {
+        what: 'Write the new definition of the PersistentVolume, and read it.',
+        commands: `
+jq --arg volume "\${NEW:?}" --arg zone "\${ZONE:?}" --arg uid "$(jq -r .metadata.uid claim.json)" '{
+    apiVersion, kind, spec,
+    metadata: {
+      name: .metadata.name,
+      labels: (.metadata.labels // {} | with_entries(if .key | endswith("zone") then .value = $zone else . end)),
+      annotations: (.metadata.annotations // {} | del(.["pv.kubernetes.io/bound-by-controller"]))
+    }
+  }
+  | .spec.persistentVolumeReclaimPolicy = "Retain"
+  | .spec.claimRef |= { apiVersion, kind, namespace, name, uid: $uid }
+  | .spec.nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "topology.kubernetes.io/zone", operator: "In", values: [$zone] }] }] } }
+  | if .spec.csi then .spec.csi.volumeHandle = $volume else .spec.awsElasticBlockStore.volumeID = $volume end' volume.json > new-volume.json
+jq .spec new-volume.json`,
+        note: 'It must name the new volume, and in `claimRef` the claim with its `uid`.',
+      },
+      {
+        what: 'Exchange the PersistentVolume. The claim is `Lost` for a moment, then `Bound`.',
+        commands: `
+test -s new-volume.json &&
+  ${kubectl} patch pv "\${PV:?}" --type merge -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' &&
+  ${kubectl} delete pv "\${PV:?}" --wait=false &&
+  ${kubectl} patch pv "\${PV:?}" --type merge -p '{"metadata":{"finalizers":null}}'
+${kubectl} create -f new-volume.json
+${inNamespace} wait "pvc/\${CLAIM:?}" --for=jsonpath='{.status.phase}'=Bound --timeout=120s`,
+        note: 'If `create` says `AlreadyExists`, the old object is still going: repeat the last two lines.',
+      },
+      {
+        what: 'Start the workload again.',
+        commands: `
+${inNamespace} scale "\${WORKLOAD:?}" --replicas="$(jq .spec.replicas workload.json)"
+${inNamespace} rollout status "\${WORKLOAD:?}" --timeout=10m
+if [ "$(jq -r .kind workload.json)" = StatefulSet ]; then
+  ${inNamespace} patch "\${WORKLOAD:?}" --type merge -p "$(jq -c '{spec: {persistentVolumeClaimRetentionPolicy: .spec.persistentVolumeClaimRetentionPolicy}}' workload.json)"
+fi`,
+        note: 'Put back what you paused. Then check the data: see “Verification”.',
+      },
+    ],
+  };
+}
+
+function missingClaim(cluster: NamedCluster): ByHand {
+  const { aws } = cluster;
+  return {
+    title: 'the claim is gone as well',
+    before: 'Scale the workload to 0 first, as above.',
+    steps: [
+      {
+        what: 'Say what it was called, and choose a snapshot: the newest one, at the end of the list.',
+        commands: `
+NAMESPACE=
+CLAIM=
+${aws} ec2 describe-snapshots --owner-ids self --filters "Name=tag:kubernetes.io/created-for/pvc/namespace,Values=\${NAMESPACE:?}" \\
+  "Name=tag:kubernetes.io/created-for/pvc/name,Values=\${CLAIM:?}" Name=status,Values=completed \\
+  --query 'Snapshots[].[StartTime,SnapshotId,VolumeSize,Description]' --output text | sort
+
+SNAPSHOT=
+ZONE=
+SIZE=`,
+        note:
+          'Snapshots without these tags name the PersistentVolume or the old volume; a Velero backup that holds the claim names them: ' +
+          '`velero backup describe NAME --details`. `ZONE` is one in which the pod can run, `SIZE` is in GiB, not less than the snapshot’s.',
+      },
+      makeVolume(cluster),
+      makeClaim(cluster),
+    ],
+  };
+}
+
+function namesOf({ priorities }: NamedCluster): string[] {
+  return priorities.flatMap(({ namespaces }) => namespaces);
+}

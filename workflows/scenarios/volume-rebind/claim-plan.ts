@@ -1,0 +1,83 @@
+import type {
+  KubernetesDefinition,
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from '../../../activities/kubernetes/api/objects.ts';
+import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
+import { claimFromNothing, claimFromVolume } from '../../shared/volumes/claim-object.ts';
+import type { RebindFacts, RebindWork } from './model.ts';
+
+/** What is left of the claim. */
+export type ClaimStanding = 'bound' | 'never-bound' | 'going' | 'gone';
+
+export function standingOf(claim: ClaimFacts['claim']): ClaimStanding {
+  if (claim === null) return 'gone';
+  if (claim.terminating) return 'going';
+  return claim.volumeName === null ? 'never-bound' : 'bound';
+}
+
+export interface FoundDefinition {
+  readonly definition: PersistentVolumeClaim;
+  /** Where it comes from, for people. */
+  readonly basis: string;
+}
+
+/** The surest definition of the claim that is left; null when there is nothing to go by. Pure. */
+export function claimDefinition(
+  namespace: string,
+  name: string,
+  facts: ClaimFacts,
+  saved: readonly KubernetesDefinition[],
+  snapshotSizeGiB: number | null,
+): FoundDefinition | null {
+  if (facts.claim !== null) return { definition: asClaim(facts.claim.definition), basis: 'the claim itself' };
+  const kept = saved.find(({ kind }) => kind === 'PersistentVolumeClaim');
+  if (kept !== undefined) return { definition: asClaim(kept), basis: 'the definition that an earlier recovery saved' };
+  for (const { claimTemplate, kind, name: owner } of facts.consumers) {
+    if (claimTemplate !== null)
+      return { definition: asClaim(claimTemplate), basis: `the template of ${kind} ${owner}` };
+  }
+  if (facts.volume !== null) {
+    const volume = facts.volume.definition as unknown as PersistentVolume;
+    return { definition: claimFromVolume(volume, namespace, name), basis: `PersistentVolume ${facts.volume.name}` };
+  }
+  if (snapshotSizeGiB === null) return null;
+  const definition = claimFromNothing(namespace, name, {
+    accessModes: ['ReadWriteOnce'],
+    storage: `${snapshotSizeGiB}Gi`,
+    ...(facts.storageClass && { storageClassName: facts.storageClass.name }),
+  });
+  return { definition, basis: 'the size of the snapshot, ReadWriteOnce and the default storage class' };
+}
+
+/**
+ * The owners of the claim, which one that is created again does without: where an owner is gone as well, the cluster would collect the
+ * claim at once. A StatefulSet writes itself down again. Null when there are none.
+ */
+export function ownersLeftOut({ metadata }: PersistentVolumeClaim): string | null {
+  const lasting = (metadata.ownerReferences ?? []).filter(({ kind }) => kind !== 'StatefulSet');
+  const owners = lasting.map(({ kind, name }) => `${kind} ${name}`);
+  if (owners.length === 0) return null;
+  return `the claim comes back without its owner ${owners.join(', ')}: if that finds its claims by ownership, set it by hand`;
+}
+
+function asClaim(definition: unknown): PersistentVolumeClaim {
+  return definition as PersistentVolumeClaim;
+}
+
+/** The claim first, then its PersistentVolume: the order in which they would be applied again. */
+export function definitionsToSave({ cluster, saved }: RebindFacts): RebindWork['save'] {
+  const live = [cluster.claim?.definition, cluster.volume?.definition].filter((definition) => definition !== undefined);
+  return live.length > 0 ? (live as unknown as RebindWork['save']) : saved;
+}
+
+export function databaseOf({ cluster }: RebindFacts): RebindWork['database'] {
+  const found = cluster.consumers.find(({ database }) => database !== null)?.database ?? null;
+  return found === null ? null : { kind: found.kind, container: found.container };
+}
+
+export function oldVolumeOf({ volume }: ClaimFacts): RebindWork['oldVolume'] {
+  if (volume === null) return null;
+  const { name, uid, reclaimPolicy, definition } = volume;
+  return { name, uid, reclaimPolicy, definition: definition as unknown as PersistentVolume };
+}

@@ -1,0 +1,79 @@
+import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { RefusalCode } from '../../../../errors/codes.ts';
+
+export type ClusterSnapshotChoice =
+  /** `doubt`: why it seems to be of an earlier claim of the same name. */
+  | { readonly kind: 'chosen'; readonly snapshot: ClusterSnapshot; readonly doubt: string | null }
+  | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
+
+export interface ClusterSnapshotContext {
+  readonly driver: string;
+  /** Of the claim's volume; null when no PersistentVolume is left that names it. */
+  readonly volumeHandle: string | null;
+  readonly claimCreatedAt: string | null;
+  /** Name or handle that the operator gave. */
+  readonly named: string | null;
+}
+
+/** The named one, else the newest that is ready; of the claim's own driver only, and of this claim before an earlier one. Pure. */
+export function chooseClusterSnapshot(
+  snapshots: readonly ClusterSnapshot[],
+  context: ClusterSnapshotContext,
+): ClusterSnapshotChoice {
+  const { driver, named } = context;
+  if (named !== null) return chooseNamed(snapshots, named, context);
+  const ready = snapshots
+    .filter((snapshot) => unusable(snapshot, driver) === null && snapshot.content.readyToUse)
+    .toSorted((left, right) => createdAt(right).localeCompare(createdAt(left)));
+  const chosen = ready.find((snapshot) => otherLife(snapshot, context) === null) ?? ready[0];
+  if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen, doubt: otherLife(chosen, context) };
+  const seen = snapshots.map((snapshot) => `${nameOf(snapshot)} ${unusable(snapshot, driver) ?? 'is not ready yet'}`);
+  const found = seen.length === 0 ? '' : `: ${seen.slice(0, 5).join('; ')}`;
+  return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot of driver ${driver}${found}` };
+}
+
+function chooseNamed(
+  snapshots: readonly ClusterSnapshot[],
+  named: string,
+  context: ClusterSnapshotContext,
+): ClusterSnapshotChoice {
+  const { driver } = context;
+  const found = snapshots.filter(({ matches }) => matches.includes('named'));
+  const snapshot = found.find((one) => unusable(one, driver) === null);
+  if (snapshot !== undefined) return { kind: 'chosen', snapshot, doubt: otherLife(snapshot, context) };
+  const others = snapshots.filter((one) => unusable(one, driver) === null && one.content.readyToUse).map(nameOf);
+  const known = others.length === 0 ? 'and no other of the claim' : `but ${others.slice(0, 5).join(', ')}`;
+  const [broken] = found;
+  const why =
+    broken === undefined ? `the cluster has no snapshot ${named}, ${known}` : `${named} ${unusable(broken, driver)}`;
+  return { kind: 'refused', code: 'snapshot-unknown', message: why };
+}
+
+function unusable({ content }: ClusterSnapshot, driver: string): string | null {
+  if (content.driver !== driver) return `is of driver ${content.driver}, not of ${driver}`;
+  if (content.error !== null) return `failed: ${content.error.slice(0, 200)}`;
+  return content.snapshotHandle === null ? 'has no handle yet' : null;
+}
+
+/** A cluster has one claim of a name at a time: what was taken during its life is of it. */
+function otherLife(snapshot: ClusterSnapshot, { claimCreatedAt, volumeHandle }: ClusterSnapshotContext): string | null {
+  const { content, matches } = snapshot;
+  if (matches.includes('volume-handle')) return null;
+  const taken = createdAt(snapshot);
+  if (claimCreatedAt !== null) {
+    return taken !== '' && Date.parse(taken) < Date.parse(claimCreatedAt)
+      ? `${nameOf(snapshot)} was taken at ${taken}, before the claim was created (${claimCreatedAt}): it is of an earlier claim of this name`
+      : null;
+  }
+  return volumeHandle !== null && content.volumeHandle !== null && content.volumeHandle !== volumeHandle
+    ? `${nameOf(snapshot)} is of volume ${content.volumeHandle}, but the claim had ${volumeHandle}`
+    : null;
+}
+
+function nameOf({ content, object }: ClusterSnapshot): string {
+  return object?.name ?? content.snapshotHandle ?? content.name;
+}
+
+function createdAt({ content, object }: ClusterSnapshot): string {
+  return content.createdAt ?? object?.createdAt ?? '';
+}

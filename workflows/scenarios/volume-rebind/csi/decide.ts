@@ -1,0 +1,125 @@
+import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
+import {
+  claimDefinition,
+  databaseOf,
+  definitionsToSave,
+  oldVolumeOf,
+  ownersLeftOut,
+  standingOf,
+} from '../claim-plan.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
+import type { RebindFacts, RebindWork, SnapshotWork } from '../model.ts';
+import { quiesce } from '../quiesce.ts';
+import type { StorageRoute } from '../storage.ts';
+import { chooseClusterSnapshot } from './choose-snapshot.ts';
+
+/**
+ * The way through snapshot objects of the cluster, for drivers whose storage has no API that we ask. Nothing there proves a loss
+ * while the claim has its PersistentVolume, so the operator must declare it lost. Pure.
+ */
+export function decideCsi(
+  { input, settings }: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  { driver, handle: handleOfClaim }: Extract<StorageRoute, { kind: 'csi' }>,
+  now: number,
+): Verdict<RebindWork> {
+  const { namespace, pvc, force = false } = input;
+  const { cluster: seen, saved, clusterSnapshots } = facts;
+  const { claim, volume, consumers, storageClass } = seen;
+  const target = `claim ${namespace}/${pvc}`;
+  const standing = standingOf(claim);
+  if (volume !== null && !force) {
+    const message = `${target}: nothing shows whether the volume of driver ${driver} is lost`;
+    return { kind: 'refuse', code: 'volume-state-unknown', message };
+  }
+  if (!clusterSnapshots.supported) {
+    const message = `${target} lies on driver ${driver}, and the cluster has no VolumeSnapshots to come back from`;
+    return { kind: 'refuse', code: 'driver-unsupported', message };
+  }
+  const choice = chooseClusterSnapshot(clusterSnapshots.snapshots, {
+    driver,
+    volumeHandle: handleOfClaim,
+    claimCreatedAt: claim?.createdAt ?? null,
+    named: input.snapshotId ?? null,
+  });
+  if (choice.kind === 'refused') return { kind: 'refuse', code: choice.code, message: `${target}: ${choice.message}` };
+  const { snapshot, doubt } = choice;
+  const stop = quiesce(consumers, claim?.accessModes ?? [], standing !== 'gone');
+  if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
+  const { content, object } = snapshot;
+  const restoreBytes = object?.restoreSizeBytes ?? content.restoreSizeBytes;
+  const restoreGiB = restoreBytes === null ? null : gibibytes(restoreBytes);
+  const found = claimDefinition(namespace, pvc, seen, saved, restoreGiB);
+  if (found === null) {
+    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
+  }
+  // Provisioners refuse a claim that asks for less than its snapshot has, by a single byte.
+  const requestBytes = claim?.requestBytes ?? quantityBytes(found.definition.spec.resources?.requests?.storage) ?? 0;
+  const grows = restoreBytes !== null && restoreBytes > requestBytes;
+  const desired = claimToCreate(found.definition, {
+    snapshotName: snapshotPlaceholder,
+    ...(grows && { storage: `${restoreGiB}Gi` }),
+  });
+  const handle = content.snapshotHandle ?? '';
+  const work: SnapshotWork = {
+    cluster: input.cluster,
+    region: settings.region,
+    bucket: settings.artefactBucket,
+    namespace,
+    claim: pvc,
+    claimUid: null,
+    newClaim: { desired, replaceUid: claim?.uid ?? null },
+    undoClaim:
+      standing === 'bound' && volume !== null ? claimToCreate(found.definition, { volumeName: volume.name }) : null,
+    oldVolume: oldVolumeOf(seen),
+    volumeObject: null,
+    source: {
+      kind: 'csi-snapshot',
+      snapshot: {
+        driver,
+        snapshotHandle: handle,
+        sourceVolumeMode: content.sourceVolumeMode === 'Block' ? 'Block' : 'Filesystem',
+        snapshotClass: object?.snapshotClass ?? content.snapshotClass,
+      },
+      boundBeforeStart: (storageClass?.bindingMode ?? 'Immediate') === 'Immediate',
+    },
+    workloads: stop.workloads,
+    save: definitionsToSave(facts),
+    database: databaseOf(facts),
+    dataFrom: content.createdAt ?? object?.createdAt ?? 'unknown',
+  };
+  const draft = draftOf({
+    summary: `Bind ${target} to a new volume that driver ${driver} fills from ${handle}`,
+    recoveryPoint: recoveryPointOf(handle, content.createdAt ?? object?.createdAt ?? null, now),
+    targetSeconds: settings.targets.recoveryPointSeconds,
+    workloads: stop.workloads,
+    consumers,
+    driver: { name: driver, installed: seen.csiDrivers.includes(driver) },
+    dryRun: facts.dryRun,
+    // The old PersistentVolume stays.
+    deleted: { volume: null, claim },
+    formerPolicy: null,
+    // Whoever named the snapshot has judged it already.
+    doubts: doubt === null || input.snapshotId !== undefined ? [] : [doubt],
+    warnings: [
+      ...unreadWarnings(facts),
+      input.snapshotId === undefined ? null : doubt,
+      volume === null && !force ? `driver ${driver} cannot be asked whether the old volume still exists` : null,
+      `the claim is recreated from ${found.basis}; its uid changes, because a claim's source cannot be changed`,
+      ownersLeftOut(found.definition),
+      volume === null
+        ? null
+        : `the old PersistentVolume ${volume.name} stays, Retain and released, for a person to judge`,
+      volume === null ? null : `the operator declared the data on ${volume.name} lost`,
+    ],
+  });
+  const why = snapshot.matches.join(', ');
+  return { kind: 'proceed', reason: `snapshot ${handle} of driver ${driver} (${why})`, work, draft };
+}
+
+/** Stands for the imported snapshot's name until the import returns it. */
+const snapshotPlaceholder = 'imported-by-the-recovery';

@@ -1,0 +1,196 @@
+import type { SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
+import type { ClaimState, StorageClassState } from '../../../../activities/kubernetes/volumes/contract.ts';
+import { clusterTags, withoutCluster } from '../../../../contracts/cluster-tags.ts';
+import { autoModeClusterTag, autoModeDriver } from '../../../../contracts/ebs-driver.ts';
+import {
+  findVolumeAttributes,
+  getAttributesClassName,
+  getClassParameters,
+  type VolumeAttributes,
+} from '../../../../contracts/ebs-volume-types.ts';
+import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
+import { classTags, classWarnings, parameterOf } from '../../../shared/volumes/class-parameters.ts';
+import { newVolumeObject, planVolumeObject, type VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
+import { wantedShape } from '../../../shared/volumes/volume-shape.ts';
+import type { DataSource, EbsWork, RebindFacts } from '../model.ts';
+import { savedVolume } from '../storage.ts';
+
+export interface VolumeParts {
+  readonly cluster: string;
+  /** What it is called in tags, the name for new ones first. */
+  readonly clusterNames: readonly string[];
+  readonly awsClusterName: string | undefined;
+  readonly namespace: string;
+  readonly claimName: string;
+  /** Name of the PersistentVolume. */
+  readonly name: string;
+  readonly zone: string;
+  /** CSI driver that serves the volume. */
+  readonly driver: string;
+  /** Null where the old volume itself is bound again. */
+  readonly snapshot: SnapshotCandidate | null;
+  /** The claim as it is, or as it will be created. */
+  readonly definition: PersistentVolumeClaim;
+  readonly initializationRateMiBps: number | null;
+}
+
+export interface AssembledVolume {
+  readonly source: EbsWork['source'];
+  readonly volumeObject: VolumeObjectPlan;
+  /** Storage to ask for in a claim that is recreated where the volume is smaller than its definition says; else null. */
+  readonly smallerRequest: string | null;
+  /** Where type and performance come from; null where no volume is made. */
+  readonly basis: string | null;
+  /** What the verification compares the new volume with. */
+  readonly attributes: VolumeAttributes | undefined;
+  readonly warnings: readonly string[];
+}
+
+/** The EBS volume and the PersistentVolume that stands for it, once source, zone and claim are decided. Pure. */
+export function assembleVolume(parts: VolumeParts, facts: RebindFacts): AssembledVolume {
+  const { namespace, claimName, name, zone, driver, snapshot, definition } = parts;
+  const { cluster: seen, saved, ec2Volume } = facts;
+  const { volume, claim, storageClass, attributesClasses } = seen;
+  const { spec } = definition;
+  const wantedClaim = {
+    accessModes: spec.accessModes ?? [],
+    volumeMode: spec.volumeMode === 'Block' ? ('Block' as const) : ('Filesystem' as const),
+    storageClassName: spec.storageClassName ?? null,
+  };
+  const requestBytes = claim?.requestBytes ?? quantityBytes(spec.resources?.requests?.storage);
+  const pattern = (volume?.definition as unknown as PersistentVolume | undefined) ?? savedVolume(saved);
+  const className = getAttributesClassName(definition) ?? getAttributesClassName(pattern);
+  // Release 0.1.0 did not read the classes, and a run that it planned continues without them.
+  const classes = attributesClasses ?? { parameters: {} };
+  const attributes = seen.siblings && findVolumeAttributes(definition, pattern, classes);
+  const made =
+    snapshot === null
+      ? null
+      : newVolume({
+          ...parts,
+          snapshot,
+          volumeName: name,
+          old: ec2Volume,
+          fastRestore: facts.fastZones?.includes(zone) ?? false,
+          storageClass,
+          attributes,
+          attributesClass: getClassParameters(classes, className),
+          claim: wantedClaim,
+          requestBytes,
+          capacityBytes: volume?.capacityBytes ?? quantityBytes(savedVolume(saved)?.spec.capacity?.storage),
+        });
+  const sizeGiB = made?.volume.sizeGiB ?? ec2Volume?.shape?.sizeGiB ?? 1;
+  const wanted = {
+    name,
+    namespace,
+    claim: claimName,
+    zone,
+    sizeGiB,
+    attributesClassName: getAttributesClassName(definition),
+  };
+  const volumeObject =
+    pattern === null ? newVolumeObject(wanted, wantedClaim, storageClass, driver) : planVolumeObject(pattern, wanted);
+  const tooSmall = gibibytes(requestBytes ?? 0) > sizeGiB;
+  return {
+    source:
+      made === null
+        ? { kind: 'ebs-volume', volumeId: ec2Volume?.volumeId ?? '' }
+        : { kind: 'ebs-snapshot', volume: made.volume },
+    volumeObject,
+    smallerRequest: tooSmall ? `${sizeGiB}Gi` : null,
+    basis: made?.basis ?? null,
+    attributes: made === null ? undefined : attributes,
+    warnings: made?.warnings ?? [],
+  };
+}
+
+export interface NewVolumeFacts {
+  readonly cluster: string;
+  /** What it is called in tags, the name for new ones first. */
+  readonly clusterNames: readonly string[];
+  /** Its EKS name, if the inventory has it. */
+  readonly awsClusterName?: string | undefined;
+  readonly namespace: string;
+  readonly claimName: string;
+  /** Name of the PersistentVolume that will stand for it. */
+  readonly volumeName: string;
+  readonly zone: string;
+  /** CSI driver that will attach it. */
+  readonly driver: string;
+  readonly snapshot: SnapshotCandidate;
+  /** What EC2 still says of the lost volume. */
+  readonly old: VolumeFacts | null;
+  readonly storageClass: StorageClassState | null;
+  readonly attributes?: VolumeAttributes | undefined;
+  /** The parameters of the PVC's VolumeAttributesClass. */
+  readonly attributesClass?: Readonly<Record<string, string>> | undefined;
+  readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
+  readonly requestBytes: number | null;
+  readonly capacityBytes: number | null;
+  /** Whether Fast Snapshot Restore is enabled for the snapshot in the zone. */
+  readonly fastRestore?: boolean;
+  readonly initializationRateMiBps: number | null;
+}
+
+export interface NewVolume {
+  readonly volume: Extract<DataSource, { kind: 'ebs-snapshot' }>['volume'];
+  /** Where its type and performance were taken from, for people. */
+  readonly basis: string;
+  readonly warnings: readonly string[];
+}
+
+/** The EBS volume to make from the snapshot, as its driver would have made it for the claim. Pure. */
+export function newVolume(facts: NewVolumeFacts): NewVolume {
+  const { cluster, clusterNames, namespace, claimName, volumeName, zone, snapshot, old, storageClass } = facts;
+  const { basis, warnings, ...shape } = wantedShape({ ...facts, old: old?.shape ?? null });
+  const made = { namespace, claim: claimName, volumeName };
+  const inherited = old === null || Object.keys(old.tags).length === 0 ? snapshot.tags : old.tags;
+  const attachable = tagOfDriver(facts);
+  const rate = facts.initializationRateMiBps ?? (Number(parameterOf(storageClass, 'volumeInitializationRate')) || null);
+  return {
+    volume: {
+      ...shape,
+      pvName: volumeName,
+      snapshotId: snapshot.snapshotId,
+      zone,
+      initializationRateMiBps: rate,
+      name: `${cluster}-${volumeName}`,
+      tags: {
+        ...classTags(storageClass, made),
+        ...classTags({ parameters: facts.attributesClass ?? {} }, made),
+        // Of whichever cluster the snapshot is: the volume is of ours.
+        ...withoutCluster(inherited),
+        ...clusterTags(clusterNames[0] ?? cluster),
+        ...attachable.tags,
+        'kubernetes.io/created-for/pvc/namespace': namespace,
+        'kubernetes.io/created-for/pvc/name': claimName,
+        'kubernetes.io/created-for/pv/name': volumeName,
+      },
+    },
+    basis,
+    warnings: [
+      ...warnings,
+      ...classWarnings(storageClass, made),
+      ...attachable.warnings,
+      ...(rate === null && !facts.fastRestore
+        ? ['first reads of the new volume are slow until its blocks are fetched from the snapshot']
+        : []),
+    ],
+  };
+}
+
+/** Auto Mode attaches only volumes that carry the name of its cluster. */
+function tagOfDriver({ driver, cluster, clusterNames, awsClusterName, old, snapshot }: NewVolumeFacts): {
+  readonly tags: Readonly<Record<string, string>>;
+  readonly warnings: readonly string[];
+} {
+  if (driver !== autoModeDriver) return { tags: {}, warnings: [] };
+  const known = awsClusterName ?? old?.tags[autoModeClusterTag] ?? snapshot.tags[autoModeClusterTag];
+  if (known !== undefined && clusterNames.includes(known))
+    return { tags: { [autoModeClusterTag]: known }, warnings: [] };
+  const warning =
+    `EKS Auto Mode attaches only volumes whose tag ${autoModeClusterTag} names its cluster. Neither the old volume nor a ` +
+    `snapshot of it has one, so it becomes ${cluster}: set \`eks.name\` in the inventory if EKS has another name for the cluster`;
+  return { tags: { [autoModeClusterTag]: cluster }, warnings: [warning] };
+}

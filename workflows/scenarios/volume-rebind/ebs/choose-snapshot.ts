@@ -1,0 +1,198 @@
+import type {
+  SnapshotCandidate,
+  SnapshotMatch,
+  SnapshotSearchResult,
+} from '../../../../activities/aws/ec2/contract.ts';
+import { dataTime, snapshotMaker, snapshotMakers, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import type { RefusalCode } from '../../../../errors/codes.ts';
+import { snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
+import { isGeneratedName } from '../model.ts';
+import { isForeign, isOfVolume } from './other-volumes.ts';
+
+export type SnapshotChoice =
+  | {
+      readonly kind: 'chosen';
+      readonly snapshot: SnapshotCandidate;
+      readonly reason: string;
+      readonly warning: string | null;
+      /** Why a person must confirm it, whatever the policy says. */
+      readonly doubt: string | null;
+    }
+  | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
+
+/** What is known for certain of the cluster that the claim lives in. */
+export interface SnapshotContext {
+  readonly claim: string;
+  readonly snapshotId: string | null;
+  /** Names that our cluster goes by in tags. */
+  readonly clusterNames: readonly string[];
+  /** By what a snapshot of an earlier claim of this name is recognised. */
+  readonly life: ClaimLife;
+}
+
+/**
+ * The snapshot to restore from. Pure. The one that the operator named; else the newest completed one of those that surely are of
+ * this claim. Snapshots known by tags alone may belong to a claim of the same name in another cluster: of such, two that differ
+ * in their cluster are never chosen between.
+ */
+export function chooseSnapshot(
+  { candidates, vantage, missing }: SnapshotSearchResult,
+  context: SnapshotContext,
+): SnapshotChoice {
+  const { snapshotId, claim } = context;
+  const usability = (candidate: SnapshotCandidate): SnapshotChoice | null => {
+    const obstacle = snapshotObstacle(candidate, vantage);
+    return obstacle === null ? null : refused(obstacle.code, obstacle.message);
+  };
+  if (snapshotId !== null) {
+    const named = candidates.find((candidate) => candidate.snapshotId === snapshotId);
+    if (named === undefined || named.state === 'missing' || missing.includes(snapshotId)) {
+      return refused(
+        'snapshot-unknown',
+        `EC2 does not know ${snapshotId} in account ${vantage.accountId}, ${vantage.region}`,
+      );
+    }
+    const refusal = usability(named);
+    if (refusal !== null) return refusal;
+    const alone = named.matches.every((match) => match === 'named');
+    const warning = alone
+      ? `only the operator says that ${snapshotId} is of this claim`
+      : otherLife(named, context.life);
+    const doubt = isForeign(named, context.clusterNames) ? namesCluster(named) : null;
+    return { kind: 'chosen', snapshot: named, reason: 'named by the operator', warning, doubt };
+  }
+  if (candidates.length === 0) {
+    return refused(
+      'no-snapshot',
+      `no snapshot of claim ${claim} was found in account ${vantage.accountId}, ${vantage.region}`,
+    );
+  }
+  const usable = candidates.filter((candidate) => usability(candidate) === null);
+  if (usable.length === 0) {
+    const own = candidates.filter((candidate) => !isForeign(candidate, context.clusterNames));
+    return usability(newest(own.length > 0 ? own : candidates)) as SnapshotChoice;
+  }
+
+  const certain = usable.filter((candidate) => isCertain(candidate, context.clusterNames));
+  if (certain.length > 0) {
+    const own = certain.filter((candidate) => otherLife(candidate, context.life) === null);
+    const snapshot = newest(own.length > 0 ? own : certain);
+    const doubt = otherLife(snapshot, context.life);
+    return { kind: 'chosen', snapshot, reason: reasonFor(snapshot, certain.length), warning: null, doubt };
+  }
+  const choice = chooseUncertain(usable);
+  return choice.kind === 'chosen' ? { ...choice, doubt: otherLife(choice.snapshot, context.life) } : choice;
+}
+
+/** Only tags speak for these, and not for our cluster by name. */
+function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
+  const best = Math.max(...usable.map(strength));
+  const equals = usable.filter((candidate) => strength(candidate) === best);
+  const clusters = new Set(equals.map((candidate) => candidate.clusters.join('+')));
+  if (clusters.size > 1) {
+    const listed = equals.map(
+      ({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster named'})`,
+    );
+    return refused('snapshot-ambiguous', `equally good snapshots of different clusters: ${listed.join(', ')}`);
+  }
+  const snapshot = newest(equals);
+  const of = snapshot.clusters.join(', ');
+  const chosen = { kind: 'chosen', snapshot, reason: reasonFor(snapshot, equals.length), doubt: null } as const;
+  if (of === '') return { ...chosen, warning: null };
+  if (best < 2) {
+    return refused(
+      'snapshot-foreign-cluster',
+      `${snapshot.snapshotId} is of a claim of this name, but of cluster ${of}`,
+    );
+  }
+  return { ...chosen, warning: namesCluster(snapshot) };
+}
+
+function namesCluster({ snapshotId, clusters }: SnapshotCandidate): string {
+  return `${snapshotId} carries the name of cluster ${clusters.join(' or ')}`;
+}
+
+/** 3: the very volume. 2: a PersistentVolume of a name that no other has. 1: a claim of the same name, here or elsewhere. */
+function strength(candidate: SnapshotCandidate): number {
+  const { matches, tags } = candidate;
+  const has = (match: SnapshotMatch) => matches.includes(match);
+  if (isOfVolume(candidate)) return 3;
+  if ((has('created-for-pv') || has('velero-pv')) && Object.values(tags).some(isGeneratedName)) return 2;
+  return 1;
+}
+
+function isCertain(candidate: SnapshotCandidate, ours: readonly string[]): boolean {
+  const { clusters } = candidate;
+  if (clusters.length > 0) return clusters.some((name) => ours.includes(name));
+  return strength(candidate) >= 2;
+}
+
+/** Copies come after all originals: nobody says how old their data is. */
+function newest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate {
+  const later = (left: string | null, right: string | null) => (right ?? '').localeCompare(left ?? '');
+  const sorted = candidates.toSorted(
+    (left, right) => later(dataTime(left), dataTime(right)) || later(left.startedAt, right.startedAt),
+  );
+  return sorted[0] as SnapshotCandidate;
+}
+
+const inWords: Readonly<Record<SnapshotMatch, string>> = {
+  named: 'named by the operator',
+  'volume-id': 'taken of the lost volume',
+  'backed-up-volume': 'which AWS Backup took of the lost volume',
+  'csi-snapshot-handle': 'known to the cluster as a VolumeSnapshot of the claim',
+  'created-for-claim': 'tagged with the claim',
+  'created-for-pv': 'tagged with the PersistentVolume',
+  'velero-pv': 'tagged by Velero with the PersistentVolume',
+};
+
+function reasonFor({ matches, tags }: SnapshotCandidate, of: number): string {
+  const how = matches.map((match) => inWords[match]).join(', ');
+  const maker = snapshotMaker(tags);
+  return `newest completed of ${of}; ${how}${maker === 'unknown' ? '' : `; made by ${snapshotMakers[maker]}`}`;
+}
+
+function refused(code: RefusalCode, message: string): SnapshotChoice {
+  return { kind: 'refused', code, message };
+}
+
+/** What is known of the claim as it is or last was. A name is used again: for another claim, with other data. */
+export interface ClaimLife {
+  /** Null when the claim is gone. */
+  readonly claimCreatedAt: string | null;
+  readonly pvName: string | null;
+  readonly volumeId: string | null;
+}
+
+/**
+ * Why a snapshot seems to be of an earlier claim of the same name; null when nothing speaks for that. Pure. A cluster has one claim
+ * of a name at a time, so what was taken during the life of this one is of this one, whatever volume it had then.
+ */
+export function otherLife(
+  { snapshotId, matches, startedAt, tags, volumeId }: SnapshotCandidate,
+  life: ClaimLife,
+): string | null {
+  const samePv = matches.includes('created-for-pv') || matches.includes('velero-pv');
+  if (
+    matches.includes('volume-id') ||
+    matches.includes('backed-up-volume') ||
+    (samePv && isGeneratedName(life.pvName ?? ''))
+  )
+    return null;
+  if (life.claimCreatedAt !== null) {
+    const older = startedAt !== null && Date.parse(startedAt) < Date.parse(life.claimCreatedAt);
+    return older
+      ? `${snapshotId} was begun at ${startedAt}, before the claim was created (${life.claimCreatedAt}): it is of an earlier claim of this name`
+      : null;
+  }
+  const pvName = tags['kubernetes.io/created-for/pv/name'] ?? tags['velero.io/pv'];
+  if (pvName !== undefined && life.pvName !== null) {
+    return pvName === life.pvName
+      ? null
+      : `${snapshotId} is of PersistentVolume ${pvName}, but the claim had ${life.pvName}`;
+  }
+  const known = volumeId !== null && volumeId !== unrelatedVolume && life.volumeId !== null;
+  return known && volumeId !== life.volumeId
+    ? `${snapshotId} is of volume ${volumeId}, but the claim had ${life.volumeId}`
+    : null;
+}

@@ -1,0 +1,188 @@
+import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
+import type { VolumeUser, VolumeUsers } from '../../../../activities/kubernetes/volumes/contract.ts';
+import type { Consumer } from '../../../../activities/kubernetes/workloads/contract.ts';
+import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
+import { marks } from '../../../../contracts/marks.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { standingOf } from '../claim-plan.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import type { RebindFacts } from '../model.ts';
+import { chooseVolume } from './choose-volume.ts';
+import { describeHealth, refuseImpaired } from './impaired.ts';
+import { cameBackEmpty, namesInTags } from './other-volumes.ts';
+import { fromSnapshot } from './snapshot-source.ts';
+import { judgeLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
+
+/**
+ * A living volume before any snapshot: it has everything, a snapshot only what was there when it was taken. The operator's choice
+ * (`force`) alone passes a living volume by, and then the plan names it. Pure.
+ */
+export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SourceChoice {
+  const { input } = admitted;
+  const { force = false, volumeId } = input;
+  const { claim, volume, consumers } = facts.cluster;
+  const current = judgeLoss(facts.ec2Volume, volume?.zone ?? null);
+  // A claim that was created again by hand may name a PersistentVolume that still waits for the earlier one: it never binds.
+  const reserved = volume?.claimUid ?? null;
+  const inPlace = standingOf(claim) === 'bound' && volume !== null && (reserved === null || reserved === claim?.uid);
+  if (inPlace && current.kind === 'alive' && (!force || volumeId === facts.ec2Volume?.volumeId)) {
+    const impaired = facts.ec2Volume && refuseImpaired(facts.ec2Volume, input);
+    if (impaired) return impaired;
+    const health = facts.ec2Volume && describeHealth(facts.ec2Volume);
+    const [emptied, held] = [cameBackEmpty(facts, namesInTags(admitted, facts)), stillHeld(consumers)];
+    const message = `${current.basis}${health ? `, but ${health}` : ''}${emptied}${held}`;
+    if (emptied !== '') return stopWithRefusal('claim-perhaps-emptied', message);
+    if (held !== '') return stopWithRefusal('workload-still-held', message);
+    if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
+    return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
+  }
+  if (volumeId !== undefined) return namedVolume(volumeId, facts, admitted);
+  // Runs that began before EC2 was asked for every volume go on with the one that they know.
+  if (volume !== null || facts.volumes === undefined) {
+    return current.kind === 'alive' && !force && facts.ec2Volume !== null
+      ? bindAgain(facts.ec2Volume, 'its PersistentVolume names it', [], facts, admitted)
+      : fromSnapshot(admitted, facts, facts.ec2Volume);
+  }
+  const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
+  if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
+  if (choice?.kind === 'chosen') return bindAgain(choice.volume, choice.reason, choice.doubts, facts, admitted);
+  // A volume that is alive and was not chosen was another claim's, or is given up by the operator.
+  return fromSnapshot(admitted, facts, current.kind === 'alive' && !force ? null : facts.ec2Volume);
+}
+
+function namedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<VolumeRebindInput>): SourceChoice {
+  const volume = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId);
+  if (volume === undefined)
+    return stopWithRefusal('volume-unknown', `EC2 does not know ${volumeId}${whereAsked(facts)}`);
+  const { kind, basis } = judgeLoss(volume, null);
+  if (kind !== 'alive') return stopWithRefusal('volume-unknown', basis);
+  const choice = bindAgain(volume, 'named by the operator', [], facts, admitted);
+  if (choice.kind !== 'volume') return choice;
+  const alone = volume.matches.every((match) => match === 'named');
+  const word = `only the operator says that ${volumeId} is of this claim`;
+  return { ...choice, warnings: alone ? [...choice.warnings, word] : choice.warnings };
+}
+
+/** Only a volume that nobody else uses. */
+function bindAgain(
+  own: VolumeFacts,
+  reason: string,
+  doubts: readonly string[],
+  facts: RebindFacts,
+  { input, settings }: Admitted<VolumeRebindInput>,
+): SourceChoice {
+  const { cluster, snapshotId } = input;
+  const { volumeId, sourceSnapshotId, tags } = own;
+  const impaired = facts.ec2Volume?.volumeId === volumeId && refuseImpaired(facts.ec2Volume, input);
+  if (impaired) return impaired;
+  const use = exclusivity(own, facts.volumeUsers, facts.cluster.volume?.name ?? null);
+  if (use.kind === 'taken')
+    return stopWithRefusal('volume-shared', `${volumeId} has its data, but it is used by ${use.by}`);
+  const { clusters = [] } = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId) ?? {};
+  const foreign = clusters.length > 0 && !listOwnNames(cluster, settings).some((name) => clusters.includes(name));
+  const loss = judgeLoss(own, null);
+  return {
+    kind: 'volume',
+    own,
+    snapshot: null,
+    loss,
+    reason: `${loss.basis}; ${reason}`,
+    doubts: [
+      ...doubts,
+      ...use.doubts,
+      ...(foreign ? [`${volumeId} carries the name of cluster ${clusters.join(' or ')}, which may use it too`] : []),
+    ],
+    warnings: [
+      ...(tags[marks.recovery] !== undefined && sourceSnapshotId !== null
+        ? [
+            `an earlier recovery created ${volumeId} from ${sourceSnapshotId}: what was written between that and the loss is not on it`,
+          ]
+        : []),
+      ...(snapshotId === undefined
+        ? []
+        : [
+            `${snapshotId} is not used, because ${volumeId} exists; to restore it all the same, start again with force`,
+          ]),
+    ],
+  };
+}
+
+function whereAsked({ volumes }: RebindFacts): string {
+  return volumes === undefined ? '' : ` in account ${volumes.vantage.accountId}, ${volumes.vantage.region}`;
+}
+
+/** Whether a volume can be bound without taking it from somebody else. */
+export type Exclusivity =
+  | { readonly kind: 'taken'; readonly by: string }
+  /** `doubts` are for a person to judge; none: it is proved. */
+  | { readonly kind: 'free'; readonly doubts: readonly string[] };
+
+/**
+ * Nobody but the claim uses the volume: no other PersistentVolume stands for it, and no instance outside the cluster has it attached.
+ * Kubernetes would bind one volume twice without a word, and two databases would write to it. Pure.
+ */
+export function exclusivity(
+  { volumeId, attachments }: VolumeFacts,
+  users: VolumeUsers | undefined,
+  ownObject: string | null,
+): Exclusivity {
+  // Runs that began before anybody asked; they go on as they began.
+  if (users === undefined) return { kind: 'free', doubts: [] };
+  const other = users.objects.find((user) => user.volumeId === volumeId && user.name !== ownObject);
+  if (other !== undefined) return { kind: 'taken', by: inWords(other) };
+  const doubts = (users.skipped ?? []).map(
+    (member) => `a PersistentVolume could not be read, and may stand for ${volumeId}: ${member}`,
+  );
+  for (const { instanceId, state } of attachments) {
+    if (state === 'detached' || users.nodes.some((node) => node.instanceId === instanceId)) continue;
+    const where = `instance ${instanceId}, which is not a node of this cluster`;
+    if (users.nodesWithoutInstance.length === 0) return { kind: 'taken', by: where };
+    const unclear = users.nodesWithoutInstance.slice(0, 3).join(', ');
+    doubts.push(
+      `${volumeId} is attached to ${instanceId}; whether that is a node is unknown (no provider id: ${unclear})`,
+    );
+  }
+  return { kind: 'free', doubts };
+}
+
+function inWords({ name, phase, claim, reclaimPolicy }: VolumeUser): string {
+  const object = `PersistentVolume ${name}`;
+  if (phase === 'Bound' && claim !== null) return `claim ${claim.namespace}/${claim.name}, through ${object}`;
+  const retain =
+    reclaimPolicy === 'Retain'
+      ? ''
+      : `kubectl patch pv ${name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' && `;
+  return `${object}, which is ${phase}; if nobody needs that object: ${retain}kubectl delete pv ${name}`;
+}
+
+/**
+ * What a person does about workloads that are stopped although nothing is lost: their recovery was ended from outside after it had
+ * exchanged the volume, and put nothing back. Empty when none is held. Pure.
+ */
+export function stillHeld(consumers: readonly Consumer[]): string {
+  const workloads = consumers
+    .filter(({ heldBy }) => heldBy.length > 0)
+    .map(({ kind, namespace, name, replicas, heldBy, reconcilers }) => {
+      const spec = replicas === null ? { suspend: false } : { replicas };
+      const patch = JSON.stringify({ metadata: { annotations: { [marks.hold]: null } }, spec });
+      const resume = reconcilers.length === 0 ? '' : `, then resume ${reconcilers.map(nameOf).join(', ')}`;
+      return (
+        `. But ${nameOf({ kind, namespace, name })} is still held by ${heldBy.join(', ')}: if that recovery has ended, ` +
+        `put the workload back with kubectl -n ${namespace} patch ${kind.toLowerCase()} ${name} --type merge -p '${patch}'${resume}`
+      );
+    });
+  return [...workloads, ...consumers.flatMap(describeHeldPod)].join('');
+}
+
+function describeHeldPod({ namespace, member }: Consumer): string[] {
+  if (member === undefined || member.heldBy.length === 0) return [];
+  const metadata = { annotations: { [marks.hold]: null }, '$deleteFromPrimitiveList/finalizers': [marks.hold] };
+  return [
+    `. But pod ${namespace}/${member.pod} is still held by ${member.heldBy.join(', ')}: if that recovery has ended, ` +
+      `release the pod with kubectl -n ${namespace} patch pod ${member.pod} -p '${JSON.stringify({ metadata })}'`,
+  ];
+}
+
+function nameOf({ kind, namespace, name }: { kind: string; namespace: string; name: string }): string {
+  return `${kind} ${namespace}/${name}`;
+}

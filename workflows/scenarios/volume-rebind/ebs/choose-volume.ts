@@ -1,0 +1,103 @@
+import type { VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
+import { marks } from '../../../../contracts/marks.ts';
+import type { RefusalCode } from '../../../../errors/codes.ts';
+import type { RebindFacts } from '../model.ts';
+import { isGeneratedName } from '../model.ts';
+import { knownVolumeId } from '../storage.ts';
+
+export type VolumeChoice =
+  | { readonly kind: 'none' }
+  /** `doubts`: why a person should confirm that it is the claim's. */
+  | {
+      readonly kind: 'chosen';
+      readonly volume: VolumeCandidate;
+      readonly reason: string;
+      readonly doubts: readonly string[];
+    }
+  | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
+
+/** Volumes that are there, whoever uses them; newest first. */
+export function livingVolumes({ volumes }: Pick<RebindFacts, 'volumes'>): readonly VolumeCandidate[] {
+  return volumes?.candidates.filter(({ state }) => state === 'available' || state === 'in-use') ?? [];
+}
+
+/**
+ * The living volume of a claim whose PersistentVolume is gone. Pure. A name of a PersistentVolume that only one can have is proof;
+ * the name of a claim is not: there was a claim of this name before, and there is one in other clusters. Several that are equally
+ * likely are never chosen between.
+ */
+export function chooseVolume(facts: RebindFacts, clusterNames: readonly string[]): VolumeChoice {
+  const living = livingVolumes(facts);
+  const pvName = facts.cluster.claim?.volumeName ?? null;
+  if (pvName !== null) {
+    const own = living.filter((volume) => pvNamesOf(volume).includes(pvName));
+    const unique = isGeneratedName(pvName);
+    const doubts = () => (unique ? [] : [`an earlier PersistentVolume may have been called ${pvName} as well`]);
+    if (own.length > 0) return oneOf(own, facts, `it was made for PersistentVolume ${pvName}`, doubts);
+  }
+  const likely = living
+    // The claim names its PersistentVolume: a volume that was made for another one belonged to an earlier claim.
+    .filter((volume) => pvName === null || pvNamesOf(volume).length === 0)
+    .filter(({ clusters }) => clusters.length === 0 || clusters.some((name) => clusterNames.includes(name)));
+  if (likely.length === 0) return { kind: 'none' };
+  return oneOf(likely, facts, 'it is the only one that belongs to a claim of this name', doubtsOf);
+}
+
+function doubtsOf({ volumeId, clusters, matches }: VolumeCandidate): readonly string[] {
+  return [
+    ...(clusters.length > 0 ? [] : [`no tag of ${volumeId} names a cluster, and others may have a claim of this name`]),
+    ...(matches.includes('created-for-claim')
+      ? []
+      : [`${volumeId} does not carry the name of the claim; only a saved definition or a snapshot names it`]),
+  ];
+}
+
+function oneOf(
+  volumes: readonly VolumeCandidate[],
+  facts: RebindFacts,
+  reason: string,
+  doubts: (volume: VolumeCandidate) => readonly string[],
+): VolumeChoice {
+  const [only, ...others] = volumes;
+  if (only !== undefined && others.length === 0) return { kind: 'chosen', volume: only, reason, doubts: doubts(only) };
+  const saved = savedOne(volumes, facts);
+  if (saved !== null) {
+    return { kind: 'chosen', volume: saved, reason: 'the newest saved definition names it', doubts: doubts(saved) };
+  }
+  return {
+    kind: 'refused',
+    code: 'volume-ambiguous',
+    message: `${volumes.length} existing volumes may be its own: ${volumes.map(describeVolume).join('; ')}`,
+  };
+}
+
+/** What a saved definition names, unless something younger than the definition may have taken its place. */
+function savedOne(volumes: readonly VolumeCandidate[], { saved, savedAt }: RebindFacts): VolumeCandidate | null {
+  const known = knownVolumeId(null, saved);
+  const volume = volumes.find(({ volumeId }) => volumeId === known?.volumeId);
+  if (volume === undefined || !savedAt) return null;
+  const replaced = volumes.some(
+    ({ volumeId, createdAt }) =>
+      volumeId !== volume.volumeId && (createdAt === null || Date.parse(createdAt) >= Date.parse(savedAt)),
+  );
+  return replaced ? null : volume;
+}
+
+/** PersistentVolumes that the volume was made for, as its tags say. */
+export function pvNamesOf({ tags }: Pick<VolumeCandidate, 'tags'>): readonly string[] {
+  const inTree = /^kubernetes-dynamic-(.+)$/.exec(tags.Name ?? '')?.[1];
+  const names = [
+    tags['kubernetes.io/created-for/pv/name'],
+    tags[marks.persistentVolume],
+    tags.CSIVolumeName,
+    tags['velero.io/pv'],
+    inTree,
+  ];
+  return names.filter((name) => name !== undefined && name !== '') as readonly string[];
+}
+
+export function describeVolume({ volumeId, createdAt, shape, zone, clusters }: VolumeCandidate): string {
+  const size = shape === null ? '' : `, ${shape.sizeGiB} GiB`;
+  const cluster = clusters.length === 0 ? '' : `, of cluster ${clusters.join(' or ')}`;
+  return `${volumeId} (created ${createdAt ?? 'at an unknown time'}${size} in ${zone}${cluster})`;
+}

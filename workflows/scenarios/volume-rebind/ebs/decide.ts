@@ -1,0 +1,229 @@
+import type { ZoneFit } from '../../../../activities/kubernetes/volumes/contract.ts';
+import { dataTime } from '../../../../contracts/backup-tools.ts';
+import { subdomain } from '../../../../contracts/names.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
+import {
+  claimDefinition,
+  databaseOf,
+  definitionsToSave,
+  oldVolumeOf,
+  ownersLeftOut,
+  standingOf,
+} from '../claim-plan.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
+import type { EbsWork, RebindFacts, RebindWork } from '../model.ts';
+import { quiesce } from '../quiesce.ts';
+import { type StorageRoute, savedVolume } from '../storage.ts';
+import { assembleVolume } from './assemble-volume.ts';
+import { chooseSource } from './choose-source.ts';
+import { pvNamesOf } from './choose-volume.ts';
+import { describeHealth } from './impaired.ts';
+import { namesInTags } from './other-volumes.ts';
+import { newestCondition } from './passed-over.ts';
+import type { FoundSource } from './source-choice.ts';
+
+/** The way through EC2: a new volume from a snapshot, or the old volume itself where only its objects are gone. Pure. */
+export function decideEbs(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  { driver }: Extract<StorageRoute, { kind: 'ebs' }>,
+  now: number,
+): Verdict<RebindWork> {
+  const { input, settings } = admitted;
+  const { namespace, pvc, force = false } = input;
+  const { cluster: seen, saved } = facts;
+  const { claim, volume, zones, consumers } = seen;
+  const target = `claim ${namespace}/${pvc}`;
+  const standing = standingOf(claim);
+  const chosen = chooseSource(admitted, facts);
+  if (chosen.kind === 'stop') return { ...chosen.verdict, message: `${target}: ${chosen.verdict.message}` };
+  const { own, snapshot, loss } = chosen;
+
+  const stop = quiesce(consumers, claim?.accessModes ?? [], standing === 'going');
+  if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
+
+  const found = claimDefinition(namespace, pvc, seen, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
+  if (found === null) {
+    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
+  }
+  const originalZone = volume?.zone ?? own?.zone ?? null;
+  const placed =
+    chosen.kind === 'volume'
+      ? zoneOfVolume(zones, own?.zone ?? '', input.zone ?? null)
+      : chooseZone(zones, originalZone, input.zone ?? null);
+  if (placed.kind === 'refused')
+    return { kind: 'refuse', code: 'no-schedulable-zone', message: `${target}: ${placed.message}` };
+  const { zone } = placed;
+
+  const name = volumeName(facts, namespace, pvc, chosen);
+  const assembled = assembleVolume(
+    {
+      cluster: input.cluster,
+      clusterNames: namesInTags(admitted, facts),
+      awsClusterName: settings.awsClusterName,
+      namespace,
+      claimName: pvc,
+      name,
+      zone,
+      driver,
+      snapshot: snapshot,
+      definition: found.definition,
+      initializationRateMiBps: input.initializationRateMiBps ?? null,
+    },
+    { ...facts, ec2Volume: own },
+  );
+  const { source, volumeObject, smallerRequest, attributes } = assembled;
+  const keeps = standing === 'bound' || standing === 'never-bound';
+  const work: EbsWork = {
+    cluster: input.cluster,
+    region: settings.region,
+    bucket: settings.artefactBucket,
+    namespace,
+    claim: pvc,
+    claimUid: keeps ? (claim?.uid ?? null) : null,
+    newClaim: keeps
+      ? null
+      : {
+          desired: claimToCreate(found.definition, {
+            volumeName: name,
+            ...(smallerRequest !== null && { storage: smallerRequest }),
+          }),
+          replaceUid: claim?.uid ?? null,
+        },
+    undoClaim: null,
+    oldVolume: oldVolumeOf(seen),
+    volumeObject,
+    source,
+    ...(attributes !== undefined && { attributes }),
+    workloads: stop.workloads,
+    save: definitionsToSave(facts),
+    database: databaseOf(facts),
+    dataFrom: snapshot === null ? 'now' : (dataTime(snapshot) ?? 'unknown'),
+  };
+  const draft = draftOf({
+    summary: summaryOf(target, source, assembled.basis, placed),
+    recoveryPoint:
+      snapshot === null
+        ? { seconds: 0, basis: `the volume itself is there: ${loss.basis}` }
+        : recoveryPointOf(snapshot.snapshotId, dataTime(snapshot), now),
+    doubts: chosen.doubts,
+    conditions: chosen.kind === 'snapshot' ? [newestCondition(chosen.passedOver)] : [],
+    targetSeconds: settings.targets.recoveryPointSeconds,
+    workloads: stop.workloads,
+    consumers,
+    driver: { name: driver, installed: seen.csiDrivers.includes(driver) },
+    rehearsal: facts.rehearsal,
+    fetches: facts.fetched !== undefined,
+    dryRun: facts.dryRun,
+    deleted: { volume, claim: keeps ? null : claim },
+    formerPolicy: volume?.reclaimPolicy ?? null,
+    warnings: [
+      ...chosen.warnings,
+      placed.warning,
+      placed.moved ? `the volume moves from zone ${originalZone} to ${zone}: ${placed.reason}` : null,
+      keeps ? null : `the claim is recreated from ${found.basis}; its uid changes`,
+      keeps ? null : ownersLeftOut(found.definition),
+      loss.kind === 'lost'
+        ? null
+        : force
+          ? `the operator declared the data lost; ${loss.basis}, and is left as it is`
+          : null,
+      own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
+      ...assembled.warnings,
+      ...unreadWarnings(facts),
+    ],
+  });
+  return { kind: 'proceed', reason: chosen.reason, work, draft };
+}
+
+/** The surviving claim names its PersistentVolume, so the name must stay; elsewhere the old name is taken where it is known. */
+function volumeName(facts: RebindFacts, namespace: string, pvc: string, source: FoundSource): string {
+  const { claim, volume } = facts.cluster;
+  const known = volume?.name ?? claim?.volumeName ?? savedVolume(facts.saved)?.metadata.name;
+  if (known) return known;
+  if (claim !== null) return `pvc-${claim.uid}`;
+  const { own, snapshot } = source;
+  const tagged = pvNamesOf(snapshot ?? own ?? { tags: {} }).find((tag) => subdomain.accepts(tag));
+  const mark = (snapshot?.snapshotId ?? own?.volumeId ?? '').replace(/^(snap|vol)-/, '');
+  return tagged ?? `rekindle-${namespace}-${pvc}-${mark}`.slice(0, 253);
+}
+
+function summaryOf(
+  target: string,
+  source: EbsWork['source'],
+  basis: string | null,
+  { zone, reason }: { readonly zone: string; readonly reason: string },
+): string {
+  if (source.kind === 'ebs-volume') return `Bind ${target} to its own volume ${source.volumeId} again`;
+  const { snapshotId, type, sizeGiB } = source.volume;
+  return `Bind ${target} to a new ${type} volume of ${sizeGiB} GiB (as ${basis}) from ${snapshotId} in ${zone} (${reason})`;
+}
+
+export type ZoneChoice =
+  | {
+      readonly kind: 'chosen';
+      readonly zone: string;
+      readonly reason: string;
+      readonly moved: boolean;
+      /** Why the pods may have to wait there. */
+      readonly warning: string | null;
+    }
+  | { readonly kind: 'refused'; readonly message: string };
+
+/**
+ * The zone of the new volume. Pure. A zone that was asked for, whatever runs there now: nodes come and go, and the operator knows of
+ * those that are to come. Else the old zone where the pods can run there; else the zone with
+ * the most nodes that take them.
+ */
+export function chooseZone(fits: readonly ZoneFit[], original: string | null, asked: string | null): ZoneChoice {
+  if (asked !== null) {
+    const moved = original !== null && original !== asked;
+    return { kind: 'chosen', zone: asked, reason: 'asked for', moved, warning: withoutNodes(fits, asked) };
+  }
+  const there = fits.find(({ zone }) => zone === original);
+  if (there !== undefined && there.fittingNodes > 0) {
+    return { kind: 'chosen', zone: there.zone, reason: 'the zone of the lost volume', moved: false, warning: null };
+  }
+  const best = fits
+    .filter(({ fittingNodes }) => fittingNodes > 0)
+    .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
+  if (best === undefined)
+    return { kind: 'refused', message: `no zone has a node that takes the pods; ${describe(fits)}` };
+  const count = `${best.fittingNodes} nodes there take the pods`;
+  if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning: null };
+  const why = there === undefined ? 'it has no node' : there.reasons.join(', ');
+  return {
+    kind: 'chosen',
+    zone: best.zone,
+    reason: `${count}, none in ${original}: ${why}`,
+    moved: true,
+    warning: null,
+  };
+}
+
+/** A volume that is there stays where it is. Pure. */
+export function zoneOfVolume(
+  fits: readonly ZoneFit[],
+  zone: string,
+  asked: string | null,
+): ZoneChoice & { kind: 'chosen' } {
+  const elsewhere = asked !== null && asked !== zone ? `the volume stays in ${zone}: it cannot move to ${asked}` : null;
+  const warning = elsewhere ?? withoutNodes(fits, zone);
+  return { kind: 'chosen', zone, reason: 'the volume lies there', moved: false, warning };
+}
+
+function withoutNodes(fits: readonly ZoneFit[], wanted: string): string | null {
+  const fit = fits.find(({ zone }) => zone === wanted);
+  if (fit !== undefined && fit.fittingAlone > 0) return null;
+  const why = fit === undefined ? 'it has none' : fit.reasons.join(', ');
+  return `no node in ${wanted} takes the pods now (${why}): they wait until one is there`;
+}
+
+/** Of zones that take no pod. */
+function describe(fits: readonly ZoneFit[]): string {
+  if (fits.length === 0) return 'the cluster has no node with a zone';
+  return fits.map(({ zone, nodes, reasons }) => `${zone}: none of ${nodes} nodes (${reasons.join(', ')})`).join('; ');
+}

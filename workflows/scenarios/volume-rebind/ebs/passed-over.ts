@@ -1,0 +1,110 @@
+import type { AwsVantage, SnapshotCandidate, SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
+import { dataTime } from '../../../../contracts/backup-tools.ts';
+import type { Precondition } from '../../../../contracts/recovery/plan.ts';
+import { copyAdvice, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
+import type { RebindFacts } from '../model.ts';
+import { isForeign } from './other-volumes.ts';
+
+/** Named in a condition or a refusal; each comes with a command. */
+const mostNamed = 3;
+
+export interface PassedOver {
+  readonly snapshotId: string;
+  readonly why: string;
+  /** What a person does to use it all the same, and how long that takes. */
+  readonly next: string;
+  /** Whether newer data is there for certain, and more is lost than need be. */
+  readonly loses: boolean;
+}
+
+/**
+ * Snapshots that may have newer data than the chosen one, each with why it was not taken. Those of other clusters are left out: nobody is to
+ * restore their data by following the plan. Of a copy nobody says how old its data is. `ours`: the names of our cluster in tags. Pure.
+ */
+export function passedOver(
+  chosen: SnapshotCandidate,
+  facts: RebindFacts,
+  ours: readonly string[],
+): readonly PassedOver[] {
+  const time = chosen.startedAt ?? '';
+  const mayBeNewer = (one: SnapshotFacts) =>
+    (one.startedAt ?? '') > time || (dataTime(chosen) === null && dataTime(one) !== null);
+  const concerns = (one: SnapshotFacts) => one.snapshotId !== chosen.snapshotId && mayBeNewer(one);
+  return notTaken(facts, concerns, (one) => !isForeign(one, [...ours, ...chosen.clusters]), time);
+}
+
+/**
+ * What can be done where no snapshot could be chosen: those that cannot be used now, in other regions, and of other accounts; of these the named
+ * one alone, where one was named. Starts with a blank where there is anything. Pure.
+ */
+export function waysLeft(message: string, named: string | null, facts: RebindFacts, ours: readonly string[]): string {
+  const concerns = (one: SnapshotFacts) => named === null || one.snapshotId === named;
+  const isOwn = (one: SnapshotCandidate) => named !== null || !isForeign(one, ours);
+  const left = notTaken(facts, concerns, isOwn).filter(({ next }) => !next.endsWith(nameIt));
+  const lines = left.slice(0, mostNamed).map(({ why, next }) => (why === message ? next : `${why}. ${next}`));
+  return lines.length === 0 ? '' : `. ${lines.join(' ')}`;
+}
+
+function notTaken(
+  facts: RebindFacts,
+  concerns: (snapshot: SnapshotFacts) => boolean,
+  isOwn: (snapshot: SnapshotCandidate) => boolean,
+  /** Data that is younger is newer for certain. */
+  since = '',
+): readonly PassedOver[] {
+  const { ec2Snapshots, copies = [] } = facts;
+  if (ec2Snapshots === null) return [];
+  const { vantage, candidates, shared = [] } = ec2Snapshots;
+  const { region } = vantage;
+  const own = (of: readonly SnapshotCandidate[]) => of.filter((one) => concerns(one) && isOwn(one));
+  const copied = own(copies.flatMap((one) => one.candidates));
+  return [
+    ...own(candidates).map((one) => ofClaim(one, vantage, since)),
+    ...copied.map((one) => ({
+      snapshotId: one.snapshotId,
+      why: `${one.snapshotId} lies in ${one.region}, copied ${timeOf(one)}`,
+      next: copyAdvice(one, one.region, region),
+      loses: false,
+    })),
+    ...shared.filter(concerns).map((one) => ({
+      snapshotId: one.snapshotId,
+      why: `account ${one.ownerAccountId} shares ${one.snapshotId} of ${timeOf(one)}, and there is no record of whose volume it is`,
+      next: `If it is of this claim: ${copyAdvice(one, region, region)}`,
+      loses: false,
+    })),
+  ];
+}
+
+const nameIt = 'name it as snapshotId.';
+
+function ofClaim(candidate: SnapshotFacts, vantage: AwsVantage, since: string): PassedOver {
+  const { snapshotId, state } = candidate;
+  const obstacle = snapshotObstacle(candidate, vantage);
+  const time = dataTime(candidate);
+  const isNewer = (time ?? '') > since;
+  if (obstacle !== null) {
+    // One that is only being made will be there soon, and a nightly one is no fault.
+    return { snapshotId, why: obstacle.message, next: obstacle.next, loses: isNewer && state !== 'pending' };
+  }
+  if (time === null) {
+    const why = `${snapshotId} is a copy, made ${timeOf(candidate)}: its data is older than that, and may still be newer`;
+    return { snapshotId, why, next: `If it is, ${nameIt}`, loses: false };
+  }
+  const why = `nothing proves whose ${snapshotId} is`;
+  return { snapshotId, why, next: `If it is of this claim, ${nameIt}`, loses: isNewer };
+}
+
+const timeOf = ({ startedAt }: SnapshotFacts) => startedAt ?? 'at an unknown time';
+
+/** In the preconditions and not in the warnings: how far a snapshot is changes by the minute. Pure. */
+export function newestCondition(passed: readonly PassedOver[]): Precondition {
+  const named = passed.slice(0, mostNamed).map(({ why, next }) => `${why}. ${next}`);
+  const more = passed.length - named.length;
+  return {
+    name: 'no newer snapshot was passed over',
+    blocking: false,
+    fix: 'To use a newer snapshot, resolve the listed cause and pass its ID as `snapshotId`.',
+    met: !passed.some(({ loses }) => loses),
+    detail: passed.length === 0 ? 'there is none' : [...named, ...(more > 0 ? [`and ${more} more`] : [])].join(' '),
+  };
+}

@@ -1,0 +1,99 @@
+import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
+import { dataTime, quiesceFailed, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import type { RebindFacts } from '../model.ts';
+import { chooseSnapshot, type SnapshotChoice, type SnapshotContext } from './choose-snapshot.ts';
+import { describeVolume } from './choose-volume.ts';
+import { namesInTags, orBindVolume, otherVolumes } from './other-volumes.ts';
+import { passedOver, waysLeft } from './passed-over.ts';
+import { judgeLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
+
+/** The way back to a snapshot, once the claim's own volume is dead or given up. `own` is that volume, if it is known. Pure. */
+export function fromSnapshot(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  own: VolumeFacts | null,
+): SourceChoice {
+  const { input } = admitted;
+  const { force = false, snapshotId } = input;
+  const { volume } = facts.cluster;
+  const loss = judgeLoss(own, volume?.zone ?? null);
+  const ours = namesInTags(admitted, facts);
+  const choice = choose(admitted, facts);
+  const others = otherVolumes(facts, own?.volumeId ?? null);
+  if (choice.kind === 'refused') {
+    const ways = waysLeft(choice.message, snapshotId ?? null, facts, ours);
+    return stopWithRefusal(choice.code, `${choice.message}${orBindVolume(facts, own?.volumeId ?? null)}${ways}`);
+  }
+  if (loss.kind === 'unknown' && !force && (volume !== null || own !== null)) {
+    return stopWithRefusal('volume-state-unknown', loss.basis);
+  }
+  const { snapshot, doubt, warning } = choice;
+  // Without any object, and a snapshot that names no cluster, the tags of another cluster may be ours under another name.
+  const isTagged = listOwnNames(input.cluster, admitted.settings).some((name) => snapshot.clusters.includes(name));
+  const unsure = volume === null && !facts.cluster.claim?.volumeName && !isTagged;
+  // What another recovery made of the same snapshot has nothing more than the snapshot.
+  const newer = others.filter(
+    ({ createdAt, sourceSnapshotId }) =>
+      sourceSnapshotId !== snapshot.snapshotId && (unsure || (createdAt ?? '9') > (dataTime(snapshot) ?? '')),
+  );
+  const asked = force || snapshotId !== undefined;
+  return {
+    kind: 'snapshot',
+    own,
+    snapshot,
+    loss,
+    reason: `${loss.basis}${basisInWords(facts, own)}; ${snapshot.snapshotId}: ${choice.reason}`,
+    doubts: [
+      ...(doubt === null ? [] : [doubt]),
+      ...(asked ? [] : newer.map((other) => `${describeVolume(other)} exists and may have newer data of the claim`)),
+    ],
+    passedOver: passedOver(snapshot, facts, ours),
+    warnings: [
+      ...(warning === null ? [] : [warning]),
+      ...(snapshot.volumeId === unrelatedVolume
+        ? [
+            `${snapshot.snapshotId} is a copy, made ${snapshot.startedAt}: its data is older, and nobody says by how much`,
+          ]
+        : []),
+      ...(quiesceFailed(snapshot.tags)
+        ? [`the commands before ${snapshot.snapshotId} failed: its data is as after a power cut`]
+        : []),
+      ...others.map((other) => `${describeVolume(other)} also carries the name of the claim, and is left as it is`),
+    ],
+  };
+}
+
+function choose(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotChoice {
+  const { ec2Snapshots } = facts;
+  if (ec2Snapshots === null) {
+    return { kind: 'refused', code: 'no-snapshot', message: 'EC2 was not asked for snapshots' };
+  }
+  return chooseSnapshot(facts.fetched ?? ec2Snapshots, snapshotContextOf(admitted, facts));
+}
+
+export function snapshotContextOf(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotContext {
+  const { input } = admitted;
+  const { cluster, ec2Volume, volumeIdBasis } = facts;
+  return {
+    claim: `${input.namespace}/${input.pvc}`,
+    snapshotId: input.snapshotId ?? null,
+    clusterNames: namesInTags(admitted, facts),
+    life: {
+      claimCreatedAt: cluster.claim?.createdAt ?? null,
+      pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
+      // An id that was read from a snapshot says nothing of that snapshot.
+      volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
+    },
+  };
+}
+
+/** A volume that only a record names may have been replaced since: the reader learns which record it was. */
+function basisInWords({ volumeIdBasis, savedAt }: RebindFacts, own: VolumeFacts | null): string {
+  if (own === null || volumeIdBasis === null || volumeIdBasis === 'PersistentVolume') return '';
+  return volumeIdBasis === 'snapshot'
+    ? ', which a snapshot of the claim names'
+    : `, which the definition saved ${savedAt ?? 'earlier'} names`;
+}

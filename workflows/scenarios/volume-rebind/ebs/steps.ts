@@ -1,0 +1,108 @@
+import { ApplicationFailure } from '@temporalio/workflow';
+import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { makeVolume } from '../../../shared/volumes/make-volume.ts';
+import {
+  deleteRecoveryVolume,
+  recreateClaim,
+  restoreClaim,
+  restorePersistentVolume,
+  swapPersistentVolume,
+} from '../../../shared/volumes/proxies.ts';
+import { recreateClaimInput, restoreClaimInput, restoreVolumeInput, swapInput } from '../effects.ts';
+import { toLineageTags } from '../lineage/record.ts';
+import type { DataSource, EbsWork, RebindMemory } from '../model.ts';
+import { claimTarget } from '../model.ts';
+
+export function createVolume(
+  work: EbsWork,
+  memory: RebindMemory,
+  context: ScenarioContext,
+  { volume }: Extract<DataSource, { kind: 'ebs-snapshot' }>,
+): Step {
+  const { region } = work;
+  const { recoveryId, workflowId } = context;
+  const ours = { region, recoveryId, workflowId, pvName: volume.pvName };
+  const lineage = work.lineage && { lineageTags: toLineageTags(work.lineage.abandoned) };
+  return {
+    id: 'create-volume',
+    title: 'Create the volume from the snapshot',
+    target: `volume from ${volume.snapshotId} in ${volume.zone}`,
+    effect: 'create',
+    expectedSeconds: 30,
+    skippable: false,
+    undo: {
+      kind: 'revert',
+      title: 'Delete the new volume',
+      run: async () => {
+        const { deleted, alreadyGone } = await deleteRecoveryVolume({ ...ours, volumeId: null });
+        memory.volumeId = null;
+        if (deleted.length > 0) return `deleted ${deleted.join(', ')}`;
+        return alreadyGone.length > 0 ? `${alreadyGone.join(', ')} gone already` : 'none was made';
+      },
+    },
+    run: async () => {
+      const made = await makeVolume(
+        { ...volume, ...ours, ...lineage, snapshotId: memory.fetchedId ?? volume.snapshotId },
+        memory,
+        context,
+      );
+      memory.volumeId = made.volumeId;
+      return made.told;
+    },
+  };
+}
+
+/** Only where the claim is gone. It names the PersistentVolume, so no driver makes another volume for it. */
+export function claimSteps(work: EbsWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+  const input = recreateClaimInput(work, context, null);
+  if (input === null) return [];
+  return [
+    {
+      id: 'recreate-claim',
+      title: 'Create the claim again',
+      target: claimTarget(work),
+      effect: 'create',
+      expectedSeconds: 2,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: 'Take the new claim away',
+        run: () => restoreClaim(restoreClaimInput(work, context)),
+      },
+      run: async () => {
+        const { uid, alreadyThere } = await recreateClaim(input);
+        memory.claimUid = uid;
+        return `claim with uid ${uid}${alreadyThere ? ', made by this recovery before' : ''}`;
+      },
+    },
+  ];
+}
+
+/** Same name, and the claim's uid in the claimRef: the claim is bound again and never deleted (facts section 3, row 3). */
+export function swapVolumeObject(work: EbsWork, memory: RebindMemory, context: ScenarioContext): Step {
+  const { oldVolume, source } = work;
+  const undo = restoreVolumeInput(work, context);
+  return {
+    id: 'swap-volume-object',
+    title: oldVolume === null ? 'Create the PersistentVolume' : 'Replace the PersistentVolume',
+    target: `PersistentVolume ${undo.name}`,
+    effect: oldVolume === null ? 'create' : 'delete',
+    expectedSeconds: 3,
+    skippable: false,
+    undo: {
+      kind: 'revert',
+      title: oldVolume === null ? 'Take the new PersistentVolume away' : 'Put the old PersistentVolume back',
+      run: () => restorePersistentVolume(undo),
+    },
+    run: async () => {
+      const volumeId = source.kind === 'ebs-volume' ? source.volumeId : memory.volumeId;
+      const claimUid = memory.claimUid;
+      if (volumeId === null || claimUid === null) {
+        throw ApplicationFailure.nonRetryable('an earlier step left no volume or no claim', 'internal');
+      }
+      memory.volumeId = volumeId;
+      const swapped = await swapPersistentVolume(swapInput(work, context, { volumeId, claimUid }));
+      return `${swapped.name} stands for ${volumeId}${swapped.alreadyThere ? ', put in place before' : ''}`;
+    },
+  };
+}

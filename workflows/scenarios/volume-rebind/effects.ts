@@ -1,0 +1,109 @@
+import type { DryRunInput } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { claimToCreate } from '../../shared/volumes/claim-object.ts';
+import { volumeObject, zoneOfTemplate } from '../../shared/volumes/volume-object.ts';
+import { withLineage } from './lineage/record.ts';
+import type { EbsWork, HeldWorkloadPlan, RebindWork } from './model.ts';
+import { identityOf } from './model.ts';
+
+/*
+ * What the activities that change the cluster are given: by their steps, and by the dry run that goes before all of them. Null where the
+ * plan does without the change. Pure.
+ */
+
+export function holdInput({ workload, reconcilers, pod }: HeldWorkloadPlan): DryRunInput['holds'][number] {
+  return { workload, reconcilers, ...(pod !== undefined && { pod }) };
+}
+
+/** A PVC from a volumeClaimTemplate belongs to one pod, so there is at most one. */
+export function findHeldPod({ workloads }: RebindWork): { readonly heldPod?: string } {
+  const heldPod = workloads.find(({ pod }) => pod !== undefined)?.pod?.name;
+  return heldPod === undefined ? {} : { heldPod };
+}
+
+export function retainInput(work: RebindWork, context: RecoveryIdentity): DryRunInput['retain'] {
+  const { oldVolume } = work;
+  if (oldVolume === null || oldVolume.reclaimPolicy === 'Retain') return null;
+  return { ...identityOf(work, context), name: oldVolume.name, uid: oldVolume.uid };
+}
+
+/** Of a claim that comes from a snapshot the name of its VolumeSnapshot is known only once that was imported. */
+export function recreateClaimInput(
+  work: RebindWork,
+  context: RecoveryIdentity,
+  snapshotName: string | null,
+): DryRunInput['recreateClaim'] {
+  const { newClaim } = work;
+  if (newClaim === null) return null;
+  const { replaceUid } = newClaim;
+  const desired = withLineage(newClaim.desired, work.lineage);
+  const identity = { ...identityOf(work, context), ...findHeldPod(work) };
+  if (snapshotName === null) return { ...identity, desired, replaceUid };
+  const storage = desired.spec.resources?.requests?.storage;
+  const binding = { snapshotName, ...(storage !== undefined && { storage }) };
+  return { ...identity, desired: claimToCreate(desired, binding), replaceUid };
+}
+
+export function restoreClaimInput(
+  work: RebindWork,
+  context: RecoveryIdentity,
+): NonNullable<DryRunInput['restoreClaim']> {
+  const { namespace, claim: name, undoClaim } = work;
+  return { ...identityOf(work, context), ...findHeldPod(work), namespace, name, original: undoClaim };
+}
+
+export interface VolumeAndClaim {
+  readonly volumeId: string;
+  readonly claimUid: string;
+}
+
+export function swapInput(
+  work: EbsWork,
+  context: RecoveryIdentity,
+  known: VolumeAndClaim,
+): NonNullable<DryRunInput['swap']> {
+  const { oldVolume, volumeObject: plan, namespace, claim: name } = work;
+  const { volumeId, claimUid } = known;
+  return {
+    ...identityOf(work, context),
+    oldUid: oldVolume?.uid ?? null,
+    claim: { namespace, name, uid: claimUid },
+    desired: withLineage(volumeObject(plan, { volumeId, zone: zoneOfTemplate(plan), claimUid }), work.lineage),
+    formerPolicy: oldVolume?.reclaimPolicy ?? null,
+  };
+}
+
+export function restoreVolumeInput(
+  work: EbsWork,
+  context: RecoveryIdentity,
+): NonNullable<DryRunInput['restoreVolume']> {
+  const { oldVolume, volumeObject: plan, namespace, claim: name } = work;
+  const original = oldVolume?.definition ?? null;
+  return { ...identityOf(work, context), name: plan.name, original, claim: { namespace, name } };
+}
+
+function importInput(work: RebindWork, context: RecoveryIdentity): DryRunInput['importSnapshot'] {
+  const { source, namespace, claim } = work;
+  return source.kind === 'csi-snapshot' ? { ...identityOf(work, context), namespace, claim, ...source.snapshot } : null;
+}
+
+/** Stand for what only the recovery will know, in the form that the API server asks of it. */
+const unknownVolume = 'vol-00000000000000000';
+const unknownClaim = '00000000-0000-4000-8000-000000000000';
+
+export function dryRunInput(work: RebindWork, context: RecoveryIdentity): DryRunInput {
+  const volumeId = work.source.kind === 'ebs-volume' ? work.source.volumeId : unknownVolume;
+  return {
+    ...identityOf(work, context),
+    retain: retainInput(work, context),
+    holds: work.workloads.map(holdInput),
+    importSnapshot: importInput(work, context),
+    recreateClaim: recreateClaimInput(work, context, null),
+    restoreClaim: work.newClaim === null ? null : restoreClaimInput(work, context),
+    swap:
+      work.volumeObject === null
+        ? null
+        : swapInput(work, context, { volumeId, claimUid: work.claimUid ?? unknownClaim }),
+    restoreVolume: work.volumeObject === null ? null : restoreVolumeInput(work, context),
+  };
+}

@@ -1,0 +1,135 @@
+/**
+ * Narrows the choice of a source to data that no rollback gave up and that fits the pod's other PVCs, for every kind of source alike.
+ * Adds the record for later recoveries to the plan. Pure.
+ */
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { livingVolumes } from '../ebs/choose-volume.ts';
+import type { RebindFacts, RebindWork } from '../model.ts';
+import { amended } from '../sources/offer.ts';
+import {
+  excludeAbandoned,
+  extendAbandoned,
+  findLineage,
+  isAbandoned,
+  type KnownLineage,
+  readLiveLineage,
+} from './abandoned.ts';
+import type { RestorePoint } from './record.ts';
+import { excludePoints, findChosenPoint, listIds, listPoints, listUsablePoints, timeOf } from './restore-points.ts';
+import { findGaps, listRounds, listSiblings, type Round, type Sibling } from './siblings.ts';
+
+export function decideWithLineage(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  now: number,
+  decideSource: (facts: RebindFacts) => Verdict<RebindWork>,
+): Verdict<RebindWork> {
+  const { input } = admitted;
+  const known = findLineage(admitted, facts);
+  const current = excludeAbandoned(facts, input, known.abandoned);
+  const own = listUsablePoints(admitted, current);
+  const siblings = listSiblings(admitted, facts, own);
+  const rounds = findRounds(own, siblings);
+  const isNamed = (input.snapshotId ?? input.backup) !== undefined;
+  const newest = isNamed ? undefined : rounds[0]?.own;
+  const verdict = decideSource(
+    newest === undefined ? current : excludePoints(current, input, (point) => timeOf(point) > timeOf(newest)),
+  );
+  const points = listPoints(admitted, facts);
+  if (verdict.kind !== 'proceed') {
+    const hidden = points.filter((point) => isAbandoned(point, known.abandoned));
+    if (verdict.code !== 'no-snapshot' || hidden.length === 0) return verdict;
+    const hint = `an earlier rollback abandoned the data in ${listIds(hidden)}; to restore it regardless, name one as snapshotId or backup`;
+    return { ...verdict, message: `${verdict.message}; ${hint}` };
+  }
+
+  const chosen = findChosenPoint(verdict.work, facts);
+  const gaps = chosen === null ? [] : findGaps(chosen, siblings, rounds);
+  const round = rounds.find((one) => one.own.id === chosen?.id);
+  const abandoned = extendAbandoned(admitted, facts, known.abandoned, { work: verdict.work, chosen, now });
+  const pending = chosen === null ? [] : siblings.filter(({ state }) => state !== 'restored');
+  const lost = pending.filter(({ state }) => state === 'lost');
+  const hasRecord = abandoned.length > 0 || siblings.length > 0 || Object.keys(readLiveLineage(facts)).length > 0;
+  const skipped = describeSkipped(facts, input, points, chosen, known);
+  const doubts = [
+    ...gaps,
+    ...known.problems.map((problem) => ({
+      key: 'unreadable',
+      message: `${problem}, so data that a rollback abandoned may be restored`,
+    })),
+    ...(known.isConfirmed ? [] : skipped).map((message) => ({
+      key: 'unconfirmed',
+      message: `${message}; only saved definitions record that rollback, so check that it was completed`,
+    })),
+  ];
+  const work: RebindWork = {
+    ...verdict.work,
+    ...(doubts.length > 0 && { dataRisks: doubts.map(({ key }) => key) }),
+    ...(hasRecord && {
+      lineage: {
+        recordedAt: new Date(now).toISOString(),
+        restoredFrom: chosen,
+        abandoned,
+        pending: pending.map(({ claim, volume, state }) => ({ claim, volume, isLost: state === 'lost' })),
+      },
+    }),
+    ...(lost.length > 0 && {
+      lostSiblings: lost.map(({ claim, volume }) => ({
+        claim,
+        volume,
+        snapshot: round?.others.get(claim)?.id ?? null,
+      })),
+    }),
+  };
+  const givenUp = points.filter((point) => isAbandoned(point, abandoned) && !isAbandoned(point, known.abandoned));
+  const warnings = [
+    ...doubts.map(({ message }) => message),
+    ...(known.isConfirmed ? skipped : []),
+    ...(round === undefined ? [] : [describeRound(round)]),
+    ...(chosen !== null && isAbandoned(chosen, known.abandoned)
+      ? [`${chosen.id} holds data that an earlier rollback abandoned`]
+      : []),
+    ...(known.abandoned.some(({ volume }) => volume === input.volumeId)
+      ? [`${input.volumeId} holds data that an earlier rollback abandoned`]
+      : []),
+    ...(givenUp.length === 0
+      ? []
+      : [`the newer data in ${listIds(givenUp)} is abandoned: later recoveries use it only if it is named`]),
+    ...lost.map(
+      ({ claim }) => `PVC ${claim} of the same pod is lost too: the pod starts only after a volume-rebind of that PVC`,
+    ),
+  ];
+  return amended({ ...verdict, work }, { warnings, doubts: doubts.map(({ message }) => message) });
+}
+
+/** Rounds that also cover the live siblings are preferred, because those may be rolled back next. */
+function findRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): readonly Round[] {
+  const required = siblings.filter(({ state }) => state !== 'live');
+  const optional = siblings.filter(({ state, points }) => state === 'live' && points.length > 0);
+  const complete = optional.length === 0 ? [] : listRounds(own, [...required, ...optional]);
+  return complete.length > 0 || required.length === 0 ? complete : listRounds(own, required);
+}
+
+function describeRound({ own, others, skewMs }: Round): string {
+  const members = [...others].map(([claim, { id }]) => `${id} of PVC ${claim}`).join(', ');
+  return `${own.id} is in one round of snapshots with ${members}${skewMs < 1000 ? '' : `, taken up to ${Math.round(skewMs / 1000)} s apart`}`;
+}
+
+/** Abandoned data that would have been chosen otherwise. */
+function describeSkipped(
+  facts: RebindFacts,
+  { volumeId }: VolumeRebindInput,
+  points: readonly RestorePoint[],
+  chosen: RestorePoint | null,
+  { abandoned }: KnownLineage,
+): string[] {
+  const newer =
+    chosen === null ? [] : points.filter((point) => timeOf(point) > timeOf(chosen) && isAbandoned(point, abandoned));
+  const volumes = (facts.cluster.volume === null ? livingVolumes(facts) : [])
+    .map((one) => one.volumeId)
+    .filter((id) => id !== volumeId && abandoned.some(({ volume }) => volume === id));
+  const ids = [...volumes, ...(newer.length > 0 ? [listIds(newer)] : [])];
+  return ids.length === 0 ? [] : [`not used, because an earlier rollback abandoned their data: ${ids.join(', ')}`];
+}

@@ -1,0 +1,120 @@
+/** What a recovery records about the origin of a PVC's data, in an annotation and in EBS tags. Pure. */
+import type { KubernetesObject } from '../../../../activities/kubernetes/api/objects.ts';
+import { marks } from '../../../../contracts/marks.ts';
+import { checkFormat, formats, isUnsupportedFormat } from '../../../../errors/formats.ts';
+import { fieldsOf } from '../../../../lib/objects.ts';
+
+/** A snapshot, or the copy of a backup tool. */
+export interface RestorePoint {
+  readonly id: string;
+  /** The volume that it was taken of; null if unknown. */
+  readonly volume: string | null;
+  /** ISO 8601 */
+  readonly time: string;
+  /** The Velero backup that took it. */
+  readonly backup: string | null;
+}
+
+/** What was written to `volume` after `after` was given up by a recovery at `until`. */
+export interface AbandonedData {
+  readonly volume: string;
+  readonly after: string;
+  readonly until: string;
+}
+
+/** Another PVC of the same pod that was not restored yet. */
+export interface PendingSibling {
+  readonly claim: string;
+  /** Its volume at that time. */
+  readonly volume: string | null;
+  /** If so, the pod cannot write to any of its PVCs until this one is restored. */
+  readonly isLost: boolean;
+}
+
+export interface Lineage {
+  readonly recordedAt: string;
+  /** Null if an existing volume was bound. */
+  readonly restoredFrom: RestorePoint | null;
+  /** Oldest first. */
+  readonly abandoned: readonly AbandonedData[];
+  readonly pending: readonly PendingSibling[];
+}
+
+const isTime = (value: unknown) => typeof value === 'string' && !Number.isNaN(Date.parse(value));
+const isText = (value: unknown) => typeof value === 'string' && /^[!-~][ -~]{0,511}$/.test(value);
+const isTextOrNull = (value: unknown) => value === null || isText(value);
+
+function isAbandonedData(value: unknown): value is AbandonedData {
+  const { volume, after, until } = fieldsOf(value);
+  return isText(volume) && isTime(after) && isTime(until);
+}
+
+function isLineage(value: unknown): value is Lineage {
+  const { recordedAt, restoredFrom, abandoned, pending } = fieldsOf(value);
+  const { id, volume, time, backup } = fieldsOf(restoredFrom);
+  return (
+    isTime(recordedAt) &&
+    (restoredFrom === null || (isText(id) && isTextOrNull(volume) && isTime(time) && isTextOrNull(backup))) &&
+    Array.isArray(abandoned) &&
+    abandoned.every(isAbandonedData) &&
+    Array.isArray(pending) &&
+    pending
+      .map(fieldsOf)
+      .every((one) => isText(one.claim) && isTextOrNull(one.volume) && typeof one.isLost === 'boolean')
+  );
+}
+
+/** Both fields are absent if there is no annotation. */
+export interface ParsedLineage {
+  readonly lineage?: Lineage;
+  readonly problem?: string;
+}
+
+export function parseLineage(text: string | undefined, owner: string): ParsedLineage {
+  if (text === undefined) return {};
+  const location = `annotation ${marks.lineage} of ${owner}`;
+  try {
+    const value: unknown = JSON.parse(text);
+    checkFormat('lineage', location, value);
+    if (isLineage(value)) return { lineage: value };
+  } catch (error) {
+    if (isUnsupportedFormat(error)) return { problem: error.message };
+  }
+  return { problem: `${location} cannot be read` };
+}
+
+/** The record on the first of the objects that has one. */
+export function readLineage(
+  objects: readonly (Pick<KubernetesObject, 'kind' | 'metadata'> | undefined)[],
+): ParsedLineage {
+  const object = objects.find((one) => one?.metadata.annotations?.[marks.lineage] !== undefined);
+  return parseLineage(object?.metadata.annotations?.[marks.lineage], `${object?.kind} ${object?.metadata.name}`);
+}
+
+export function withLineage<T extends { readonly metadata: object }>(object: T, lineage: Lineage | undefined): T {
+  if (lineage === undefined) return object;
+  const text = JSON.stringify({ version: formats.lineage.current, ...lineage });
+  const annotations = { ...fieldsOf(fieldsOf(object.metadata).annotations), [marks.lineage]: text };
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
+const tagPrefix = 'rekindle.io/abandoned/';
+/** EC2 allows 50 tags, and the volume's own tags need room. */
+const maxTags = 10;
+
+/** One tag for each EBS volume. Snapshots that copy the volume's tags carry them on. */
+export function toLineageTags(abandoned: readonly AbandonedData[]): Record<string, string> {
+  const entries = abandoned.filter(({ volume }) => /^vol-[0-9a-f]{1,32}$/.test(volume)).slice(-maxTags);
+  return Object.fromEntries(entries.map(({ volume, after, until }) => [`${tagPrefix}${volume}`, `${after}/${until}`]));
+}
+
+export function parseLineageTags(tags: Readonly<Record<string, string>>): AbandonedData[] {
+  return Object.entries(tags)
+    .filter(([key]) => key.startsWith(tagPrefix))
+    .map(([key, value]) => ({
+      volume: key.slice(tagPrefix.length),
+      after: value.split('/')[0],
+      until: value.split('/')[1],
+    }))
+    .filter(isAbandonedData);
+}

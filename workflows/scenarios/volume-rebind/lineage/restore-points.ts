@@ -1,0 +1,139 @@
+/** EBS snapshots, CSI snapshots and the copies of backup tools as one list. Pure. */
+import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
+import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
+import { backedUpVolume, dataTime, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { chooseClusterSnapshot } from '../csi/choose-snapshot.ts';
+import { chooseSnapshot } from '../ebs/choose-snapshot.ts';
+import { isForeign, namesInTags } from '../ebs/other-volumes.ts';
+import { snapshotContextOf } from '../ebs/snapshot-source.ts';
+import type { RebindFacts, RebindWork } from '../model.ts';
+import { storageRoute } from '../storage.ts';
+import type { RestorePoint } from './record.ts';
+
+/** Stands for an unknown time: older than everything. */
+export const epoch = new Date(0).toISOString();
+
+export const timeOf = ({ time }: RestorePoint) => Date.parse(time);
+
+function ofEbs({ snapshotId, volumeId, startedAt, tags, veleroBackup }: SnapshotCandidate): RestorePoint {
+  const volume = volumeId === unrelatedVolume ? backedUpVolume(tags) : volumeId;
+  return { id: snapshotId, volume, time: startedAt ?? epoch, backup: veleroBackup };
+}
+
+function ofCsi({ content, object }: ClusterSnapshot): RestorePoint {
+  const time = content.createdAt ?? object?.createdAt ?? epoch;
+  return { id: content.snapshotHandle ?? content.name, volume: content.volumeHandle, time, backup: null };
+}
+
+function ofCopy({ name, takenAt }: ClaimCopy): RestorePoint {
+  return { id: name, volume: null, time: takenAt, backup: null };
+}
+
+function listEbsSnapshots({ ec2Snapshots, copies = [] }: RebindFacts): SnapshotCandidate[] {
+  return [ec2Snapshots, ...copies].flatMap((search) => search?.candidates ?? []);
+}
+
+/** EBS snapshots that are not those of a PVC of the same name in another cluster. */
+export function listOwnEbsSnapshots(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotCandidate[] {
+  const names = namesInTags(admitted, facts);
+  return listEbsSnapshots(facts).filter((one) => !isForeign(one, names));
+}
+
+/** Every restore point of the PVC, usable or not. */
+export function listPoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
+  const snapshots =
+    facts.ec2Snapshots === null
+      ? facts.clusterSnapshots.snapshots.map(ofCsi)
+      : listOwnEbsSnapshots(admitted, facts).map(ofEbs);
+  return [...snapshots, ...(facts.tools?.copies ?? []).map(ofCopy)];
+}
+
+/** The snapshots that could be restored right now, newest first. Those of an earlier PVC of this name count only if there are no others. */
+export function listUsablePoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
+  const { cluster, saved, ec2Snapshots, clusterSnapshots } = facts;
+  const route = storageRoute(cluster, saved);
+  const context = { ...snapshotContextOf(admitted, facts), snapshotId: null };
+  const choices =
+    route.kind === 'csi'
+      ? clusterSnapshots.snapshots.map((one) => ({
+          point: ofCsi(one),
+          choice: chooseClusterSnapshot([one], {
+            driver: route.driver,
+            volumeHandle: route.handle,
+            claimCreatedAt: context.life.claimCreatedAt,
+            named: null,
+          }),
+        }))
+      : (ec2Snapshots?.candidates ?? [])
+          .filter((one) => dataTime(one) !== null)
+          .map((one) => ({
+            point: ofEbs(one),
+            choice: chooseSnapshot({ ...(ec2Snapshots as SnapshotSearchResult), candidates: [one] }, context),
+          }));
+  const usable = choices.flatMap(({ point, choice }) =>
+    choice.kind === 'chosen' ? { point, doubt: choice.doubt } : [],
+  );
+  const certain = usable.filter(({ doubt }) => doubt === null);
+  return (certain.length > 0 ? certain : usable)
+    .map(({ point }) => point)
+    .sort((left, right) => timeOf(right) - timeOf(left));
+}
+
+/** Null if the plan binds an existing volume. */
+export function findChosenPoint({ source, dataFrom }: RebindWork, facts: RebindFacts): RestorePoint | null {
+  switch (source.kind) {
+    case 'ebs-volume':
+      return null;
+    case 'ebs-snapshot':
+      return (
+        listEbsSnapshots(facts)
+          .map(ofEbs)
+          .find(({ id }) => id === source.volume.snapshotId) ?? null
+      );
+    case 'csi-snapshot':
+      return (
+        facts.clusterSnapshots.snapshots.map(ofCsi).find(({ id }) => id === source.snapshot.snapshotHandle) ?? null
+      );
+    case 'tool-copy':
+      return { id: source.label, volume: null, time: dataFrom, backup: null };
+  }
+}
+
+/** The facts without the restore points that `isExcluded` selects. What the operator named always stays. */
+export function excludePoints(
+  facts: RebindFacts,
+  { backup }: VolumeRebindInput,
+  isExcluded: (point: RestorePoint) => boolean,
+): RebindFacts {
+  const { ec2Snapshots, copies, clusterSnapshots, tools } = facts;
+  const narrow = (search: SnapshotSearchResult) => ({
+    ...search,
+    candidates: search.candidates.filter((one) => one.matches.includes('named') || !isExcluded(ofEbs(one))),
+  });
+  const snapshots = clusterSnapshots.snapshots.filter(
+    (one) => one.matches.includes('named') || !isExcluded(ofCsi(one)),
+  );
+  return {
+    ...facts,
+    ec2Snapshots: ec2Snapshots && narrow(ec2Snapshots),
+    clusterSnapshots: { ...clusterSnapshots, snapshots },
+    ...(copies && { copies: copies.map(narrow) }),
+    ...(tools && {
+      tools: { ...tools, copies: tools.copies.filter((one) => one.name === backup || !isExcluded(ofCopy(one))) },
+    }),
+  };
+}
+
+/** The EBS volume id or CSI handle that the PVC has, or last had. */
+export function findCurrentVolume({ cluster, saved, ec2Volume }: RebindFacts): string | null {
+  const route = storageRoute(cluster, saved);
+  return route.kind === 'csi' ? route.handle : (ec2Volume?.volumeId ?? null);
+}
+
+export function listIds(points: readonly RestorePoint[]): string {
+  const ids = points.slice(0, 3).map(({ id }) => id);
+  return points.length > ids.length ? `${ids.join(', ')} and ${points.length - ids.length} more` : ids.join(', ');
+}

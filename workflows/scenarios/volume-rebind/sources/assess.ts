@@ -1,0 +1,67 @@
+import { isCancellation, patched } from '@temporalio/workflow';
+import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { failureFacts } from '../../../engine/failure.ts';
+import { asked } from '../../../engine/retries.ts';
+import {
+  findClaimCopies,
+  findFastRestores,
+  findMirroredPools,
+  findMissingStagingRights,
+  rehearseCreateVolume,
+  rehearseSnapshotFetch,
+} from '../../../shared/volumes/proxies.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import type { RebindFacts, RebindWork } from '../model.ts';
+import { poolOf } from './offer.ts';
+
+/** Adds what backup tools and Rook know of the claim. */
+export async function withOtherSources(
+  { input }: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+): Promise<RebindFacts> {
+  if (!facts.cluster.namespaceFound || !patched('volume-rebind-sources')) return facts;
+  const { cluster, namespace, pvc: claim, backup = null } = input;
+  const unread = [...(facts.unread ?? [])];
+  const find = () => findClaimCopies({ cluster, namespace, claim, backup });
+  const tools = await orWithout('copies of backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
+  if (poolOf(facts.cluster) === null) return { ...facts, tools, unread };
+  const mirrors = await orWithout('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);
+  return { ...facts, tools, mirrors, unread };
+}
+
+/** Asks whether the first step of the chosen source would be accepted; changes nothing. */
+export async function trySource(
+  { source, cluster, region }: RebindWork,
+  { tools }: RebindFacts,
+  { recoveryId, workflowId }: RecoveryIdentity,
+): Promise<Partial<RebindFacts>> {
+  if (source.kind === 'tool-copy')
+    return { missingRights: await findMissingStagingRights({ cluster, kind: source.staging.from.kind }) };
+  if (source.kind !== 'ebs-snapshot') return {};
+  const { volume, fetch } = source;
+  const ours = { region, recoveryId, workflowId };
+  if (fetch !== undefined) return { rehearsal: await rehearseSnapshotFetch({ ...ours, pvName: volume.pvName, fetch }) };
+  const [rehearsal, fast] = await Promise.all([
+    rehearseCreateVolume({ ...volume, ...ours, attempt: 1 }),
+    tools === undefined ? null : asked(() => findFastRestores({ region, snapshotId: volume.snapshotId })),
+  ]);
+  return { rehearsal, ...(fast?.kind === 'answer' && { fastZones: fast.answer }) };
+}
+
+/** One of several sources: when it does not answer after all retries, the recovery goes on without it, and the plan says so. */
+export async function orWithout<Answer>(
+  what: string,
+  ask: () => Promise<Answer>,
+  without: Answer,
+  unread: string[],
+): Promise<Answer> {
+  try {
+    return await ask();
+  } catch (error) {
+    if (isCancellation(error) || failureFacts(error).code === 'format-unsupported') throw error;
+    // The code alone: texts of errors differ from one look to the next, and a plan must not.
+    unread.push(`${what} (${failureFacts(error).code})`);
+    return without;
+  }
+}

@@ -1,0 +1,183 @@
+/** Each source is planned in full, and the plans are compared by what they lose and how long they take. Pure. */
+
+import type { SnapshotCandidate, SnapshotFetch } from '../../../../activities/aws/ec2/contract.ts';
+import { unarchivedDays } from '../../../../contracts/backup-tools.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
+import type { Code } from '../../../../errors/codes.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { decideEbs } from '../ebs/decide.ts';
+import type { RebindFacts, RebindWork } from '../model.ts';
+import { storageRoute } from '../storage.ts';
+import { copyOffer } from './copy-offer.ts';
+import { amended, describeOffer, fullSpeed, type Offer, secondsOf, timeOf } from './offer.ts';
+
+/** Refusals that only say that no snapshot is at hand. Every other one holds for all sources. */
+const noneAtHand: readonly Code[] = [
+  'no-snapshot',
+  'snapshot-unknown',
+  'snapshot-archived',
+  'snapshot-not-completed',
+  'snapshot-foreign-account',
+  'snapshot-foreign-cluster',
+  'driver-unsupported',
+];
+
+/** Without a recovery time target, newer data is worth a wait of an hour. */
+const defaultPatienceSeconds = 3_600;
+
+/** `direct`: the verdict by the volume itself, or by a snapshot that can be used as it is. */
+export function chooseAmongSources(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  direct: Verdict<RebindWork>,
+  now: number,
+): Verdict<RebindWork> {
+  const { input } = admitted;
+  const { backup, namespace, pvc } = input;
+  const option = (['snapshotId', 'volumeId', 'zone', 'initializationRateMiBps'] as const).find(
+    (name) => input[name] !== undefined,
+  );
+  if (backup !== undefined && option !== undefined)
+    return {
+      kind: 'refuse',
+      code: 'invalid-input',
+      message: `backup: cannot be combined with ${option}; leave one of them out`,
+    };
+  if (direct.kind !== 'proceed') {
+    const settled = backup !== undefined && direct.code === 'snapshot-ambiguous';
+    if (!settled && !noneAtHand.includes(direct.code)) return direct;
+  } else if (direct.work.source.kind === 'ebs-volume') {
+    const unused = `${backup} is not used, because the volume exists; to restore it all the same, start again with force`;
+    return amended(direct, { doubts: backup === undefined ? [] : [unused] });
+  }
+  const atHand =
+    direct.kind === 'proceed' ? [{ verdict: direct, certain: direct.draft.approvalBecause === undefined }] : [];
+  const snapshots = [...atHand, ...fetchOffers(admitted, facts, now)];
+  const planned = (facts.tools?.copies ?? []).map((copy) => copyOffer(admitted, facts, copy, now));
+  const copies = planned.filter((one) => 'verdict' in one);
+  const allowed = [...(backup === undefined ? snapshots : []), ...(option === undefined ? copies : [])];
+  const [chosen] = allowed.toSorted(bestFirst(admitted));
+  if (chosen !== undefined) {
+    const doubts = (backup ?? option) === undefined ? brokenAndNewer(chosen, facts) : [];
+    return amended(chosen.verdict, { doubts, conditions: conditionsOf(chosen, [...snapshots, ...copies], facts) });
+  }
+
+  const obstacle = planned.find((one) => 'code' in one);
+  if (obstacle !== undefined && option === undefined) return obstacle;
+  const refusal =
+    backup === undefined && direct.kind !== 'proceed'
+      ? direct
+      : ({
+          kind: 'refuse',
+          code: 'no-backup',
+          message: `backup: ${backup} holds no usable files, moved data or K10 copy of claim ${namespace}/${pvc}; name a snapshot as snapshotId`,
+        } as const);
+  const ruledOut = copies.slice(0, 1).map((one) => `without ${option}: ${describeOffer(one)}`);
+  return { ...refusal, message: [refusal.message, ...ruledOut, ...outOfReach(facts)].join('; ') };
+}
+
+function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>) {
+  const patience =
+    prefer === undefined
+      ? (settings.targets.recoveryTimeSeconds ?? defaultPatienceSeconds)
+      : { newest: Infinity, fastest: 0 }[prefer];
+  const overrun = (offer: Offer) => Math.max(0, secondsOf(offer) - patience);
+  return (one: Offer, other: Offer) =>
+    Number(other.certain) - Number(one.certain) ||
+    overrun(one) - overrun(other) ||
+    timeOf(other) - timeOf(one) ||
+    secondsOf(one) - secondsOf(other);
+}
+
+/** Preconditions and not warnings: ages grow while the plan waits for its approval. */
+function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts): Precondition[] {
+  const { source } = chosen.verdict.work;
+  const others = all.filter((one) => one !== chosen);
+  const newer = others.some((one) => one.certain && timeOf(one) > timeOf(chosen));
+  const lines = [`chosen: ${describeOffer(chosen)}`, ...others.map(describeOffer), ...outOfReach(facts)];
+  const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
+  return [
+    {
+      name: 'no source that was found has newer data',
+      blocking: false,
+      fix: 'To restore the newer data, repair that source or select it with `prefer`, `snapshotId` or `backup`.',
+      met: !newer && brokenAndNewer(chosen, facts).length === 0,
+      detail: `${lines.join('; ')}${hint}`,
+    },
+    ...(source.kind === 'ebs-snapshot'
+      ? [
+          {
+            name: 'time until the volume has all its blocks',
+            blocking: false,
+            met: true,
+            detail: fullSpeed(source, facts.fastZones),
+          },
+        ]
+      : []),
+  ];
+}
+
+/** Such a copy might be repaired, so a person decides whether to lose the data in between. */
+function brokenAndNewer(chosen: Offer, { tools }: RebindFacts): string[] {
+  const newer = (tools?.unusable ?? []).filter(({ takenAt }) => Date.parse(takenAt ?? '') > timeOf(chosen));
+  return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, and cannot be used now: ${why}`);
+}
+
+function outOfReach({ tools }: RebindFacts): string[] {
+  return [
+    ...(tools?.unusable ?? []).map(({ name, why }) => `${name} cannot be used: ${why}`),
+    ...(tools?.unread ?? []).map((tool) => `not read: ${tool}`),
+  ];
+}
+
+// Snapshots that must be fetched first. They are planned as if that had happened, so that the same rules decide whose they are. Pure.
+
+/** The best in the archive tier, and the best that can be copied. */
+function fetchOffers(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Offer[] {
+  const { ec2Snapshots, copies = [] } = facts;
+  const route = storageRoute(facts.cluster, facts.saved);
+  if (ec2Snapshots === null || route.kind !== 'ebs') return [];
+  const { vantage, candidates } = ec2Snapshots;
+  const isOwn = ({ ownerAccountId }: SnapshotCandidate) => ownerAccountId === vantage.accountId;
+  // Anybody can share a snapshot with any account.
+  const isTrusted = (one: SnapshotCandidate) =>
+    isOwn(one) || admitted.settings.snapshotCopies?.accounts.includes(one.ownerAccountId);
+  const archived = candidates.filter((one) => isOwn(one) && one.storageTier === 'archive');
+  const distant = [...candidates.filter((one) => !isOwn(one)), ...copies.flatMap((one) => one.candidates)]
+    .filter((one) => isTrusted(one) && one.storageTier === 'standard')
+    // Its key belongs to where it lies now.
+    .map((one) => ({ ...one, kmsKeyId: null }));
+  return [archived, distant].flatMap((group) => {
+    const asFetched = group.map((one) => ({
+      ...one,
+      ownerAccountId: vantage.accountId,
+      storageTier: 'standard' as const,
+    }));
+    const verdict = decideEbs(
+      admitted,
+      { ...facts, fetched: { vantage, candidates: asFetched, missing: [] } },
+      route,
+      now,
+    );
+    if (verdict.kind !== 'proceed') return [];
+    const { work } = verdict;
+    if (work.volumeObject === null || work.source.kind !== 'ebs-snapshot') return [];
+    const { snapshotId, encrypted, kmsKeyId = null } = work.source.volume;
+    const { region: fromRegion, ownerAccountId } = group.find(
+      (one) => one.snapshotId === snapshotId,
+    ) as SnapshotCandidate;
+    const fetch: SnapshotFetch =
+      group === archived
+        ? { kind: 'unarchive', snapshotId }
+        : { kind: 'copy', snapshotId, fromRegion, encrypted, kmsKeyId };
+    const doubt =
+      fetch.kind === 'copy'
+        ? `${snapshotId} is first copied from account ${ownerAccountId} in ${fromRegion}, which may take hours; the copy stays, and is charged for`
+        : `${snapshotId} is first restored from the archive tier for ${unarchivedDays} days, which takes up to 72 hours and is charged for`;
+    return {
+      verdict: amended({ ...verdict, work: { ...work, source: { ...work.source, fetch } } }, { doubts: [doubt] }),
+      certain: verdict.draft.approvalBecause === undefined,
+    };
+  });
+}

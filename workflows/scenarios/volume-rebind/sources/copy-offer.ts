@@ -1,0 +1,174 @@
+/** The plan by the copy that Velero or Kasten K10 holds of the claim. Pure. */
+import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
+import { getAttributesClassName, getClassParameters } from '../../../../contracts/ebs-volume-types.ts';
+import { quantityBytes } from '../../../../contracts/quantity.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import type { RefusalCode } from '../../../../errors/codes.ts';
+import { fieldsOf } from '../../../../lib/objects.ts';
+import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
+import { stagingAllowed, stagingSeconds } from '../../../shared/volumes/stage-copy.ts';
+import {
+  claimDefinition,
+  databaseOf,
+  definitionsToSave,
+  oldVolumeOf,
+  ownersLeftOut,
+  standingOf,
+} from '../claim-plan.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
+import { describeVolume } from '../ebs/choose-volume.ts';
+import { otherVolumes } from '../ebs/other-volumes.ts';
+import { judgeLoss } from '../ebs/source-choice.ts';
+import type { CopyWork, RebindFacts } from '../model.ts';
+import { quiesce } from '../quiesce.ts';
+import type { Offer } from './offer.ts';
+
+type Refusal = Extract<Verdict<never>, { kind: 'refuse' }>;
+
+const labels = {
+  files: 'Velero file-system backup',
+  moved: 'moved snapshot of Velero backup',
+  kasten: 'K10 restore point',
+} as const;
+
+/** What a person weighs, unless they named the backup. */
+const weaknesses = {
+  files: 'files were copied one by one, and may not fit together if the application was writing',
+  moved: null,
+  kasten: 'K10 does not say whether the restore point holds the data of the claim or only its definition',
+} as const;
+
+export function copyOffer(
+  { input, settings }: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  copy: ClaimCopy,
+  now: number,
+): Offer | Refusal {
+  const { cluster, namespace, pvc, force = false } = input;
+  const { cluster: seen, ec2Volume } = facts;
+  const { claim, volume, consumers } = seen;
+  const { from, takenAt } = copy;
+  const label = `${labels[from.kind]} ${copy.name}`;
+  const target = `claim ${namespace}/${pvc}`;
+  const refuse = (code: RefusalCode, why: string): Refusal => ({
+    kind: 'refuse',
+    code,
+    message: `${target} is in ${label}, but ${why}`,
+  });
+  const lost = judgeLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
+  if (!force && (volume !== null || ec2Volume !== null) && !lost)
+    return refuse('volume-state-unknown', 'nothing shows that its volume is lost');
+  const stop = quiesce(consumers, claim?.accessModes ?? [], claim !== null);
+  if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
+  const found = claimDefinition(namespace, pvc, seen, facts.saved, null);
+  const { accessModes = [], storageClassName, volumeMode, resources, selector } = found?.definition.spec ?? {};
+  const storage = resources?.requests?.storage;
+  if (found === null || storage === undefined) return refuse('definition-unknown', 'no definition of it is left');
+  if (volumeMode === 'Block') return refuse('driver-unsupported', 'a raw block volume needs namespace-restore');
+  // A scratch claim would take any free PersistentVolume instead, and write over what that holds.
+  if (!storageClassName || selectsVolume(selector))
+    return refuse('driver-unsupported', 'it picks its volume by name or selector: use namespace-restore');
+  const zones = seen.zones.filter(({ fittingNodes }) => fittingNodes > 0).map(({ zone }) => zone);
+  if (zones.length === 0 && seen.zones.length > 0) return refuse('no-schedulable-zone', 'no node takes its pods');
+
+  const { workloads } = stop;
+  const className = getAttributesClassName(found.definition);
+  const classes = seen.attributesClasses;
+  // The scratch PVC would wait for a class that does not exist.
+  const isClassMissing =
+    className !== undefined && classes !== undefined && !classes.unreadable && !getClassParameters(classes, className);
+  const volumeAttributesClassName = isClassMissing ? undefined : className;
+  const staging = {
+    ...{ claim: pvc, from, zones, like: workloads[0]?.workload ?? null },
+    volume: {
+      storage,
+      accessModes,
+      ...(storageClassName !== undefined && { storageClassName }),
+      ...(volumeAttributesClassName !== undefined && { volumeAttributesClassName }),
+    },
+  };
+  const work: CopyWork = {
+    ...{ cluster, region: settings.region, bucket: settings.artefactBucket, namespace, claim: pvc, claimUid: null },
+    newClaim: {
+      desired: claimToCreate(found.definition, { volumeName: 'filled-by-the-recovery' }),
+      replaceUid: claim?.uid ?? null,
+    },
+    undoClaim:
+      claim === null || standingOf(claim) === 'going'
+        ? null
+        : claimToCreate(found.definition, claim.volumeName === null ? {} : { volumeName: claim.volumeName }),
+    ...{ oldVolume: oldVolumeOf(seen), volumeObject: null, workloads, dataFrom: takenAt },
+    lostVolume: lost ? (volume?.name ?? null) : null,
+    ...{ save: definitionsToSave(facts), database: databaseOf(facts) },
+    source: {
+      kind: 'tool-copy',
+      label,
+      staging,
+      seconds: stagingSeconds(bytesOf(copy, facts) ?? quantityBytes(storage) ?? 0),
+    },
+  };
+  const doubts = doubtsOf(copy, facts, force);
+  const notes = [...doubts, weaknesses[from.kind] ?? []].flat();
+  const draft = draftOf({
+    summary: `Bind ${target} to a new volume that is filled from ${label}`,
+    recoveryPoint: recoveryPointOf(label, takenAt, now),
+    targetSeconds: settings.targets.recoveryPointSeconds,
+    conditions: facts.missingRights === undefined ? [] : [stagingAllowed(facts.missingRights)],
+    ...{
+      workloads,
+      consumers,
+      driver: null,
+      dryRun: facts.dryRun,
+      deleted: { volume: null, claim },
+      formerPolicy: null,
+    },
+    doubts: input.backup === undefined ? notes : [],
+    warnings: [
+      ...notes,
+      `the claim is recreated from ${found.basis}; its uid changes, and its new PersistentVolume is Retain`,
+      from.kind === 'files'
+        ? `if class ${storageClassName} has a free PersistentVolume, the files are written onto that: it must be empty`
+        : null,
+      isClassMissing
+        ? `VolumeAttributesClass ${className} does not exist: the new volume gets the performance of its StorageClass`
+        : null,
+      ownersLeftOut(found.definition),
+      volume === null
+        ? null
+        : `the old PersistentVolume ${volume.name} stays, Retain and released, for a person to judge`,
+      force ? 'the operator declared the data lost' : null,
+      ...unreadWarnings(facts),
+    ],
+  });
+  return { verdict: { kind: 'proceed', reason: `${label} of ${takenAt}`, work, draft }, certain: doubts.length === 0 };
+}
+
+/** Velero leaves a selector of its own on claims that it restored from moved data. */
+function selectsVolume(selector: unknown): boolean {
+  const { matchLabels, matchExpressions } = fieldsOf(selector);
+  return (
+    matchExpressions !== undefined || Object.keys(fieldsOf(matchLabels)).some((key) => !key.startsWith('velero.io/'))
+  );
+}
+
+/** The largest of Velero's copies, so that an older one never wins by being a little smaller. K10 gives no size. */
+function bytesOf(copy: ClaimCopy, { tools }: RebindFacts): number | null {
+  if (copy.from.kind === 'kasten') return null;
+  return Math.max(0, ...(tools?.copies ?? []).map(({ from }) => (from.kind === 'kasten' ? 0 : from.sizeBytes)));
+}
+
+/** Velero also lists the backups of other clusters that share its bucket, and names of claims are used again. */
+function doubtsOf({ name, claimUid, takenAt, from }: ClaimCopy, facts: RebindFacts, force: boolean): string[] {
+  const { claim, volume } = facts.cluster;
+  const own =
+    from.kind === 'kasten'
+      ? Date.parse(takenAt) >= Date.parse(claim?.createdAt ?? takenAt)
+      : claimUid !== null && claimUid === (claim?.uid ?? volume?.claimUid);
+  const living = force ? [] : otherVolumes(facts, facts.ec2Volume?.volumeId ?? null);
+  return [
+    ...(own ? [] : [`${name} may hold an earlier claim of this name, or that of another cluster`]),
+    ...living.map((other) => `${describeVolume(other)} exists and may have newer data of the claim`),
+  ];
+}

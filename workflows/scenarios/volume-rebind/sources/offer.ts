@@ -1,0 +1,115 @@
+/** What a source costs in data and in time. Pure. */
+import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { fieldsOf } from '../../../../lib/objects.ts';
+import { age } from '../../../shared/velero/coverage.ts';
+import { copySeconds } from '../../../shared/volumes/snapshot-volume.ts';
+import type { DataSource, RebindFacts, RebindWork } from '../model.ts';
+
+export type Proceeding = Extract<Verdict<RebindWork>, { kind: 'proceed' }>;
+type EbsSource = Extract<DataSource, { kind: 'ebs-snapshot' }>;
+
+/** A whole plan by one source. */
+export interface Offer {
+  readonly verdict: Proceeding;
+  /** False where the data may be another claim's. */
+  readonly certain: boolean;
+}
+
+/** A volume of a snapshot can be used before its blocks have arrived. */
+const volumeSeconds = 30;
+/** AWS promises no less. */
+const unarchiveSeconds = 72 * 3_600;
+
+export function fetchSeconds({ fetch, volume }: EbsSource): number {
+  if (fetch === undefined) return 0;
+  return fetch.kind === 'copy' ? copySeconds(volume.sizeGiB) : unarchiveSeconds;
+}
+
+/** Until a pod can read the data. */
+export function secondsOf({ verdict: { work } }: Offer): number {
+  const { source } = work;
+  if (source.kind === 'tool-copy') return source.seconds;
+  return volumeSeconds + (source.kind === 'ebs-snapshot' ? fetchSeconds(source) : 0);
+}
+
+/** Of the data, milliseconds since the epoch; 0 where it is not known. */
+export function timeOf({ verdict }: Offer): number {
+  return Date.parse(verdict.work.dataFrom) || 0;
+}
+
+export function describeOffer(offer: Offer): string {
+  const { work, draft } = offer.verdict;
+  const { seconds } = draft.recoveryPoint;
+  const loss = seconds === null ? 'an unknown span' : `up to ${age(seconds)}`;
+  return `${labelOf(work.source)} loses ${loss} of writes, ready in about ${age(secondsOf(offer))}${offer.certain ? '' : ', in doubt'}`;
+}
+
+function labelOf(source: DataSource): string {
+  switch (source.kind) {
+    case 'tool-copy':
+      return source.label;
+    case 'csi-snapshot':
+      return source.snapshot.snapshotHandle;
+    case 'ebs-volume':
+      return source.volumeId;
+    case 'ebs-snapshot':
+      return source.volume.snapshotId;
+  }
+}
+
+/** When the blocks of the new volume are there, which is later than EC2 calls it `available`. */
+export function fullSpeed({ volume }: EbsSource, fastZones: readonly string[] | undefined): string {
+  const { initializationRateMiBps: rate, sizeGiB, zone } = volume;
+  const at = (mibps: number) => age(Math.ceil((sizeGiB * 1024) / mibps));
+  // Given both, EC2 uses the rate.
+  if (rate) return `at most ${at(rate)} after it is available, at ${rate} MiB/s`;
+  if (fastZones?.includes(zone))
+    return `at once: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
+  const fast =
+    fastZones === undefined ? '' : `; Fast Snapshot Restore is enabled in ${fastZones.join(', ') || 'no zone'}`;
+  return `EC2 promises no time; \`initializationRateMiBps: 300\` would take at most ${at(300)}${fast}`;
+}
+
+interface Amendment {
+  /** Why a person must approve. */
+  readonly doubts?: readonly string[];
+  readonly conditions?: readonly Precondition[];
+  readonly warnings?: readonly string[];
+}
+
+export function amended(
+  verdict: Proceeding,
+  { doubts = [], conditions = [], warnings: added = [] }: Amendment,
+): Proceeding {
+  const { draft } = verdict;
+  const approvalBecause = [draft.approvalBecause ?? [], doubts].flat().join('; ');
+  const preconditions = [...draft.preconditions, ...conditions];
+  const warnings = [...draft.warnings, ...added];
+  return {
+    ...verdict,
+    draft: { ...draft, preconditions, warnings, ...(approvalBecause !== '' && { approvalBecause }) },
+  };
+}
+
+/** `rook-ceph/replicapool` for a claim on Ceph RBD, by its PersistentVolume or its class; else null. Pure. */
+export function poolOf({ volume, storageClass }: RebindFacts['cluster']): string | null {
+  const { driver = storageClass?.provisioner, volumeAttributes } = fieldsOf(fieldsOf(volume?.definition.spec).csi);
+  const { clusterID, pool } = { ...storageClass?.parameters, ...fieldsOf(volumeAttributes) };
+  return String(driver).endsWith('rbd.csi.ceph.com') && clusterID && pool ? `${clusterID}/${pool}` : null;
+}
+
+/** A mirror may be minutes old where a snapshot is a day old. Promoting it can split the brain, so that is left to a person. Pure. */
+export function withMirror(verdict: Verdict<RebindWork>, { cluster, mirrors = [] }: RebindFacts): Verdict<RebindWork> {
+  const mirror = mirrors.find(({ pool }) => pool === poolOf(cluster));
+  if (mirror === undefined) return verdict;
+  const doubt = `pool ${mirror.pool} is mirrored, so its peer may have newer data (\`rbd mirror image status\`); Rekindle never promotes a mirror`;
+  if (verdict.kind !== 'proceed') return { ...verdict, message: `${verdict.message}; ${doubt}` };
+  const condition = {
+    name: `RBD mirroring of ${mirror.pool} is healthy`,
+    blocking: false,
+    fix: `Check \`rbd mirror pool status ${mirror.pool}\` and the rbd-mirror daemon.`,
+    met: mirror.healthy,
+    detail: mirror.detail,
+  };
+  return amended(verdict, { doubts: [doubt], conditions: [condition] });
+}

@@ -1,0 +1,206 @@
+import { patched } from '@temporalio/workflow';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { omitShared, startWorkload } from '../../shared/volumes/paused-workloads.ts';
+import {
+  endedHolders,
+  heldLimitSeconds,
+  holdWorkload,
+  limits,
+  putWorkloadBack,
+  releaseWorkload,
+  waitWorkloadQuiet,
+  waitWorkloadReady,
+} from '../../shared/volumes/proxies.ts';
+import { findHeldPod, holdInput } from './effects.ts';
+import type { HeldWorkloadPlan, RebindMemory, RebindWork } from './model.ts';
+import { claimTarget, identityOf } from './model.ts';
+
+/** Stops each workload. Taken back at any end: whatever was held or paused is put back exactly. */
+export function holdSteps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+  return work.workloads.map((held, index) => {
+    const { replicas, pod } = held;
+    const input = { ...identityOf(work, context), ...holdInput(held) };
+    const title = replicas === null ? 'Suspend the workload' : 'Scale the workload to 0';
+    return {
+      id: `hold-${idOf(held)}`,
+      title: pod === undefined ? title : 'Stop the pod and delay its replacement',
+      target: nameOf(held),
+      effect: 'change' as const,
+      expectedSeconds: 2,
+      skippable: false,
+      undo: {
+        kind: 'put-back' as const,
+        title: pod === undefined ? `Put ${nameOf(held)} back` : `Let the StatefulSet recreate ${nameOf(held)}`,
+        run: async () => (await putWorkloadBack(omitShared(input, work.workloads.slice(0, index)))).summary,
+      },
+      run: async () => {
+        const { replicas: recorded, paused, alsoHeldBy, otherHolders, isPodAbsent } = await holdWorkload(input);
+        if (isPodAbsent) {
+          memory.isStopUnsure = true;
+          return 'the pod does not exist';
+        }
+        const ended = await releaseEnded(work, held, otherHolders);
+        const alive = alsoHeldBy.filter((other) => !ended.includes(other));
+        const stopped = recorded === null ? 'suspended' : `0 replicas (were ${recorded})`;
+        const parts = [pod === undefined ? stopped : 'terminating; the other pods keep running'];
+        if (paused.length > 0) parts.push(`paused ${paused.join(', ')}`);
+        if (alive.length > 0) parts.push(`held together with ${alive.join(', ')}`);
+        if (ended.length > 0) parts.push(`taken over from ${ended.join(', ')}, which ended without letting go`);
+        return parts.join('; ');
+      },
+    };
+  });
+}
+
+export function waitQuiet(work: RebindWork, memory: RebindMemory, context: ScenarioContext): Step {
+  return {
+    id: 'wait-quiet',
+    title: 'Wait until nothing uses the claim',
+    target: claimTarget(work),
+    effect: 'read',
+    expectedSeconds: 10,
+    skippable: false,
+    undo: null,
+    run: () => ensureQuiet(work, memory, context),
+  };
+}
+
+async function ensureQuiet(work: RebindWork, memory: RebindMemory, context: ScenarioContext): Promise<string> {
+  const { cluster, namespace, claim, oldVolume, newClaim, workloads } = work;
+  const { heldPod } = findHeldPod(work);
+  if (memory.isStopUnsure) {
+    for (const held of workloads) await holdWorkload({ ...identityOf(work, context), ...holdInput(held) });
+  }
+  try {
+    return await waitWorkloadQuiet({
+      cluster,
+      namespace,
+      claim,
+      // Without its PersistentVolume no attacher can detach: a leftover attachment is removed once the PV exists again.
+      volumeName: oldVolume?.name ?? null,
+      completedPodsCount: newClaim !== null && newClaim.replaceUid !== null,
+      limitSeconds: limits.quiet,
+      workloads: workloads.flatMap(({ workload, reconcilers, pod }) => (pod ? [] : { ...workload, reconcilers })),
+      ...(heldPod !== undefined && { heldPod: { name: heldPod, recoveryId: context.recoveryId } }),
+    });
+  } catch (error) {
+    if (failureFacts(error).code === 'hold-reverted') memory.isStopUnsure = true;
+    throw error;
+  }
+}
+
+/** For steps that need the PVC unused. After a failure or a reverted stop, such a step first stops the workloads again. */
+export function whileStopped(step: Step, work: RebindWork, memory: RebindMemory, context: ScenarioContext): Step {
+  const run = async () => {
+    if (memory.isStopUnsure) await ensureQuiet(work, memory, context);
+    try {
+      return await step.run();
+    } catch (error) {
+      const isInUse = ['workload-not-quiet', 'not-yet'].includes(failureFacts(error).code);
+      if (isInUse && patched('volume-rebind-stops-again')) memory.isStopUnsure = true;
+      throw error;
+    }
+  };
+  return { ...step, run };
+}
+
+/** The point of no return. Others that hold the same workload keep it stopped until they are done. */
+export function startWorkloads(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+  if (work.workloads.length === 0) return [];
+  return [
+    {
+      id: 'start-workload',
+      title: 'Start the workload on the new volume',
+      target: work.workloads.map(nameOf).join(', '),
+      effect: 'change',
+      expectedSeconds: 2,
+      skippable: false,
+      undo: null,
+      pointOfNoReturn: 'the workload writes to the new volume, and those writes exist nowhere else',
+      run: async () => {
+        const released: string[] = [];
+        for (const [index, held] of [...work.workloads.entries()].toReversed()) {
+          const input = {
+            ...identityOf(work, context),
+            ...holdInput(omitShared(held, work.workloads.slice(0, index))),
+          };
+          const { summary, otherHolders } = await startWorkload(input, memory);
+          released.push(summary);
+          const ended = await releaseEnded(work, held, otherHolders);
+          if (ended.length > 0) released.push(`also let go for ${ended.join(', ')}, which ended without doing so`);
+        }
+        return released.join('; ');
+      },
+    },
+  ];
+}
+
+export function waitReady(work: RebindWork, { recoveryId }: ScenarioContext): readonly Step[] {
+  if (work.workloads.length === 0) return [];
+  return [
+    {
+      id: 'wait-ready',
+      title: 'Wait until the pods of the claim are ready',
+      target: work.workloads.map(nameOf).join(', '),
+      effect: 'read',
+      expectedSeconds: 30,
+      skippable: true,
+      undo: null,
+      run: async () => {
+        const siblings = work.lostSiblings && {
+          lostSiblings: work.lostSiblings.map(({ claim, volume }) => ({ claim, volume })),
+        };
+        const until = Date.now() + limits.ready * 1000;
+        for (;;) {
+          const limitSeconds = Math.max(heldLimitSeconds, (until - Date.now()) / 1000);
+          const last = limitSeconds <= heldLimitSeconds;
+          const wait = { limitSeconds, heldLimitSeconds: last ? null : heldLimitSeconds, ...siblings };
+          const { detail, heldBy = [] } = await waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait });
+          if (heldBy.length === 0) return detail;
+          for (const held of work.workloads) await releaseEnded(work, held, heldBy);
+        }
+      },
+    },
+  ];
+}
+
+export function readyInput(work: RebindWork, recoveryId: string) {
+  const { cluster, namespace, claim, workloads } = work;
+  return {
+    cluster,
+    namespace,
+    claim,
+    recoveryId,
+    workloads: workloads.map(({ workload, minimumReady }) => ({ ...workload, minimumReady })),
+  };
+}
+
+function nameOf({ workload, pod }: HeldWorkloadPlan): string {
+  if (pod !== undefined) return `Pod ${workload.namespace}/${pod.name}`;
+  return `${workload.kind} ${workload.namespace}/${workload.name}`;
+}
+
+function idOf({ workload, pod }: HeldWorkloadPlan): string {
+  if (pod !== undefined) return `pod-${pod.name}`;
+  return `${workload.kind}-${workload.name}`.toLowerCase();
+}
+
+/**
+ * Lets those leave the hold of a workload that ended without leaving it: a run that was terminated puts nothing back, and whoever
+ * shares the hold with it would wait for ever. Only runs of which Temporal says that they ended; one that it does not know may be
+ * of another Temporal. Returns the workflow ids of those that were taken out.
+ */
+async function releaseEnded(
+  { cluster }: RebindWork,
+  held: HeldWorkloadPlan,
+  others: readonly RecoveryIdentity[] = [],
+): Promise<readonly string[]> {
+  if (others.length === 0) return [];
+  const ended = await endedHolders({ holders: others, unknownIsEnded: false });
+  for (const { recoveryId, workflowId } of ended) {
+    await releaseWorkload({ cluster, recoveryId, workflowId, ...holdInput(held) });
+  }
+  return ended.map(({ workflowId }) => workflowId);
+}

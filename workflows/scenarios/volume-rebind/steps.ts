@@ -1,0 +1,149 @@
+import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import {
+  limits,
+  restoreReclaimPolicy,
+  retainVolume,
+  saveDefinitions,
+  waitClaimBound,
+} from '../../shared/volumes/proxies.ts';
+import { importSnapshot, replaceClaim } from './csi/steps.ts';
+import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
+import { retainInput } from './effects.ts';
+import { withLineage } from './lineage/record.ts';
+import { claimTarget, identityOf, isCopyWork, type RebindMemory, type RebindWork } from './model.ts';
+import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
+import { holdSteps, startWorkloads, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
+
+/**
+ * The steps in order. Nothing of the workload is touched before the new volume is there, and nothing is deleted before its
+ * definition is saved and its PersistentVolume is Retain. The point of no return is the start of the workload: from then on the new
+ * volume holds writes that exist nowhere else.
+ */
+export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+  // The saved copy of the lineage outlives the PVC, the PV and the new volume.
+  const save = work.save.map((definition) => withLineage(definition, work.lineage));
+  const before = [...saveObjects({ ...work, save }, memory, context), ...retainOldVolume(work, context)];
+  const stop = [...holdSteps(work, memory, context), waitQuiet(work, memory, context)];
+  const guard = (step: Step) => whileStopped(step, work, memory, context);
+  const start = startWorkloads(work, memory, context);
+  const ready = waitReady(work, context);
+  const bound = waitBound(work, memory);
+  if (isCopyWork(work)) {
+    return [
+      stageStep(work, memory, context),
+      ...before,
+      ...stop,
+      ...takeOverVolume(work, memory, context).map(guard),
+      bound,
+      ...start,
+      ...ready,
+    ];
+  }
+  if (work.volumeObject === null) {
+    const exchange = [...importSnapshot(work, memory, context), guard(replaceClaim(work, memory, context))];
+    // A claim that waits for its first consumer is bound only once there is one.
+    return work.source.boundBeforeStart
+      ? [...before, ...stop, ...exchange, bound, ...start, ...ready]
+      : [...before, ...stop, ...exchange, ...start, bound, ...ready];
+  }
+  const { source } = work;
+  return [
+    ...before,
+    ...fetchSnapshot(work, memory, context),
+    ...(source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : []),
+    ...stop,
+    ...claimSteps(work, memory, context).map(guard),
+    guard(swapVolumeObject(work, memory, context)),
+    bound,
+    ...start,
+    ...ready,
+  ];
+}
+
+/** Definitions leave the cluster before anything is deleted. Nothing to save when nothing is left. */
+function saveObjects(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+  if (work.save.length === 0) return [];
+  return [
+    {
+      id: 'save-definitions',
+      title: 'Save the definitions',
+      target: claimTarget(work),
+      effect: 'create',
+      expectedSeconds: 1,
+      skippable: false,
+      undo: null,
+      run: async () => {
+        const { region, bucket, namespace, claim, save } = work;
+        const input = {
+          ...identityOf(work, context),
+          region,
+          bucket,
+          claim: { namespace, name: claim },
+          objects: save,
+        };
+        const saved = await saveToBucket(
+          context.bucketOutage,
+          'keep the definitions in the workflow history',
+          (isOutageKnown) => saveDefinitions(input, isOutageKnown),
+        );
+        if (saved === null) {
+          // Temporal stored the input when the activity was scheduled.
+          const location = `${describeHistory()}, as the input of the saveDefinitions activity`;
+          context.bucketOutage.record(`The previous definitions of ${namespace}/${claim} are in ${location}.`);
+          return `${save.length} objects in ${location}`;
+        }
+        memory.definitionsUri = saved.uri;
+        return `${saved.objects} objects in ${saved.uri}`;
+      },
+    },
+  ];
+}
+
+/** First of all changes: from here on no deletion of an object can delete the volume behind it. */
+function retainOldVolume(work: RebindWork, context: ScenarioContext): readonly Step[] {
+  const { oldVolume, cluster } = work;
+  const input = retainInput(work, context);
+  if (oldVolume === null || input === null) return [];
+  const { name, reclaimPolicy } = oldVolume;
+  return [
+    {
+      id: 'retain-old-volume',
+      title: 'Keep the old volume, whatever happens to its objects',
+      target: `PersistentVolume ${name}`,
+      effect: 'change',
+      expectedSeconds: 1,
+      skippable: false,
+      undo: {
+        kind: 'revert',
+        title: `Put the reclaim policy ${reclaimPolicy} of ${name} back`,
+        run: () => restoreReclaimPolicy({ cluster, recoveryId: context.recoveryId, name }),
+      },
+      run: async () => {
+        const { former } = await retainVolume(input);
+        return `reclaim policy Retain (was ${former})`;
+      },
+    },
+  ];
+}
+
+function waitBound(work: RebindWork, memory: RebindMemory): Step {
+  const { cluster, namespace, claim, volumeObject } = work;
+  return {
+    id: 'wait-bound',
+    title: 'Wait until the claim is bound',
+    target: claimTarget(work),
+    effect: 'read',
+    expectedSeconds: 3,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const volumeName = volumeObject?.name ?? memory.staged?.volumeName ?? null;
+      const binding = await waitClaimBound({ cluster, namespace, claim, volumeName, limitSeconds: limits.bound });
+      memory.claimUid = binding.claimUid;
+      memory.volumeName = binding.volumeName;
+      memory.volumeId ??= binding.handle ?? binding.volumeName;
+      return `Bound to ${binding.volumeName}, volume ${binding.handle ?? 'without a handle'}`;
+    },
+  };
+}

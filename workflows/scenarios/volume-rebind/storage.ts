@@ -1,0 +1,73 @@
+import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
+import type { ClaimFacts, VolumeSource } from '../../../activities/kubernetes/volumes/contract.ts';
+import { ebsDriver, inTreeEbs, isEbsDriver, parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
+
+/** How the claim's storage is reached: by EC2, by snapshots through the cluster, or not at all. Pure. */
+export type StorageRoute =
+  | { readonly kind: 'ebs'; readonly driver: string }
+  | { readonly kind: 'csi'; readonly driver: string; readonly handle: string | null }
+  | { readonly kind: 'unsupported'; readonly what: string };
+
+/** Taken from the PersistentVolume, else from a saved one, else by the storage class of the claim; EBS by default. */
+export function storageRoute(
+  { volume, storageClass }: Pick<ClaimFacts, 'volume' | 'storageClass'>,
+  saved: readonly KubernetesDefinition[],
+): StorageRoute {
+  const source = volume?.source ?? savedSource(saved);
+  if (source !== null) return routeOf(source);
+  const provisioner = storageClass?.provisioner ?? ebsDriver;
+  if (isEbsDriver(provisioner)) return { kind: 'ebs', driver: provisioner };
+  if (provisioner === inTreeEbs) return { kind: 'ebs', driver: ebsDriver };
+  if (provisioner.startsWith('kubernetes.io/')) return { kind: 'unsupported', what: `provisioner ${provisioner}` };
+  return { kind: 'csi', driver: provisioner, handle: null };
+}
+
+function routeOf(source: VolumeSource): StorageRoute {
+  switch (source.kind) {
+    case 'in-tree-ebs':
+      return { kind: 'ebs', driver: ebsDriver };
+    case 'csi':
+      return isEbsDriver(source.driver)
+        ? { kind: 'ebs', driver: source.driver }
+        : { kind: 'csi', driver: source.driver, handle: source.handle };
+    case 'other':
+      return { kind: 'unsupported', what: `a ${source.plugin} volume` };
+  }
+}
+
+/** Saved definitions without a PersistentVolume that the claim has left behind: it names another one now. */
+export function believed(
+  saved: readonly KubernetesDefinition[],
+  claim: ClaimFacts['claim'],
+): readonly KubernetesDefinition[] {
+  const named = claim?.volumeName ?? null;
+  return saved.filter(({ kind, metadata }) => kind !== 'PersistentVolume' || named === null || metadata.name === named);
+}
+
+/** The saved PersistentVolume, if there is one. */
+export function savedVolume(saved: readonly KubernetesDefinition[]): PersistentVolume | null {
+  const found = saved.find(({ kind }) => kind === 'PersistentVolume');
+  return found === undefined ? null : (found as unknown as PersistentVolume);
+}
+
+function savedSource(saved: readonly KubernetesDefinition[]): VolumeSource | null {
+  const spec = savedVolume(saved)?.spec;
+  if (spec?.csi) return { kind: 'csi', driver: spec.csi.driver, handle: spec.csi.volumeHandle };
+  if (spec?.awsElasticBlockStore) return { kind: 'in-tree-ebs', handle: spec.awsElasticBlockStore.volumeID };
+  return null;
+}
+
+/** The EBS volume behind a PersistentVolume or a saved one, and where that was read. Pure. */
+export function knownVolumeId(
+  volume: ClaimFacts['volume'],
+  saved: readonly KubernetesDefinition[],
+): { readonly volumeId: string; readonly basis: 'PersistentVolume' | 'saved definition' } | null {
+  const live = idOf(volume?.source ?? null);
+  if (live !== null) return { volumeId: live, basis: 'PersistentVolume' };
+  const kept = idOf(savedSource(saved));
+  return kept === null ? null : { volumeId: kept, basis: 'saved definition' };
+}
+
+function idOf(source: VolumeSource | null): string | null {
+  return source === null || source.kind === 'other' ? null : (parseVolumeHandle(source.handle)?.volumeId ?? null);
+}

@@ -1,0 +1,76 @@
+import type { EarlierDrills } from '../../../activities/drills/contract.ts';
+import type { Notice, NoticedRecovery } from '../../../contracts/notifications/contract.ts';
+import { hashJson } from '../../../lib/canonical-json.ts';
+import type { FailureFacts } from '../../engine/failure.ts';
+import { type ClusterReadiness, provedForDays } from '../readiness/contract.ts';
+import { workflowId } from './contract.ts';
+
+/** Named in a title; the page of the console has all of them. */
+const mostNamed = 5;
+const mostReasons = 10;
+
+/** Its title stays the same as long as the same is wrong: by it a repeat is known. */
+export type Finding = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent'>;
+
+/**
+ * What could not be recovered, or could not be asked about; null for nothing. What is only late or unproved wakes nobody: `rekindle readiness` shows it.
+ * Pure.
+ */
+export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targets' | 'reasons'>): Finding | null {
+  const names = found.targets
+    .filter(({ recoverable }) => recoverable === 'no' || recoverable === 'unknown')
+    .map(({ kind, name }) => `${kind} ${name}`.trim())
+    .sort();
+  if (names.length === 0) return null;
+  const more = names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '';
+  const lines = found.reasons
+    .filter(({ question, readiness }) => question === 'recoverable' && readiness === 'not-ready')
+    .slice(0, mostReasons)
+    .map(({ targets, detail, next }) => `${targets.slice(0, mostNamed).join(', ')}: ${detail}. ${next}`);
+  const title = `${found.cluster} could not be recovered now: ${names.slice(0, mostNamed).join(', ')}${more}`;
+  return { kind: 'readiness', title, lines, urgent: true };
+}
+
+/** Nobody could look. Pure. */
+export function unseenFinding(cluster: string, { code, message, next }: FailureFacts): Finding {
+  const title = `${cluster}: nobody can say whether it could be recovered`;
+  return { kind: 'readiness', title, lines: [`${code}: ${message}`, next], urgent: true };
+}
+
+/** Null where a drill took place lately. `earlier`: null where its reports cannot be read. Pure; `now` in milliseconds since the epoch. */
+export function drillFinding(cluster: string, earlier: EarlierDrills | null, now: number): Finding | null {
+  const held = (earlier?.drills ?? []).filter(({ status }) => status === 'recovered' || status === 'partial');
+  const last = held
+    .map(({ startedAt }) => startedAt)
+    .toSorted()
+    .at(-1);
+  if (last !== undefined && now - Date.parse(last) <= provedForDays * 86_400_000) return null;
+  const found = last === undefined ? 'There is no report of one.' : `The last was on ${last.slice(0, 10)}.`;
+  return {
+    kind: 'drill',
+    title: `${cluster}: a recovery drill is overdue`,
+    lines: [
+      earlier === null ? 'The reports of earlier drills cannot be read.' : found,
+      `Start it: rekindle schedules trigger recovery-drill/${cluster}`,
+    ],
+    urgent: true,
+  };
+}
+
+export function wellAgain(cluster: string): Finding {
+  return { kind: 'ready', title: `${cluster} can be recovered again`, lines: [], urgent: false };
+}
+
+/** The findings of a cluster share one id, which never changes: it names their notifications workflow and their mail thread. Pure. */
+export function incidentOf(cluster: string): NoticedRecovery {
+  const digits = hashJson(['watch', cluster]);
+  const recoveryId = digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, '$1-$2-5$3-8$4-$5');
+  return {
+    workflowId: workflowId({ cluster }),
+    recoveryId,
+    scenario: 'readiness',
+    cluster,
+    target: '',
+    incident: null,
+  };
+}

@@ -1,0 +1,68 @@
+import { isCancellation, proxyActivities } from '@temporalio/workflow';
+import type { InventoryActivities } from '../../../activities/admission/contract.ts';
+import type { DrillActivities } from '../../../activities/drills/contract.ts';
+import type { Notice, NotificationSettings } from '../../../contracts/notifications/contract.ts';
+import type { RunSettings } from '../../../contracts/recovery/input.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import { handNotice } from '../../engine/notifications/hand-notice.ts';
+import { reading } from '../../engine/retries.ts';
+import { clusterReadiness } from '../readiness/workflow.ts';
+import type { Watched, WatchInput } from './contract.ts';
+import { drillFinding, type Finding, incidentOf, readinessFinding, unseenFinding, wellAgain } from './findings.ts';
+
+const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
+/** The next look comes by schedule: silence is reported after a while. */
+const { findEarlierDrills } = proxyActivities<DrillActivities>({
+  ...reading,
+  scheduleToCloseTimeout: '1 minute',
+});
+
+/**
+ * Looks at a cluster, and hands what is wrong to the notifications of its incident. That is open as long as anything is wrong: it says nothing twice,
+ * and ends with the word that all is well again. Whoever cannot be asked is no good news.
+ */
+export async function clusterWatch({ cluster, drillCluster }: WatchInput): Promise<Watched> {
+  const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
+  const readiness = await readinessOf(cluster);
+  const drill = drillCluster === null ? null : await drillOf(cluster, drillCluster, settings);
+  const wrong = [readiness, drill].filter((one) => one !== null);
+  if (settings.notifications !== undefined) await tell(cluster, wrong, settings.notifications);
+  return { notReady: readiness !== null, drillOverdue: drill !== null };
+}
+
+async function readinessOf(cluster: string): Promise<Finding | null> {
+  try {
+    return readinessFinding(await clusterReadiness({ cluster, proofs: null }));
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    return unseenFinding(cluster, failureFacts(error));
+  }
+}
+
+async function drillOf(source: string, cluster: string, settings: RunSettings): Promise<Finding | null> {
+  const { region, artefactBucket: bucket } = settings;
+  const earlier = await findEarlierDrills({ source, cluster, region, bucket }).catch((error: unknown) => {
+    if (isCancellation(error)) throw error;
+    return null;
+  });
+  return drillFinding(source, earlier, Date.now());
+}
+
+async function tell(cluster: string, wrong: readonly Finding[], settings: NotificationSettings): Promise<void> {
+  const recovery = incidentOf(cluster);
+  const now = Date.now();
+  const notices = (wrong.length === 0 ? [wellAgain(cluster)] : wrong).map(
+    (finding, index): Notice => ({
+      id: `${recovery.recoveryId}-${now.toString(36)}-${index + 1}`,
+      at: new Date(now).toISOString(),
+      recovery,
+      result: null,
+      ...finding,
+    }),
+  );
+  for (const notice of notices) {
+    const handed = handNotice(notice, settings, wrong.length > 0);
+    // Where nothing was wrong, nobody waits for that word.
+    await (wrong.length > 0 ? handed : handed.catch(() => {}));
+  }
+}

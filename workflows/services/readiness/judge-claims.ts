@@ -1,0 +1,111 @@
+import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
+import type { SavedVolume, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
+import { unsavedBecause } from '../../shared/velero/coverage.ts';
+import { type Answer, type AnsweredTarget, newestProof, no, partly, plannedWhole, unknown, yes } from './answer.ts';
+import type { ClaimSnapshot, ReadinessFacts, SeenBackup, SeenBackups } from './facts.ts';
+
+const inBackup = 'Start cluster-backup: its plan says how each claim is saved, or why none can be.';
+
+const byVolumeRebind =
+  'Start cluster-backup. Until then a restore of the namespace brings the claim back without its data, and volume-rebind with it.';
+
+/**
+ * The claims of the critical namespaces that have or had a volume. How old their copies are is that of their namespace, and so is judged
+ * there. `namespaces`: as they were judged. Pure; `now` in milliseconds since the epoch.
+ */
+export function judgeClaims(
+  facts: ReadinessFacts,
+  namespaces: readonly AnsweredTarget[],
+  now: number,
+): readonly AnsweredTarget[] {
+  const { backups, storage, proofs, recoveryPointTargetSeconds } = facts;
+  // Without the backups nobody knows which claims there are: their namespaces say so.
+  if (backups.kind === 'silence') return [];
+  const { standing, completedSnapshots, snapshots } = backups.answer;
+  const bySnapshot = new Map(snapshots.map((one) => [one.claim, one]));
+  const byNamespace = new Map(namespaces.map((one) => [one.name, one]));
+  const accounts = new Map(backups.answer.backups.map((backup) => [backup.name, accountOf(backup)]));
+  const completed = new Set(completedSnapshots.kind === 'answer' ? completedSnapshots.answer : []);
+  const oldest = recoveryPointTargetSeconds === null ? null : now - recoveryPointTargetSeconds * 1000;
+  const answerOf = (claim: ScopeClaim): Answer => {
+    const path = `${claim.namespace}/${claim.name}`;
+    const source = byNamespace.get(claim.namespace)?.source ?? null;
+    if (source === null) {
+      return orBySnapshot(no('no completed backup holds its namespace', inBackup), bySnapshot.get(path), oldest);
+    }
+    const account = accounts.get(source);
+    if (account === undefined) return unknown('the backup of its namespace was not checked', inBackup);
+    const { backup, saved, findings } = account;
+    const copy = copied(saved.get(path), backup, completedSnapshots, completed);
+    if (copy.outcome !== 'yes') return orBySnapshot(copy, bySnapshot.get(path), oldest);
+    const example = storage.find((one) => one.claim === path);
+    const plan = example === undefined ? yes : plannedWhole(example.plan);
+    if (plan.outcome !== 'yes') {
+      return { ...plan, detail: `as an example of all claims on ${example?.storage}: ${plan.detail}` };
+    }
+    const finding = findings.get(path);
+    return finding === undefined
+      ? yes
+      : partly(`a restore would not complete (${finding.detail})`, 'Add what is missing to the cluster.');
+  };
+  return claimsWithData(standing.claims)
+    .filter(({ namespace }) => byNamespace.has(namespace))
+    .map((claim) => {
+      const { namespace, name } = claim;
+      const { source = null, ageSeconds = null, provedAt = null } = byNamespace.get(namespace) ?? {};
+      const own = newestProof(proofs, { kind: 'claim', name: `${namespace}/${name}` });
+      return {
+        ...{ kind: 'claim', name: `${namespace}/${name}`, source, ageSeconds, provedAt: own ?? provedAt },
+        answers: { recoverable: answerOf(claim), fresh: null, proved: null },
+      };
+    });
+}
+
+/**
+ * What the backup lacks is not lost where another tool has it: young enough, and where the cluster is. `oldest`: the oldest data that the target
+ * accepts, milliseconds since the epoch; null: there is no target.
+ */
+function orBySnapshot(answer: Answer, snapshot: ClaimSnapshot | undefined, oldest: number | null): Answer {
+  if (answer.outcome !== 'no' || snapshot === undefined) return answer;
+  const { name, takenAt, inRegion } = snapshot;
+  const found = `${answer.detail}; ${name} of ${takenAt ?? 'an unknown time'} has its data`;
+  if (!inRegion) return no(`${found}, but lies in another region`, answer.next);
+  if (oldest !== null && (takenAt === null || Date.parse(takenAt) < oldest)) {
+    return no(`${found}, but is older than the target`, answer.next);
+  }
+  return partly(found, byVolumeRebind);
+}
+
+interface Account {
+  readonly backup: SeenBackup;
+  readonly saved: ReadonlyMap<string, SavedVolume>;
+  readonly findings: ReadonlyMap<string, ClaimFinding>;
+}
+
+function accountOf(backup: SeenBackup): Account {
+  const { volumes, findings } = backup;
+  const known = volumes.kind === 'answer' ? volumes.answer : [];
+  return {
+    backup,
+    saved: new Map(known.map((volume) => [`${volume.namespace}/${volume.claim}`, volume])),
+    findings: new Map(findings.map((finding) => [finding.from ?? finding.claim, finding])),
+  };
+}
+
+function copied(
+  saved: SavedVolume | undefined,
+  { name, volumes }: SeenBackup,
+  snapshots: SeenBackups['completedSnapshots'],
+  completed: ReadonlySet<string>,
+): Answer {
+  if (volumes.kind === 'silence') {
+    return unknown(`how ${name} saved its volumes could not be read (${volumes.because})`, volumes.next);
+  }
+  const handle = saved?.handle ?? '';
+  if (snapshots.kind === 'silence' && saved?.succeeded === true && handle.startsWith('snap-')) {
+    return unknown(`EC2 could not be asked for its snapshot (${snapshots.because})`, snapshots.next);
+  }
+  const why = unsavedBecause(saved, name, completed.has(handle) ? [handle] : []);
+  return why === null ? yes : no(why, inBackup);
+}

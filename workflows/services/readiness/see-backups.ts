@@ -1,0 +1,198 @@
+import { patched } from '@temporalio/workflow';
+import type { VeleroPlace } from '../../../activities/velero/api/contract.ts';
+import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
+import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
+import { previewPlan } from '../../engine/preview-plan.ts';
+import { asked } from '../../engine/retries.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
+import type { CopyFacts, PointFacts } from '../../shared/restore-points/found-point.ts';
+import { newestFirst } from '../../shared/restore-points/found-point.ts';
+import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
+import { seeCopies } from '../../shared/restore-points/see-copies.ts';
+import { snapshotPoints } from '../../shared/restore-points/snapshot-points.ts';
+import { coveringBackups } from '../../shared/velero/coverage.ts';
+import { planned } from './answer.ts';
+import { findSnapshots, readBackupStanding, readRestoreTests, readSavedVolumes, readVeleroSettings } from './assess.ts';
+import type { ClaimSnapshot, SeenBackup, SeenBackups, SeenKasten } from './facts.ts';
+
+/** Each backup is downloaded whole. Where every namespace has one of its own, those of the first in priority are looked into. */
+const mostBackups = 20;
+
+/** With their tags so many fit well into one message of Temporal. */
+const snapshotsAtOnce = 400;
+
+/**
+ * All critical namespaces of a backup are planned into this one, which nobody has: so the plan is that of a cluster that has lost them,
+ * and the API is asked for one list a kind, not for one a kind and namespace.
+ */
+const standIn = 'rekindle-readiness';
+
+/** `critical`: the names of the namespaces, the first in priority first. */
+export async function seeBackups(
+  cluster: string,
+  critical: readonly string[],
+  context: ScenarioContext,
+): Promise<SeenBackups> {
+  const { veleroNamespace } = await readVeleroSettings({ cluster });
+  const place = { cluster, veleroNamespace };
+  const whole = await readBackupStanding(place);
+  const standing = { ...whole, claims: whole.claims.filter(({ namespace }) => critical.includes(namespace)) };
+  const covered = new Map<string, string[]>();
+  for (const [namespace, backup] of coveringBackups({ ...standing, namespaces: critical })) {
+    covered.set(backup, [...(covered.get(backup) ?? []), namespace]);
+  }
+  const backups: SeenBackup[] = [];
+  for (const [name, namespaces] of [...covered].slice(0, mostBackups)) {
+    context.report(`backup ${name}`);
+    const { recoveryId, workflowId } = context;
+    const volumes = await asked(() => readSavedVolumes({ ...place, recoveryId, workflowId, backup: name }));
+    backups.push({ name, namespaces, volumes, ...(await planRestore(cluster, name, namespaces, context)) });
+  }
+  const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
+  const { settings } = context;
+  // Looks that began before the other tools were asked go on without them.
+  const others = patched('readiness-copies')
+    ? await seeOthers(place, { standing, backups, critical }, context)
+    : { snapshots: [] };
+  return {
+    ...{ standing, backups, ...others },
+    completedSnapshots: await asked(() => completed(settings.region, volumes)),
+  };
+}
+
+async function seeOthers(
+  place: VeleroPlace,
+  { standing, backups, critical }: Pick<SeenBackups, 'standing' | 'backups'> & { readonly critical: readonly string[] },
+  context: ScenarioContext,
+): Promise<Pick<SeenBackups, 'snapshots' | 'kasten' | 'tests'>> {
+  const { settings, report } = context;
+  report('the copies of other tools');
+  const saved = Object.fromEntries(
+    backups.map(({ name, volumes }) => [name, volumes.kind === 'answer' ? volumes.answer : null]),
+  );
+  const { claims } = standing;
+  const copies = await seeCopies({ place, velero: true, settings, claims, saved, namespaces: critical });
+  const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
+  if (!patched('readiness-all-tools')) return { snapshots };
+  const kasten = await seeKasten(copies, { standing, backups }, critical, context);
+  // Without Velero there is no namespace to read them from.
+  if (standing.backups.length === 0) return { snapshots, kasten };
+  return { snapshots, kasten, tests: await asked(() => readRestoreTests(place)) };
+}
+
+/** How the backups themselves saved the claims is judged apart. Pure. */
+function snapshotsOf(facts: PointFacts): ClaimSnapshot[] {
+  const worth = ({ inRegion, takenAt }: ClaimSnapshot) => (inRegion ? 2 : 0) + (takenAt === null ? 0 : 1);
+  const best = new Map<string, ClaimSnapshot>();
+  for (const { claim, name, takenAt, isCopy, domain, usable, certain } of snapshotPoints(facts, []).toSorted(
+    newestFirst,
+  )) {
+    if (claim === null || !usable || !certain) continue;
+    const found = { claim, name, takenAt: isCopy === true ? null : takenAt, inRegion: domain !== 'elsewhere' };
+    const known = best.get(claim);
+    if (known === undefined || worth(found) > worth(known)) best.set(claim, found);
+  }
+  return [...best.values()];
+}
+
+/** The stand-in namespace is a copy, which may not use the original's retained PVs. A real restore may, so that is no obstacle here. */
+const restoreOfStandIn: typeof namespaceRestore = {
+  ...namespaceRestore,
+  decide(admitted, facts, now) {
+    const { velero } = facts;
+    if (!velero?.survey) return namespaceRestore.decide(admitted, facts, now);
+    const { claimData: _ofTheCopy, ...survey } = velero.survey;
+    return namespaceRestore.decide(admitted, { ...facts, velero: { ...velero, survey } }, now);
+  },
+};
+
+async function planRestore(
+  cluster: string,
+  backup: string,
+  namespaces: readonly string[],
+  context: ScenarioContext,
+): Promise<Omit<SeenBackup, 'name' | 'namespaces' | 'volumes'>> {
+  const surveys: Omit<SeenBackup, 'name' | 'namespaces' | 'volumes' | 'plan'>[] = [];
+  const input = {
+    ...{ cluster, backup, namespaces, dryRun: true },
+    namespaceMapping: Object.fromEntries(namespaces.map((name) => [name, standIn])),
+    // By the way that needs all of it: a location that is away also means that nothing is saved any more.
+    engine: 'velero' as const,
+  };
+  const plan = await asked(() =>
+    previewPlan(restoreOfStandIn, input, context, ({ velero }) => {
+      const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
+      surveys.push({ empty, findings, errors });
+    }),
+  );
+  return { plan, ...(surveys[0] ?? { empty: [], findings: [], errors: [] }) };
+}
+
+/** Of the snapshots of EC2 that backups name, those that EC2 has as completed. */
+async function completed(region: string, volumes: readonly SavedVolume[]): Promise<string[]> {
+  const handles = ebsSnapshots(volumes.map(({ handle }) => handle));
+  const found: string[] = [];
+  for (let from = 0; from < handles.length; from += snapshotsAtOnce) {
+    const { candidates } = await findSnapshots({
+      region,
+      snapshotHandles: handles.slice(from, from + snapshotsAtOnce),
+    });
+    found.push(...candidates.filter(({ state }) => state === 'completed').map(({ snapshotId }) => snapshotId));
+  }
+  return found;
+}
+
+/** K10 has a restore point for each namespace, and each is a plan of its own. */
+const mostPlans = 100;
+
+/** Plans a restore by K10, into a namespace that nobody has, wherever `latest` might take that. */
+async function seeKasten(
+  { cluster, kasten }: CopyFacts,
+  { standing, backups }: Pick<SeenBackups, 'standing' | 'backups'>,
+  critical: readonly string[],
+  context: ScenarioContext,
+): Promise<SeenKasten[]> {
+  if (kasten.kind === 'silence') return [];
+  const { points, policies = [] } = kasten.answer;
+  const seen: SeenKasten[] = [];
+  for (const namespace of critical) {
+    const own = points.filter((point) => point.namespace === namespace && !point.imported);
+    const [newest] = own;
+    const byVelero = backups.find(
+      ({ namespaces, plan }) => namespaces.includes(namespace) && planned(plan).outcome === 'yes',
+    );
+    const veleroAt = standing.backups.find(({ name }) => name === byVelero?.name)?.startedAt;
+    if (newest === undefined || Date.parse(veleroAt ?? '') >= Date.parse(newest.takenAt ?? '')) continue;
+    context.report(`restore points of ${namespace}`);
+    const input = {
+      cluster,
+      backup: 'latest',
+      tool: 'kasten-k10',
+      namespaces: [namespace],
+      namespaceMapping: { [namespace]: 'rekindle-readiness' },
+      dryRun: true,
+    } as const;
+    let chosen = { point: newest.name, takenAt: newest.takenAt, claims: 0 };
+    const plan = await asked(async () => {
+      if (seen.length >= mostPlans) throw new Error(`only ${mostPlans} namespaces are planned with K10`);
+      return previewPlan(namespaceRestore, input, context, ({ kasten: survey }) => {
+        if (survey?.kind !== 'planned') return;
+        for (const { name, takenAt } of survey.points)
+          chosen = { point: name, takenAt, claims: survey.expected.claims };
+      });
+    });
+    const intervals = policies.flatMap(({ name, valid, intervalSeconds }) =>
+      valid && own.some(({ policy }) => policy === name) ? (intervalSeconds ?? []) : [],
+    );
+    const exported = own.some((point) => point.exported && isUsablePoint(point));
+    seen.push({
+      namespace,
+      ...chosen,
+      plan,
+      exported,
+      intervalSeconds: intervals.length === 0 ? null : Math.min(...intervals),
+    });
+  }
+  return seen;
+}

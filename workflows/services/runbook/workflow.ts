@@ -1,0 +1,12 @@
+import type { RunbookFiles, RunbookStanding } from '../../../contracts/runbook.ts';
+import { runReadOnlyWorkflow } from '../../engine/read-only-workflow.ts';
+import { readRunbookStanding, storeRunbook } from './proxies.ts';
+
+/** Stores a runbook beside the reports, which only workers may write to, and reads it back. It asks no cluster. */
+export function clusterRunbook(files: RunbookFiles): Promise<RunbookStanding> {
+  return runReadOnlyWorkflow(async (report) => {
+    report('the bucket of artefacts');
+    await storeRunbook({ ...files, madeAt: new Date(Date.now()).toISOString() });
+    return readRunbookStanding({ cluster: files.cluster });
+  });
+}

@@ -1,0 +1,102 @@
+import type { Baseline, CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
+
+/** What a check is measured against: nothing was asked for; the newest baseline of the time; or none was found. */
+export type Measure = Baseline | 'none-found' | null;
+
+export interface Comparison {
+  /** What the baseline has more of, by name: `shop.orders has 900 of 1000 rows`. */
+  readonly missing: readonly string[];
+  /** Names of the figures in `missing`. */
+  readonly lost: readonly string[];
+  /** Why the comparison is inconclusive. */
+  readonly open: readonly string[];
+  /** Databases of which an earlier release recorded only the size. */
+  readonly sizeOnly: readonly string[];
+  /** Key counts that fell, where an earlier release did not record how many keys had a TTL. */
+  readonly ambiguous: readonly string[];
+  readonly seen: readonly string[];
+  /** The baseline's figures for this check. */
+  readonly before: Figures;
+}
+
+type Figures = Readonly<Record<string, number>>;
+
+const nothing: Comparison = { missing: [], lost: [], open: [], sizeOnly: [], ambiguous: [], seen: [], before: {} };
+const mostNamed = 20;
+
+/** Sizes shrink by themselves, as after a VACUUM: they are recorded, and not compared. */
+const compared = /^(rows|keys|persistent-keys|figure) (.*)$/;
+/** Earlier releases recorded the temporary tables of other sessions. */
+const temporaryTable = /^rows .*\.pg_temp_\d+\./;
+/** Earlier releases counted no rows above this size. */
+const formerCountLimitBytes = 256 * 1024 * 1024;
+
+/** Whether all that the baseline counted is still there, within the tolerance of the check. Pure. */
+export function compare(
+  { namespace, name, tolerancePercent }: LocatedCheck,
+  { figures, uncounted = [] }: CheckAnswer,
+  measure: Measure,
+): Comparison {
+  if (measure === null) return nothing;
+  if (measure === 'none-found') return { ...nothing, open: ['there is no baseline to compare with'] };
+  const known = measure.checks.find((one) => one.namespace === namespace && one.name === name);
+  if (known === undefined) return { ...nothing, open: [`the baseline of ${measure.recordedAt} has nothing of it`] };
+  const when = `the baseline of ${known.recordedAt ?? measure.recordedAt}`;
+  const counted = Object.entries(known.figures).flatMap(([figure, before]) => {
+    const [, unit = '', target = ''] = compared.exec(figure) ?? [];
+    // Keys with a TTL are expected to expire.
+    const superseded = unit === 'keys' && `persistent-keys ${target}` in known.figures;
+    return unit === '' || superseded || temporaryTable.test(figure) ? [] : [{ figure, unit, target, before }];
+  });
+  const losses: { figure: string; text: string }[] = [];
+  const skipped: string[] = [];
+  const ambiguous: string[] = [];
+  const sizeOnly = listUncountedDatabases(known.figures).map((database) => `${when} has no row counts for ${database}`);
+  for (const { figure, unit, target, before } of counted) {
+    const now = figures[figure] ?? (unit === 'persistent-keys' && before === 0 ? 0 : undefined);
+    if (now === undefined) {
+      if (uncounted.some((prefix) => figure === prefix || (/[. ]$/.test(prefix) && figure.startsWith(prefix))))
+        skipped.push(target);
+      else losses.push({ figure, text: `${target} is not there (${before} ${inWords(unit)} in the baseline)` });
+    } else if (now < before - (Math.abs(before) * tolerancePercent) / 100) {
+      const text = `${target} has ${now} of ${before} ${inWords(unit)}`;
+      const mayHaveExpired = unit === 'keys' && `persistent-keys ${target}` in figures;
+      if (mayHaveExpired) ambiguous.push(`${text}, but ${when} includes keys with a TTL`);
+      else losses.push({ figure, text });
+    }
+  }
+  const summary =
+    counted.length === 0 ? `${when} counted nothing of it` : `${counted.length} counts are not below ${when}`;
+  return {
+    missing: losses.length === 0 ? [] : [`against ${when}: ${abridge(losses.map(({ text }) => text))}`],
+    lost: losses.map(({ figure }) => figure),
+    open: skipped.length === 0 ? [] : [`not compared with ${when}: ${abridge(skipped)}`],
+    sizeOnly,
+    ambiguous,
+    seen: losses.length + skipped.length + ambiguous.length === 0 ? [summary] : [],
+    before: known.figures,
+  };
+}
+
+/** The former limit applied to each PostgreSQL database, and to a MySQL server as a whole. */
+function listUncountedDatabases(figures: Figures): readonly string[] {
+  const names = Object.keys(figures);
+  const sizes = Object.entries(figures).flatMap(([figure, bytes]) =>
+    figure.startsWith('database ') ? [{ database: figure.slice('database '.length), bytes }] : [],
+  );
+  const hasRows = (prefix: string) => names.some((figure) => figure.startsWith(`rows ${prefix}`));
+  const total = sizes.reduce((sum, { bytes }) => sum + bytes, 0);
+  return sizes
+    .filter(({ database, bytes }) => !hasRows(`${database}.`) && (hasRows('') ? bytes : total) > formerCountLimitBytes)
+    .map(({ database }) => database);
+}
+
+function abridge(names: readonly string[]): string {
+  const more = names.length - mostNamed;
+  return [...names.slice(0, mostNamed), ...(more > 0 ? [`${more} more`] : [])].join(', ');
+}
+
+function inWords(unit: string): string {
+  if (unit === 'persistent-keys') return 'keys without a TTL';
+  return unit === 'figure' ? 'by its query' : unit;
+}

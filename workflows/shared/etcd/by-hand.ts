@@ -1,0 +1,91 @@
+import { quote } from '../../../lib/shell-quote.ts';
+import { markdown } from '../../../lib/shown-text.ts';
+import type { NamedCluster } from '../by-hand/procedure.ts';
+import { cell, type Step } from '../by-hand/procedure.ts';
+
+/** A control-plane host as commands name it. */
+export interface EtcdHost {
+  readonly name: string;
+  /** One word for bash, as URLs and scp take it: the address, or the variable that the reader fills in where the inventory has none. */
+  readonly address: string;
+  /** The variable, where there is one. */
+  readonly variable: string | null;
+  /** For people. */
+  readonly shown: string;
+  readonly instanceId: string | null;
+}
+
+/** Where agents put manifests while their pods are stopped: they recognise there what was stopped by hand, too. */
+export const parked = '/etc/kubernetes/rekindle/parked';
+const manifests = '/etc/kubernetes/manifests';
+
+/** The hosts of a cluster that keeps its own etcd; none on EKS. */
+export function etcdHosts({ facts }: NamedCluster): EtcdHost[] {
+  if (facts.kind !== 'self-managed') return [];
+  const { hosts } = facts.controlPlane;
+  // `cp.1` and `cp-1` would share a shell variable. Then all hosts are identified by their position.
+  const suffixes = hosts.map(({ name }) => name.toUpperCase().replaceAll(/\W/g, '_'));
+  const unique = new Set(suffixes).size === hosts.length;
+  return hosts.map(({ name, address, instanceId = null }, index) => {
+    const variable = address === undefined ? `ADDRESS_OF_${unique ? suffixes[index] : `HOST_${index + 1}`}` : null;
+    const word = variable === null ? quote(bracketed(address ?? '')) : `"\${${variable}:?}"`;
+    return { name, variable, instanceId, address: word, shown: address ?? 'not in the inventory' };
+  });
+}
+
+/** Lines that the reader completes; empty where the inventory knows every address. */
+export function missingAddresses(hosts: readonly EtcdHost[]): string {
+  return hosts.flatMap(({ variable }) => (variable === null ? [] : [`${variable}=\n`])).join('');
+}
+
+function bracketed(address: string): string {
+  return /^[0-9a-fA-F.]*:[0-9a-fA-F:.]*$/.test(address) ? `[${address}]` : address;
+}
+
+export function url(host: EtcdHost, port: number): string {
+  return `https://${host.address}:${port}`;
+}
+
+export function hostTable(hosts: readonly EtcdHost[]): string {
+  const rows = hosts.map(
+    ({ name, shown, instanceId }) => markdown`| ${name} | ${cell(shown)} | ${instanceId ?? 'not in the inventory'} |`,
+  );
+  return ['| host | address | EC2 instance |', '|---|---|---|', ...rows].join('\n');
+}
+
+/** etcdctl for all members, with the certificate that kubeadm keeps for health checks. */
+export function lookAtMembers(hosts: readonly EtcdHost[]): Step {
+  return {
+    what: 'Look at every member, from any control-plane host that runs, as root.',
+    commands: `
+${missingAddresses(hosts)}export ETCDCTL_ENDPOINTS=${hosts.map((host) => url(host, 2379)).join(',')}
+export ETCDCTL_CACERT=/etc/kubernetes/pki/etcd/ca.crt
+export ETCDCTL_CERT=/etc/kubernetes/pki/etcd/healthcheck-client.crt
+export ETCDCTL_KEY=/etc/kubernetes/pki/etcd/healthcheck-client.key
+etcdctl endpoint status --write-out=table
+etcdctl member list --write-out=table
+etcdctl alarm list`,
+    note: quorumOf(hosts),
+  };
+}
+
+function quorumOf({ length }: readonly EtcdHost[]): string {
+  const quorum = Math.floor(length / 2) + 1;
+  return length < 3
+    ? `${length === 1 ? 'The only member' : 'Both members'} must be well for etcd to answer: a broken one means “etcd restore”.`
+    : `${quorum} of the ${length} members make the quorum. If at least ${quorum} are healthy and have a leader, replace the broken one. If fewer are, ` +
+        'restore from a snapshot. Never restore the cluster because of one member.';
+}
+
+/** Stops static pods and waits for the runtime's word that they are gone; an answer that fails is no such word. */
+export function stopPods(names: readonly string[]): string {
+  const files = names.map((name) => `${manifests}/${name}.yaml`).join(' ');
+  return `mkdir -p ${parked} && mv -n ${files} ${parked}/
+until IDS=$(crictl ps --quiet --name '^(${names.join('|')})$') && [ -z "$IDS" ]; do sleep 2; done; echo "stopped on $(hostname)"`;
+}
+
+/** Removes the exited containers first: while one exists, the kubelet's crash back-off delays the start by up to 5 minutes. */
+export function startPods(names: readonly string[]): string {
+  return `crictl ps --quiet --state exited --name '^(${names.join('|')})$' | xargs -r crictl rm
+mv -n ${names.map((name) => `${parked}/${name}.yaml`).join(' ')} ${manifests}/`;
+}

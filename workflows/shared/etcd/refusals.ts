@@ -1,0 +1,140 @@
+/** What speaks against working on the hosts, first thing first, each with what to do about it in that very state. Pure. */
+import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
+import type { RefusalCode } from '../../../errors/codes.ts';
+import { refuse } from '../../engine/scenario.ts';
+import { etcdVersionOf, minorOf } from './seen-host.ts';
+
+export interface Refusal {
+  readonly kind: 'refuse';
+  readonly code: RefusalCode;
+  readonly message: string;
+  /** What to do next by the facts; absent: what the code says fits every state that gives it. */
+  readonly next?: string;
+}
+
+/** What keeps a host from any work on its etcd, and what a person does about it. */
+export interface Unfit {
+  readonly host: string;
+  readonly found: string;
+  readonly next: string;
+}
+
+export function unfitHosts(hosts: readonly HostFacts[]): readonly Unfit[] {
+  return hosts.flatMap((facts) => {
+    const reason = reasonOf(facts);
+    return reason === null ? [] : [{ host: facts.host, ...reason }];
+  });
+}
+
+function reasonOf(facts: HostFacts): Omit<Unfit, 'host'> | null {
+  const { host, problems, pods, etcd } = facts;
+  const [problem] = problems;
+  if (problem !== undefined) return { found: problem, next: `Correct this on ${host}, then start again.` };
+  const gone = pods.find(({ manifest }) => manifest === 'missing');
+  if (gone !== undefined) {
+    return {
+      found: `no manifest of ${gone.name}`,
+      next: `Put the manifest of ${gone.name} back on ${host} (etcd-restore saves manifests in the artefact bucket before it changes a host), then start again.`,
+    };
+  }
+  if (etcd.status !== null && !etcd.dataFound && !etcd.dataDirectoryMissing) {
+    return {
+      found: 'its member answers, and there is no data where the manifest says that it is',
+      next: `Find out where the member on ${host} keeps its data (--data-dir and the volumes of its manifest), and correct the manifest, then start again.`,
+    };
+  }
+  const version = etcdVersionOf(facts);
+  if (version === null) {
+    return {
+      found: 'the image of etcd names no version, and its member does not answer',
+      next: `Name the version beside the digest in the manifest of etcd on ${host} (image: .../etcd:3.6.16-0@sha256:...), then start again.`,
+    };
+  }
+  if (minorOf(version) !== minorOf(etcd.toolVersion)) {
+    return {
+      found: `etcdutl is ${etcd.toolVersion || 'missing'}, the member runs ${version}`,
+      next: `Install etcdutl ${minorOf(version)} for the agent on ${host}, then start again.`,
+    };
+  }
+  return null;
+}
+
+/** Why etcdutl on the host cannot restore a snapshot; null when it can. Replacing a member does not use it. */
+export function checkRestoreTool({ host, etcd }: HostFacts): Unfit | null {
+  const { toolVersion, missingRestoreFlags = [] } = etcd;
+  if (missingRestoreFlags.length === 0) return null;
+  return {
+    host,
+    found: `etcdutl ${toolVersion} lacks ${missingRestoreFlags.join(' and ')}, which a snapshot restore needs`,
+    next: `Install the latest etcdutl ${minorOf(toolVersion)} patch release on ${host} (3.5.10 is the first with these flags), then start again.`,
+  };
+}
+
+export function refuseUnfit(unfit: readonly Unfit[]): Refusal {
+  const found = unfit.map((one) => `${one.host}: ${one.found}`).join('; ');
+  return refuse('host-not-ready', found, unfit.map(({ next }) => next).join(' '));
+}
+
+/** The member answers, but its data directory was deleted or moved: it will not survive its next restart. */
+export function runsWithoutDataDirectory({ etcd }: HostFacts): boolean {
+  return etcd.status !== null && etcd.dataDirectoryMissing === true;
+}
+
+/** A member that is on no host which could be asked. */
+export interface Stranger {
+  readonly name: string;
+  readonly peerUrl: string;
+  /** Null where only a manifest names it. */
+  readonly memberId: string | null;
+}
+
+/**
+ * By the list of the members, which knows those that came and went since; where nobody has it, by the manifests of the hosts, which keep
+ * what was true when each was written.
+ */
+export function membersWithoutHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): readonly Stranger[] {
+  const known = new Set(hosts.map(({ etcd: { peerUrl } }) => peerUrl));
+  const listed = (etcd?.members ?? []).map(({ id, name, peerUrl }) => ({ name, peerUrl, memberId: id }));
+  const named = hosts.flatMap((host) => host.etcd.initialCluster.map((one) => ({ ...one, memberId: null })));
+  const strangers = (listed.length > 0 ? listed : named).filter(({ peerUrl }) => !known.has(peerUrl));
+  return [...new Map(strangers.map((one) => [one.peerUrl, { ...one, name: one.name || one.peerUrl }])).values()];
+}
+
+/**
+ * Members that no host of the inventory accounts for: a host that was forgotten, or one that is gone and never left the list. While etcd
+ * has a leader such a member can be removed, and may be one of those that hold the quorum. Without a leader nobody can remove it: then the
+ * operator's declaration that it is gone is enough.
+ */
+export function refuseStrangers(
+  strangers: readonly Stranger[],
+  etcd: EtcdClusterFacts | null,
+  force: boolean,
+): Refusal | null {
+  if (strangers.length === 0) return null;
+  const names = strangers.map(({ name }) => name).join(', ');
+  const message = `there are members on no host of the inventory: ${names}`;
+  const hosts = `Name the hosts of ${names} in the inventory, each with its agent, then start again.`;
+  if ((etcd?.statuses ?? []).some(({ leaderId }) => leaderId !== '0')) {
+    const ids = strangers.flatMap(({ memberId }) => (memberId === null ? [] : [BigInt(memberId).toString(16)]));
+    const removal = ids.map((id) => `\`etcdctl member remove ${id}\``).join(', ');
+    return refuse(
+      'hosts-missing',
+      message,
+      `${hosts} Where they are gone for good, take them out of the list first: ${removal}.`,
+    );
+  }
+  if (force) return null;
+  const gone =
+    'Where they are gone for good, start again with `force`: without a leader nobody can remove a member, and the restored cluster has ' +
+    'only the hosts of the inventory.';
+  return refuse('hosts-missing', message, `${hosts} ${gone}`);
+}
+
+/** Nobody can prove that they do not run. */
+export function askAbout(strangers: readonly Stranger[]): readonly string[] {
+  if (strangers.length === 0) return [];
+  const names = strangers.map(({ name, peerUrl }) => (name === peerUrl ? name : `${name} (${peerUrl})`)).join(', ');
+  return [
+    `${names} must be gone for good: as members they are on no host of the inventory, and nothing proves that they do not run`,
+  ];
+}

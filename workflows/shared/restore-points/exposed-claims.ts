@@ -1,0 +1,86 @@
+import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { grouped } from '../../../lib/objects.ts';
+import type { Asked } from '../../engine/retries.ts';
+import type { ExposedClaim, FailureDomain } from './contract.ts';
+import type { PointFacts } from './found-point.ts';
+import { type FoundPoint, pathOf } from './found-point.ts';
+
+/** From what is lost first to what survives the longest. */
+const domains: readonly FailureDomain[] = ['storage', 'unknown', 'region', 'elsewhere'];
+
+const lostWith = {
+  storage: 'its only copies lie on the storage that it lies on itself',
+  region: 'its only copies lie in the region of the cluster',
+  unknown: 'nobody says in which region its only copies lie',
+} as const;
+
+/**
+ * The claims that have or had a volume and that would not come back by any tool, or not once the cluster has lost its storage or region.
+ * `points`: all of the cluster. Those without any usable copy come first. Pure.
+ */
+export function exposedClaims(facts: PointFacts, points: readonly FoundPoint[]): readonly ExposedClaim[] {
+  const byClaim = grouped(points, ({ claim }) => claim);
+  const exposed = claimsWithData(facts.standing.claims).flatMap((claim): ExposedClaim[] => {
+    const path = pathOf(claim);
+    const copies = byClaim.get(path) ?? [];
+    // A copy that may be another's protects nothing.
+    const usable = copies.filter(({ usable: can, certain }) => can && certain);
+    if (usable.length === 0) return [{ claim: path, domain: null, because: nothing(claim, copies, facts) }];
+    const best = domains.findLast((domain) => usable.some((point) => point.domain === domain)) ?? 'unknown';
+    return best === 'elsewhere' ? [] : [{ claim: path, domain: best, because: lostWith[best] }];
+  });
+  return exposed.toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** A claim that waits for its first consumer has nothing to lose. Pure. */
+export function claimsWithData(claims: readonly ScopeClaim[]): readonly ScopeClaim[] {
+  return claims.filter(({ phase, volume }) => volume !== null || phase === 'Lost');
+}
+
+function rankOf({ domain }: ExposedClaim): number {
+  return domain === null ? -1 : domains.indexOf(domain);
+}
+
+/** Silence is no proof that there is nothing: who did not answer is named. */
+function nothing({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], facts: PointFacts): string {
+  const silent = silentSources(facts).map(({ source }) => source);
+  const unsure = silent.length === 0 ? '' : `; not read: ${silent.join(', ')}`;
+  const { kasten } = facts;
+  const inKasten =
+    kasten.kind === 'answer' &&
+    kasten.answer.points.some((point) => point.namespace === namespace && point.claims === undefined);
+  const perhaps = inKasten ? '; it may be in the restore points that Kasten K10 has of its namespace' : '';
+  const found =
+    newest === undefined
+      ? 'no tool has a copy of its volume'
+      : `its newest copy, ${newest.name}, cannot be relied on: ${newest.because}`;
+  return `${found}${perhaps}${unsure}`;
+}
+
+const kastenSource = 'restore points of Kasten K10';
+
+/** Which sources of copies gave no answer, with the reason. Pure. */
+export function silentSources({ locations, files, held, ebs, copies, kasten, tools, saved }: PointFacts) {
+  const sources: Readonly<Record<string, Asked<unknown>>> = {
+    'storage locations of Velero': locations,
+    'file-system copies of Velero': files,
+    VolumeSnapshots: held,
+    'snapshots of EBS': ebs,
+    ...Object.fromEntries(copies.map(({ region, survey }) => [`snapshots of EBS in ${region}`, survey])),
+    [kastenSource]: kasten,
+    'other backup tools': tools,
+  };
+  const ill = tools.kind === 'answer' ? tools.answer.tools.find(({ tool }) => tool === 'kasten-k10') : undefined;
+  return [
+    ...Object.entries(sources).flatMap(([source, answer]) =>
+      answer.kind === 'silence' ? [{ source, because: answer.because }] : [],
+    ),
+    ...Object.entries(saved).flatMap(([backup, volumes]) =>
+      volumes === null
+        ? [{ source: `the volumes of ${backup}`, because: 'Velero did not hand out its account of them' }]
+        : [],
+    ),
+    // It is installed, and what it would list is not there.
+    ...(ill?.healthy === false ? [{ source: kastenSource, because: ill.detail }] : []),
+  ];
+}

@@ -1,0 +1,59 @@
+import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
+import type { KastenPoint } from '../../../activities/kasten/contract.ts';
+import { kastenKey } from '../../../contracts/restore-point-key.ts';
+import type { PointFacts } from './found-point.ts';
+import { type FoundPoint, inLifeOf, nowhere } from './found-point.ts';
+
+const mostNamed = 5;
+
+/** Restore points of Kasten K10: each for its namespace, and again for each claim that it is known to hold. Pure. */
+export function kastenPoints({ kasten, standing }: PointFacts): readonly FoundPoint[] {
+  const inLife = inLifeOf(standing.claims);
+  return (kasten.kind === 'answer' ? kasten.answer.points : []).flatMap((point) => {
+    const keysOf = (claim: string | null) => (point.content === null ? [] : [kastenKey(point.content, claim)]);
+    const whole = { ...pointOf(point), keys: keysOf(null) };
+    const ofClaim = (claim: string) =>
+      inLife({ ...whole, claim, namespaces: [], sizeBytes: null, because: null, keys: keysOf(claim) });
+    return [whole, ...(point.claims ?? []).map((name) => ofClaim(`${point.namespace}/${name}`))];
+  });
+}
+
+function pointOf(point: KastenPoint): FoundPoint {
+  const { namespace, name, exported, imported = false, takenAt, sizeBytes } = point;
+  return {
+    ...{ kind: 'k10-restore-point', name, maker: null, claim: null, namespaces: [namespace], takenAt, sizeBytes },
+    // An export lies where its profile says, which may be the region of the cluster.
+    ...{ ...nowhere, domain: exported || imported ? 'unknown' : 'storage' },
+    ...{ usable: isUsablePoint(point), because: noteOn(point), certain: !imported, provedAt: null },
+  };
+}
+
+/** Pure. */
+export function isUsablePoint({ content, obstacle }: KastenPoint): boolean {
+  return content !== null && obstacle === undefined;
+}
+
+/** The tools, with K10 unhealthy where a policy does not keep its frequency. Pure. */
+export function withLatePolicies(tools: readonly InstalledTool[], { kasten }: PointFacts): readonly InstalledTool[] {
+  const late = (kasten.kind === 'answer' ? (kasten.answer.policies ?? []) : []).filter(
+    ({ overdueSince }) => overdueSince !== null,
+  );
+  const named = late
+    .slice(0, mostNamed)
+    .map(({ name, overdueSince }) => `${name} since ${overdueSince}`)
+    .join(', ');
+  return tools.map((one) =>
+    one.tool === 'kasten-k10' && late.length > 0
+      ? { ...one, healthy: false, detail: `${one.detail}; ${late.length} overdue: ${named}` }
+      : one,
+  );
+}
+
+function noteOn({ content, listed, obstacle, imported }: KastenPoint): string {
+  if (content === null) return 'K10 no longer has its content';
+  if (obstacle !== undefined) return obstacle;
+  if (imported) return 'it was imported from another cluster: namespace-restore takes it only by its name';
+  return listed
+    ? 'namespace-restore has K10 restore it'
+    : 'its RestorePoint is gone: namespace-restore makes one for this content';
+}

@@ -1,0 +1,136 @@
+import type { FileCopy, SavedVolume, StandingBackup } from '../../../activities/velero/backup/contract.ts';
+import { isEbsSnapshot } from '../../../contracts/ebs-driver.ts';
+import { snapshotKey, veleroKey } from '../../../contracts/restore-point-key.ts';
+import { grouped } from '../../../lib/objects.ts';
+import { backupObstacle, unsavedBecause } from '../velero/coverage.ts';
+import type { RestoreProof } from './contract.ts';
+import type { PointFacts } from './found-point.ts';
+import { driverOf, type FoundPoint, inLifeOf, lastOf, newestFirst, nowhere } from './found-point.ts';
+import { kastenPoints } from './kasten-points.ts';
+import { snapshotPoints } from './snapshot-points.ts';
+
+/** Every restore point of every tool, newest first. `proofs`: recoveries that ended well. Pure. */
+export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
+  const { standing, files, saved } = facts;
+  const copies = files.kind === 'answer' ? files.answer.copies : [];
+  const inLife = inLifeOf(standing.claims);
+  const points = [
+    ...standing.backups.map((backup) => backupPoint(backup, facts, proofs)),
+    ...copies.map((copy) => inLife(fileCopyPoint(copy, facts))),
+    ...snapshotPoints(facts, proofs),
+    ...kastenPoints(facts),
+  ];
+  const known = new Set([...points.map(({ name }) => name), ...copies.flatMap(({ handle }) => handle ?? [])]);
+  const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>
+    (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)).map(inLife),
+  );
+  return [...points, ...byVelero].map(provedBy(proofs, facts)).toSorted(newestFirst);
+}
+
+function backupPoint(backup: StandingBackup, facts: PointFacts, proofs: readonly RestoreProof[]): FoundPoint {
+  const { name, startedAt, namespaces, storageLocation } = backup;
+  const { included, excluded } = namespaces;
+  const because = bucketObstacle(name, facts);
+  // One that was deleted and taken again under the same name is another.
+  const isOf = ({ backup: restored, at }: RestoreProof) =>
+    restored === name && startedAt !== null && Date.parse(at) > Date.parse(startedAt);
+  const proved = proofs.filter((proof) => isOf(proof) && proof.namespaces.length > 0);
+  return {
+    ...{ kind: 'velero-backup', name, maker: null, claim: null, takenAt: startedAt, sizeBytes: null },
+    namespaces: [...(included.length === 0 ? ['*'] : included), ...excluded.map((one) => `not ${one}`)],
+    ...placeOf(storageLocation, facts),
+    ...{ usable: because === null, because, certain: true },
+    provedAt: lastOf(proved),
+    keys: [veleroKey(name)],
+  };
+}
+
+function fileCopyPoint(copy: FileCopy, facts: PointFacts): FoundPoint {
+  const { namespace, claim, backup, phase, message, storageLocation, startedAt, sizeBytes, handle } = copy;
+  const because =
+    phase !== 'Completed' || handle === null
+      ? `Velero calls it ${phase}${message === null ? '' : `: ${message}`}`
+      : bucketObstacle(backup, facts);
+  return {
+    ...{ kind: 'file-copy', name: backup, maker: null, claim: `${namespace}/${claim}`, namespaces: [] },
+    ...{ takenAt: startedAt, sizeBytes, usable: because === null, because, certain: true, provedAt: null },
+    ...placeOf(storageLocation, facts),
+    keys: [veleroKey(backup, `${namespace}/${claim}`), ...(handle === null ? [] : [snapshotKey(handle)])],
+  };
+}
+
+/** What a backup says of a volume, where nothing else records that copy: a driver keeps its snapshot when Velero takes the object away. */
+function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<string>, facts: PointFacts): FoundPoint[] {
+  const { namespace, claim, method, moved = false, handle } = volume;
+  if (method === 'none' || handle === null || isEbsSnapshot(handle) || known.has(handle)) return [];
+  const source = facts.standing.backups.find(({ name }) => name === backup);
+  const own = facts.standing.claims.find((one) => one.namespace === namespace && one.name === claim);
+  const files = method === 'file-system' || moved;
+  const because =
+    unsavedBecause(volume, backup, []) ??
+    (files ? bucketObstacle(backup, facts) : source === undefined ? null : backupObstacle(source));
+  return [
+    {
+      kind: files ? 'file-copy' : 'volume-snapshot',
+      name: files ? backup : handle,
+      ...{ maker: null, claim: `${namespace}/${claim}`, namespaces: [], takenAt: source?.startedAt ?? null },
+      ...(files
+        ? placeOf(source?.storageLocation ?? '', facts)
+        : { ...nowhere, domain: 'storage', driver: driverOf(own) }),
+      ...{ sizeBytes: null, usable: because === null, because, certain: true, provedAt: null },
+      keys: [snapshotKey(handle)],
+    },
+  ];
+}
+
+/** Why Velero could not restore what it keeps in a bucket: it does that by the Backup alone. */
+function bucketObstacle(name: string, { standing, locations }: PointFacts): string | null {
+  const backup = standing.backups.find((seen) => seen.name === name);
+  if (backup === undefined) return `its Backup ${name} is gone, or is not among the newest`;
+  return backupObstacle(backup) ?? locationObstacle(backup.storageLocation, locations);
+}
+
+function locationObstacle(name: string, locations: PointFacts['locations']): string | null {
+  if (locations.kind === 'silence') {
+    return `Velero could not be asked about its storage location ${name} (${locations.because})`;
+  }
+  const location = locations.answer.find((seen) => seen.name === name);
+  if (location === undefined) return `Velero has no storage location ${name}`;
+  return location.usable
+    ? null
+    : `its storage location ${name} is ${location.phase || 'not validated'}, or was not validated lately`;
+}
+
+type Placed = Pick<FoundPoint, 'domain' | 'region' | 'account' | 'bucket' | 'driver'>;
+
+function placeOf(name: string, { locations, region: own }: PointFacts): Placed {
+  const location = locations.kind === 'silence' ? undefined : locations.answer.find((seen) => seen.name === name);
+  if (location === undefined) return { ...nowhere, domain: 'unknown' };
+  const { region = null, bucket, prefix } = location;
+  const domain = region === null ? 'unknown' : region === own ? 'region' : 'elsewhere';
+  return { ...nowhere, domain, region, bucket: prefix === '' ? bucket : `${bucket}/${prefix}` };
+}
+
+/** Gives a point the time at which a recovery last proved it, by the keys that the recovery recorded. Pure. */
+function provedBy(proofs: readonly RestoreProof[], { saved }: PointFacts): (point: FoundPoint) => FoundPoint {
+  // A restore of a namespace knows a snapshot only as what the backup holds of a claim.
+  const snapshots = new Map(
+    Object.entries(saved).flatMap(([backup, volumes]) =>
+      (volumes ?? []).flatMap(({ namespace, claim, handle }) =>
+        handle === null ? [] : [[veleroKey(backup, `${namespace}/${claim}`), snapshotKey(handle)] as const],
+      ),
+    ),
+  );
+  const uses = grouped(
+    proofs.flatMap(({ points = [], at }) =>
+      points.flatMap((key) => [key, snapshots.get(key)].map((key) => ({ key, at }))),
+    ),
+    ({ key }) => key,
+  );
+  return ({ keys = [], ...point }) => {
+    // A backup that was deleted and taken again under the same name is another.
+    const since = Date.parse(point.takenAt ?? '');
+    const times = keys.flatMap((key) => uses.get(key) ?? []).flatMap(({ at }) => (Date.parse(at) > since ? at : []));
+    return { ...point, provedAt: [...times, point.provedAt ?? []].flat().toSorted().at(-1) ?? null };
+  };
+}

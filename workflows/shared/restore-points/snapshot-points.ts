@@ -1,0 +1,142 @@
+import type { SnapshotSurvey, SurveyedSnapshot } from '../../../activities/aws/ec2/contract.ts';
+import type { HeldSnapshot } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { agreedName } from '../../../contracts/cluster-tags.ts';
+import { isEbsSnapshot } from '../../../contracts/ebs-driver.ts';
+import { snapshotKey } from '../../../contracts/restore-point-key.ts';
+import { copyAdvice, snapshotObstacle } from '../volumes/snapshot-volume.ts';
+import type { RestoreProof } from './contract.ts';
+import type { PointFacts } from './found-point.ts';
+import { driverOf, type FoundPoint, inLifeOf, lastOf, nowhere, pathOf } from './found-point.ts';
+import { volumeIdOf } from './see-copies.ts';
+
+/** Snapshots of volumes, each once: one of EBS that the cluster knows as a VolumeSnapshot is judged by what EC2 says of it. Pure. */
+export function snapshotPoints(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
+  const { held, ebs } = facts;
+  const objects = held.kind === 'answer' ? held.answer.snapshots : [];
+  const survey = ebs.kind === 'answer' ? ebs.answer : null;
+  const missing = new Set(survey?.missing);
+  // Whatever EC2 has of them is listed there, or is older than what is listed of its volume.
+  const isLeft = ({ handle }: HeldSnapshot) => !isEbsSnapshot(handle) || survey === null || missing.has(handle);
+  const points = [...ebsPoints(facts, objects, proofs), ...objects.filter(isLeft).map((one) => heldPoint(one, facts))];
+  return points.map(inLifeOf(facts.standing.claims));
+}
+
+function heldPoint(held: HeldSnapshot, { standing, region, ebs }: PointFacts): FoundPoint {
+  const { name, claim, driver, handle, volumeHandle, createdAt, restoreSizeBytes } = held;
+  const behind = standing.claims.find((one) => sameVolume(one, volumeHandle));
+  const because = isEbsSnapshot(handle) ? missingInEc2(handle, ebs) : notReady(held);
+  return {
+    ...{ kind: 'volume-snapshot', name, maker: null, namespaces: [], takenAt: createdAt, sizeBytes: restoreSizeBytes },
+    claim: claim !== null ? pathOf(claim) : behind === undefined ? null : pathOf(behind),
+    ...nowhere,
+    ...(isEbsSnapshot(handle)
+      ? { domain: 'region', region }
+      : { domain: 'storage', driver: driver ?? driverOf(behind) }),
+    ...{ usable: because === null, because, certain: true, ofVolume: behind !== undefined, provedAt: null },
+    keys: handle === null ? [] : [snapshotKey(handle)],
+  };
+}
+
+function missingInEc2(handle: string, ebs: PointFacts['ebs']): string {
+  return ebs.kind === 'answer'
+    ? `EC2 does not have ${handle} here`
+    : `EC2 could not be asked for ${handle} (${ebs.because})`;
+}
+
+function notReady({ readyToUse, error }: HeldSnapshot): string | null {
+  return readyToUse ? null : (error ?? 'it is not ready to use');
+}
+
+function sameVolume({ volume }: ScopeClaim, handle: string | null): boolean {
+  return handle !== null && volume !== null && volume.backedBy.kind !== 'other' && volume.backedBy.handle === handle;
+}
+
+const gibibyte = 1024 ** 3;
+const doubtful = 'its tags name the claim and no cluster: it may be of a claim of the same name elsewhere';
+
+/** Whose a snapshot is. */
+interface Owners {
+  /** By ids of volumes and of snapshots: the claims that they are of for certain. */
+  readonly claims: ReadonlyMap<string, string>;
+  /** By ids of snapshots, according to backups: Velero also lists those of other clusters that share its bucket. */
+  readonly backedUp: ReadonlyMap<string, string>;
+  /** What our cluster is called in tags. */
+  readonly names: ReadonlySet<string>;
+}
+
+/** The snapshots of EBS in the region of the cluster and their copies in others; those of other clusters are left out. Pure. */
+function ebsPoints(
+  facts: PointFacts,
+  objects: readonly HeldSnapshot[],
+  proofs: readonly RestoreProof[],
+): readonly FoundPoint[] {
+  const { ebs, copies, region } = facts;
+  const owners = ownersOf(facts, objects);
+  const all = [{ region, survey: ebs }, ...copies];
+  return all.flatMap(({ region: place, survey }) =>
+    survey.kind === 'silence'
+      ? []
+      : survey.answer.snapshots.flatMap((one) => pointOf(one, survey.answer, { owners, place, home: region, proofs })),
+  );
+}
+
+function ownersOf(
+  { cluster, ownNames = [cluster], otherClusters, standing, ebs, saved }: PointFacts,
+  objects: readonly HeldSnapshot[],
+): Owners {
+  const claims = new Map<string, string>();
+  for (const claim of standing.claims) {
+    const volumeId = volumeIdOf(claim);
+    if (volumeId !== null) claims.set(volumeId, pathOf(claim));
+  }
+  const ofVolumes =
+    ebs.kind === 'answer' ? ebs.answer.snapshots.filter(({ volumeId }) => claims.has(volumeId ?? '')) : [];
+  for (const { handle, claim } of objects) if (handle !== null && claim !== null) claims.set(handle, pathOf(claim));
+  const volumes = Object.values(saved).flatMap((one) => one ?? []);
+  const backedUp = new Map(volumes.map(({ namespace, claim, handle }) => [handle ?? '', `${namespace}/${claim}`]));
+  return { claims, backedUp, names: new Set([...ownNames, ...agreedName(ofVolumes, otherClusters)]) };
+}
+
+interface Seen {
+  readonly owners: Owners;
+  /** Region of the snapshot. */
+  readonly place: string;
+  /** Region of the cluster. */
+  readonly home: string;
+  readonly proofs: readonly RestoreProof[];
+}
+
+function pointOf(
+  snapshot: SurveyedSnapshot,
+  survey: SnapshotSurvey,
+  { owners, place, home, proofs }: Seen,
+): FoundPoint[] {
+  const { snapshotId, volumeId, claim: tagged, clusters, startedAt, sizeGiB, maker, ownerAccountId, isCopy } = snapshot;
+  const byRecord = owners.claims.get(volumeId ?? '') ?? owners.claims.get(snapshotId) ?? null;
+  if (byRecord === null && clusters.length > 0 && !clusters.some((name) => owners.names.has(name))) return [];
+  const known = byRecord ?? owners.backedUp.get(snapshotId) ?? null;
+  const certain = known !== null || clusters.length > 0;
+  const obstacle = snapshotObstacle(snapshot, survey.vantage);
+  const notes = [
+    ...(obstacle === null ? [] : [`${obstacle.message}. ${obstacle.next}`]),
+    ...(certain ? [] : [doubtful]),
+    ...(isCopy ? ['it was copied then, and its data is older'] : []),
+    ...(place === home ? [] : [copyAdvice(snapshot, place, home)]),
+  ];
+  const made = survey.restored.filter((one) => one.snapshotId === snapshotId).map(({ recoveryId }) => recoveryId);
+  return [
+    {
+      ...{ kind: 'ebs-snapshot', name: snapshotId, maker, namespaces: [], takenAt: startedAt, certain },
+      ...{ ...nowhere, region: place, account: ownerAccountId, sizeBytes: sizeGiB * gibibyte },
+      claim: known ?? (tagged === null ? null : pathOf(tagged)),
+      domain: place === home ? 'region' : 'elsewhere',
+      isCopy,
+      keys: [snapshotKey(snapshotId)],
+      ofVolume: owners.claims.has(volumeId ?? ''),
+      usable: obstacle === null,
+      because: notes.length === 0 ? null : notes.join('. '),
+      provedAt: lastOf(proofs.filter(({ recoveryId }) => made.includes(recoveryId))),
+    },
+  ];
+}

@@ -1,0 +1,46 @@
+import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
+
+import type { ClaimDataOptions, RestoreSurvey, SurveyInput } from '../../../activities/restore/core/contract.ts';
+import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
+import type { EngineChoice, RestoreSelection } from '../../../contracts/restore-selection.ts';
+import { ownValue } from '../../../lib/objects.ts';
+
+/** The options for a survey that the operator gave. */
+export function pickDataOptions({ volumeSource, replaceVolumes }: RestoreSelection): ClaimDataOptions {
+  return {
+    ...(volumeSource !== undefined && { volumeSource }),
+    ...(replaceVolumes !== undefined && { replaceVolumes }),
+  };
+}
+
+/** Everything that the selection covers in the target namespaces, whether or not the restore changes it. Pure. */
+export function getRestoreOutcomeScope(
+  { namespaces = [], namespaceMapping = {}, resources, selector }: RestoreSelection,
+  survey: Pick<RestoreSurvey, 'namespaces' | 'includedResources'> | null,
+): OutcomeScope {
+  // A namespace that does not exist and gets no object is not expected afterwards.
+  const surveyed = survey?.namespaces.filter(({ state, changes }) => state !== 'absent' || changes > 0);
+  const kinds = survey?.includedResources ?? resources;
+  return {
+    namespaces: surveyed?.map(({ name }) => name) ?? namespaces.map((name) => ownValue(namespaceMapping, name) ?? name),
+    ...(kinds !== undefined && { resources: kinds }),
+    ...(selector !== undefined && { selector }),
+  };
+}
+
+/** What changes objects on their way, and does not come with Velero. */
+const foreignAction = /^RestoreItemAction(V\d+)? (?!velero\.io\/)(.+)$/;
+
+/** Where the input names none. */
+export const defaultEngine: EngineChoice = 'auto';
+
+/** Who is to restore, and what speaks against doing it directly: a plugin whose changes nobody else makes. Pure. */
+export function engineWanted(
+  { engine = defaultEngine }: Pick<RestoreSelection, 'engine'>,
+  { server }: Pick<VeleroHealth, 'server'>,
+): Pick<SurveyInput, 'engine' | 'onlyVelero' | 'veleroVersion'> {
+  const foreign = (server?.plugins ?? []).flatMap((plugin) => foreignAction.exec(plugin)?.[2] ?? []);
+  const known = { engine, ...(server !== null && { veleroVersion: server.version }) };
+  if (engine !== 'auto' || foreign.length === 0) return known;
+  return { ...known, onlyVelero: `Velero's plugin ${foreign.join(', ')} changes what it restores` };
+}

@@ -1,0 +1,64 @@
+import { clusterTags, getRequiredTags } from '../../../contracts/cluster-tags.ts';
+import type { NamedCluster, Step } from '../by-hand/procedure.ts';
+
+/** Commands that `volume-rebind` and a restore into another cluster share. They read the variables NAMESPACE, CLAIM, SNAPSHOT, ZONE, SIZE. */
+export function makeVolume({ aws, name, facts }: Pick<NamedCluster, 'aws' | 'name' | 'facts'>): Step {
+  const tags = getRequiredTags(clusterTags((facts.kind === 'eks' && facts.eks?.name) || name));
+  const ofCluster = Object.entries(tags).map(([key, value]) => `{Key=${key},Value=${value}}`);
+  return {
+    what: 'Make the new volume. Once: each run of these lines makes another one.',
+    commands: `
+NEW=$(${aws} ec2 create-volume --availability-zone "\${ZONE:?}" --snapshot-id "\${SNAPSHOT:?}" --size "\${SIZE:?}" --volume-type gp3 \\
+  --tag-specifications "ResourceType=volume,Tags=[{Key=ebs.csi.aws.com/cluster,Value=true},${ofCluster.join(',')},{Key=kubernetes.io/created-for/pvc/namespace,Value=\${NAMESPACE:?}},{Key=kubernetes.io/created-for/pvc/name,Value=\${CLAIM:?}}]" \\
+  --query VolumeId --output text)
+${aws} ec2 wait volume-available --volume-ids "\${NEW:?}" && echo "$NEW is available"`,
+    note:
+      'The `ebs.csi.aws.com` tags let the EBS driver attach it. EKS Auto Mode also needs `eks:eks-cluster-name`; in a cluster of kOps it is `KubernetesCluster`, with the name that kOps ' +
+      'has for the cluster. A volume that ends in `error` could not use the KMS key of its ' +
+      'snapshot. If the lost volume had more than 3000 IOPS or 125 MiB/s, raise them with `aws ec2 modify-volume`.',
+  };
+}
+
+/** A PersistentVolume and a claim for a volume that nothing in the cluster names any more. */
+export function makeClaim({ kubectl }: Pick<NamedCluster, 'kubectl'>): Step {
+  return {
+    what: 'Create a PersistentVolume for it, and the claim, bound to each other.',
+    commands: `
+${kubectl} get storageclass
+
+CLASS=
+${kubectl} create -f - <<END
+apiVersion: v1
+kind: PersistentVolume
+metadata:
+  name: "by-hand-\${NEW:?}"
+spec:
+  capacity: { storage: "\${SIZE:?}Gi" }
+  accessModes: [ReadWriteOnce]
+  persistentVolumeReclaimPolicy: Retain
+  storageClassName: "\${CLASS:?}"
+  claimRef: { apiVersion: v1, kind: PersistentVolumeClaim, namespace: "\${NAMESPACE:?}", name: "\${CLAIM:?}" }
+  csi: { driver: ebs.csi.aws.com, volumeHandle: "\${NEW:?}", fsType: ext4 }
+  nodeAffinity:
+    required:
+      nodeSelectorTerms:
+        - matchExpressions: [{ key: topology.kubernetes.io/zone, operator: In, values: ["\${ZONE:?}"] }]
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  namespace: "\${NAMESPACE:?}"
+  name: "\${CLAIM:?}"
+spec:
+  accessModes: [ReadWriteOnce]
+  storageClassName: "\${CLASS:?}"
+  volumeName: "by-hand-\${NEW:?}"
+  resources: { requests: { storage: "\${SIZE:?}Gi" } }
+END
+${kubectl} -n "\${NAMESPACE:?}" wait "pvc/\${CLAIM:?}" --for=jsonpath='{.status.phase}'=Bound --timeout=120s`,
+    note:
+      '`CLASS` is the storage class that the workload’s own claim or template names. Change `fsType` if the file system is not ext4. The ' +
+      'claim of a StatefulSet is called `<template>-<StatefulSet>-<ordinal>`; keep the StatefulSet at 0 replicas until the claim exists, or its ' +
+      'controller makes an empty one.',
+  };
+}

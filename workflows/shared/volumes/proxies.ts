@@ -1,0 +1,84 @@
+import { proxyActivities } from '@temporalio/workflow';
+import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
+import type { BackupToolActivities } from '../../../activities/backup-tools/contract.ts';
+import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
+import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
+import type { StagingActivities } from '../../../activities/volume-staging/contract.ts';
+import { withBucketRetries } from '../../engine/bucket-outage.ts';
+import { changing, reading, soon, undoing, waiting } from '../../engine/retries.ts';
+
+/** Limits of the waits, seconds, each with its reason. */
+export const limits = {
+  /** A pod's own grace period, then the force-detach of a dead node after 6 minutes. */
+  quiet: 600,
+  /** Volumes from snapshots are available in seconds; KMS failures show within a minute or two. */
+  volume: 300,
+  /** The volume controller resyncs every 15 s. */
+  bound: 180,
+  /** A database replays its log before it is ready; another recovery may hold the workload meanwhile. */
+  ready: 1_800,
+  /** A driver may copy the snapshot. */
+  snapshot: 900,
+  database: 180,
+  /** AWS allows itself 72 hours for a restore from the archive tier. */
+  fetch: 73 * 3_600,
+  /** One look at a restore into a scratch namespace; after it the run says how far that is. */
+  stagingLook: 60,
+  /** Velero's own limit for getting a data mover started. */
+  stagingStall: 1_800,
+} as const;
+
+/** After so long in a workload that others hold their runs are looked at: one that was terminated never lets go by itself. */
+export const heldLimitSeconds = 45;
+
+/** An activity gives up by itself and says why; the server's limit lies behind it. */
+const margin = 30;
+const wait = (seconds: number) => waiting(seconds + margin);
+
+export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, findRevertedPauses } =
+  proxyActivities<ClaimActivities>(reading);
+export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
+  proxyActivities<Ec2Activities>(reading);
+/** For what a recovery can do without. */
+export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(soon);
+export const { readDefinitions } = proxyActivities<S3Activities>(withBucketRetries(reading));
+export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);
+
+export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
+  return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
+}
+
+export const {
+  createVolumeFromSnapshot,
+  startSnapshotFetch,
+  deleteRecoveryVolume: deleteFailedVolume,
+} = proxyActivities<Ec2Activities>(changing);
+export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload, pauseReconcilers } =
+  proxyActivities<ClaimActivities>(changing);
+export const { importClusterSnapshot } = proxyActivities<SnapshotActivities>(changing);
+
+export const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));
+export const { waitWorkloadQuiet } = proxyActivities<ClaimActivities>(wait(limits.quiet));
+export const { waitClaimBound } = proxyActivities<ClaimActivities>(wait(limits.bound));
+export const { waitWorkloadReady } = proxyActivities<ClaimActivities>(wait(limits.ready));
+export const { waitVolumeAvailable } = proxyActivities<Ec2Activities>(wait(limits.volume));
+export const { waitSnapshotFetched } = proxyActivities<Ec2Activities>(wait(limits.fetch));
+export const { waitClusterSnapshotReady } = proxyActivities<SnapshotActivities>(wait(limits.snapshot));
+
+export const {
+  restoreReclaimPolicy,
+  restorePersistentVolume,
+  restoreClaim,
+  releaseWorkload: putWorkloadBack,
+  resumeReconcilers,
+} = proxyActivities<ClaimActivities>(undoing);
+export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec2Activities>(undoing);
+export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);
+
+export const { findClaimCopies, readClaimShape, findMissingStagingRights } = proxyActivities<StagingActivities>(soon);
+export const { findMirroredPools } = proxyActivities<BackupToolActivities>(soon);
+export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
+export const { watchStaging } = proxyActivities<StagingActivities>(waiting(5 * limits.stagingLook));
+export const { removeStaging } = proxyActivities<StagingActivities>(undoing);

@@ -1,0 +1,129 @@
+import type { SnapshotCandidate, VolumeShape } from '../../../activities/aws/ec2/contract.ts';
+import type { ClaimState, StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import {
+  acceptedIops,
+  acceptedThroughput,
+  describePerformance,
+  getRequestedIops,
+  leastSizeOf,
+  requiresIops,
+  takesIops,
+  takesThroughput,
+  type VolumeAttributes,
+} from '../../../contracts/ebs-volume-types.ts';
+import { gibibytes } from '../../../contracts/quantity.ts';
+import { parameterOf } from './class-parameters.ts';
+
+export interface WantedShape extends VolumeShape {
+  readonly multiAttach: boolean;
+  /** Where type and performance were taken from, for people. */
+  readonly basis: string;
+  readonly warnings: readonly string[];
+}
+
+export interface ShapeFacts {
+  readonly snapshot: SnapshotCandidate;
+  readonly old: VolumeShape | null;
+  readonly storageClass: StorageClassState | null;
+  /** What the PVC requests with a VolumeAttributesClass or annotations. */
+  readonly attributes?: VolumeAttributes | undefined;
+  readonly requestBytes: number | null;
+  readonly capacityBytes: number | null;
+  readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
+}
+
+/**
+ * Type and performance, which no snapshot holds: what the PVC requests, else those of the old volume where EC2 still describes it, else what the
+ * EBS driver makes of the storage class, else gp3. Never slower than an old volume of the same type. As large as the largest of snapshot, request
+ * and former capacity. Never less encrypted than before. Pure.
+ */
+export function wantedShape(facts: ShapeFacts): WantedShape {
+  const { snapshot, old, storageClass, attributes, requestBytes, capacityBytes } = facts;
+  const baseType = old?.type ?? parameterOf(storageClass, 'type')?.toLowerCase() ?? 'gp3';
+  const type = attributes?.type ?? baseType;
+  const sizeGiB = Math.max(
+    snapshot.sizeGiB,
+    gibibytes(requestBytes ?? 0),
+    gibibytes(capacityBytes ?? 0),
+    old?.sizeGiB ?? 0,
+    leastSizeOf(type),
+  );
+  // The driver takes a key as the wish to encrypt.
+  const classKey = parameterOf(storageClass, 'kmsKeyId');
+  const classEncrypts = classKey !== null || parameterOf(storageClass, 'encrypted') === 'true';
+  const encrypted = snapshot.encrypted || (old?.encrypted ?? classEncrypts);
+  const kmsKeyId = encrypted ? (old?.kmsKeyId ?? classKey ?? snapshot.kmsKeyId) : null;
+  const shared = multiAttach(facts, type);
+  const iops = chooseIops(facts, type, sizeGiB);
+  const throughput = chooseThroughput(facts, type, baseType, iops.value);
+  const classBasis = storageClass === null ? 'gp3, no storage class found' : `storage class ${storageClass.name}`;
+  const basis = attributes?.sources.at(-1) ?? (old === null ? classBasis : 'the old volume');
+  const performance = { type, iops: iops.value, throughputMiBps: throughput.value };
+  const unknown = (attributes?.problems ?? []).map(
+    (problem) => `${problem}: the new volume (${describePerformance(performance)}) may be slower than the PVC requests`,
+  );
+  return {
+    ...{ type, sizeGiB, encrypted, kmsKeyId, multiAttach: shared.enabled },
+    ...{ iops: iops.value, throughputMiBps: throughput.value, basis },
+    warnings: [...unknown, ...iops.warnings, ...throughput.warnings, ...shared.warnings],
+  };
+}
+
+/** A null value leaves the choice to EC2. */
+interface Chosen {
+  readonly value: number | null;
+  readonly warnings: readonly string[];
+}
+
+function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string, sizeGiB: number): Chosen {
+  if (!takesIops(type)) return { value: null, warnings: [] };
+  const requested = attributes === undefined ? null : getRequestedIops(attributes, sizeGiB);
+  // EC2 also shows IOPS for types that take none: they follow from the size.
+  const previous = old !== null && takesIops(old.type) ? old.iops : null;
+  if (old?.type === type && previous !== null && previous >= (requested ?? 0)) return { value: previous, warnings: [] };
+  const perGiB = number(parameterOf(storageClass, 'iopsPerGB'));
+  const ofClass = number(parameterOf(storageClass, 'iops')) ?? (perGiB === null ? null : perGiB * sizeGiB);
+  const wanted = requested ?? (old === null ? ofClass : previous);
+  if (wanted === null) {
+    if (!requiresIops(type)) return { value: null, warnings: [] };
+    const least = acceptedIops(type, sizeGiB, 0);
+    return {
+      value: least,
+      warnings: [`nothing says how many IOPS the ${type} volume had: it gets the least, ${least}`],
+    };
+  }
+  const value = acceptedIops(type, sizeGiB, wanted);
+  if (value === wanted) return { value, warnings: [] };
+  const [source, size] = [
+    requested === null && old === null ? 'storage class' : 'PVC',
+    `${type} volumes of ${sizeGiB} GiB`,
+  ];
+  return { value, warnings: [`the ${source} asks for ${wanted} IOPS; the nearest that ${size} take is ${value}`] };
+}
+
+function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iops: number | null): Chosen {
+  const { old, storageClass, attributes } = facts;
+  const base = old === null ? number(parameterOf(storageClass, 'throughput')) : old.throughputMiBps;
+  const inherited = type === baseType ? base : null;
+  const wanted = attributes?.throughputMiBps;
+  if (wanted === undefined || !takesThroughput(type) || (old !== null && (inherited ?? 0) >= wanted))
+    return { value: inherited, warnings: [] };
+  const value = acceptedThroughput(type, iops, wanted);
+  const warning = `the PVC requests ${wanted} MiB/s; the nearest that this ${type} volume supports is ${value}`;
+  return { value, warnings: value === wanted ? [] : [warning] };
+}
+
+/** The driver lets several nodes attach a volume where the claim is a block device for many writers; of the io2 types alone. */
+function multiAttach({ old, claim }: ShapeFacts, type: string): { enabled: boolean; warnings: readonly string[] } {
+  if (old?.multiAttach !== undefined) return { enabled: old.multiAttach, warnings: [] };
+  const asked = claim.volumeMode === 'Block' && claim.accessModes.includes('ReadWriteMany');
+  if (!asked || type === 'io2' || type === 'io2a') return { enabled: asked, warnings: [] };
+  return {
+    enabled: false,
+    warnings: [`the claim is for several nodes at once, which a ${type} volume does not allow`],
+  };
+}
+
+function number(text: string | null): number | null {
+  return text === null || !Number.isFinite(Number(text)) ? null : Number(text);
+}

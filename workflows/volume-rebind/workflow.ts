@@ -1,9 +1,0 @@
-import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import type { Carry } from '../recovery/carry.ts';
-import { runRecovery } from '../recovery/run-recovery.ts';
-import type { VolumeRebindInput } from './contract.ts';
-import { scenario } from './part.ts';
-
-export async function volumeRebind(input: VolumeRebindInput, carry?: Carry): Promise<RecoveryResult> {
-  return runRecovery(scenario, input, carry);
-}
