@@ -1,5 +1,5 @@
 import { backupTools, snapshotMakers } from '../../../contracts/backup-tools.ts';
-import { duration } from '../../../lib/duration.ts';
+import { duration } from '../../../lib/text.ts';
 import {
   type ClusterBackups,
   pointKinds,

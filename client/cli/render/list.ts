@@ -1,5 +1,5 @@
 import { adviceFor } from '../../../contracts/recovery/unreadable.ts';
-import { duration } from '../../../lib/duration.ts';
+import { duration } from '../../../lib/text.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import { columns } from './format.ts';
 

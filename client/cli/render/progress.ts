@@ -8,7 +8,7 @@ import {
   type StepState,
 } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { duration } from '../../../lib/duration.ts';
+import { duration } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';
 

@@ -1,4 +1,4 @@
-import { duration } from '../../../lib/duration.ts';
+import { duration } from '../../../lib/text.ts';
 import type { Finding } from '../../../worker/doctor/finding.ts';
 import type {
   ClusterReadiness,

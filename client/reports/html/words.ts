@@ -1,5 +1,5 @@
 import type { Evidence, RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { duration as plainDuration } from '../../../lib/duration.ts';
+import { duration as plainDuration } from '../../../lib/text.ts';
 import type { Badge } from './page.ts';
 
 /** `3 min 05 s`, in spaces at which no line is broken. */

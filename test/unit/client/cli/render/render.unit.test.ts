@@ -5,7 +5,7 @@ import { headline, renderProgress, renderResult, whatNext } from '../../../../..
 import type { Plan } from '../../../../../contracts/recovery/plan.ts';
 import type { Progress } from '../../../../../contracts/recovery/progress.ts';
 import { exitCodes } from '../../../../../contracts/recovery/result.ts';
-import { duration } from '../../../../../lib/duration.ts';
+import { duration } from '../../../../../lib/text.ts';
 
 const plan: Plan = {
   hash: 'abc',
