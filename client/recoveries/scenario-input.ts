@@ -3,7 +3,6 @@ import type { Slug } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { parseWorkflowId } from '../../contracts/recovery/stored-report.ts';
-import type { Subject } from '../../server/auth/caller.ts';
 import type { ClusterBackupInput } from '../../workflows/scenarios/cluster-backup/contract.ts';
 import type { ClusterRecoveryInput } from '../../workflows/scenarios/cluster-recovery/contract.ts';
 import type { ConfigBackupInput } from '../../workflows/scenarios/config-backup/contract.ts';
@@ -49,6 +48,12 @@ export function unknownClusters(input: Record<string, unknown>, known: readonly 
     if (typeof cluster !== 'string' || !label.accepts(cluster) || known.includes(cluster)) return [];
     return [unknownCluster(cluster, known, field)];
   });
+}
+
+/** The scenario and clusters that a request concerns. A null scenario means everything in those clusters. */
+export interface Subject {
+  readonly scenario: string | null;
+  readonly clusters: readonly string[];
 }
 
 /** Their ids name two clusters: `recovery-drill/prod/dr`. */

@@ -1,7 +1,8 @@
 import { namedClusters } from '../../client/readiness/readiness.ts';
+import type { Subject } from '../../client/recoveries/scenario-input.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { type Caller, groupOverage, hasSomewhere, may, type Role, rolesOf, type Subject } from './caller.ts';
+import { type Caller, groupOverage, hasSomewhere, may, type Role, rolesOf } from './caller.ts';
 
 /** Before a body is read: whoever has the role nowhere need not send one. Throws `role-too-low`, as all of these do. */
 export function demandSomewhere(caller: Caller | null, role: Role, id: string): asserts caller is Caller {

@@ -1,3 +1,4 @@
+import type { Subject } from '../../client/recoveries/scenario-input.ts';
 import { type Slug, slugs } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
 import type { Account } from '../../contracts/recovery/actor-proof.ts';
@@ -25,12 +26,6 @@ export interface Caller {
   readonly account?: Account;
   /** The identity provider left the groups out of the token, so roles may be missing. */
   readonly groupsOmitted?: true;
-}
-
-/** What a call is about. Without a scenario it is about everything in those clusters. */
-export interface Subject {
-  readonly scenario: string | null;
-  readonly clusters: readonly string[];
 }
 
 export const groupOverage =
