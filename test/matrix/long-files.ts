@@ -4,30 +4,30 @@
  * `npm test` (docs/decisions/test-time.md).
  */
 export const longFiles: Readonly<Record<string, string>> = {
-  'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/cluster-backup',
+  'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
-  'test/sandbox/cross-cluster-restore/second-account.faults.test.ts': 'test/unit/snapshot-sharing',
+  'test/sandbox/cross-cluster-restore/second-account.faults.test.ts': 'test/unit/activities/aws/snapshot-sharing',
   'test/sandbox/cross-cluster-restore/attributes.velero.test.ts':
     'test/unit/activities/restore/volumes/claim-data.unit.test.ts',
   'test/sandbox/etcd-restore/fallback.velero.test.ts': 'test/workflow/etcd-restore/velero-fallback.workflow.test.ts',
-  'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/cluster-backup',
+  'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
   'test/sandbox/faults/cluster-recovery.faults.test.ts': 'test/sandbox/cluster-recovery/volumes.sandbox.test.ts',
-  'test/sandbox/faults/consistency-check.faults.test.ts': 'test/unit/databases',
+  'test/sandbox/faults/consistency-check.faults.test.ts': 'test/unit/activities/databases',
   'test/sandbox/faults/cross-cluster-restore.velero.test.ts':
     'test/unit/activities/restore/planned-from-backup.unit.test.ts',
-  'test/sandbox/faults/etcd-backup.faults.test.ts': 'test/unit/etcd-backup',
+  'test/sandbox/faults/etcd-backup.faults.test.ts': 'test/unit/workflows/scenarios/etcd-backup',
   'test/sandbox/faults/etcd-fence.faults.test.ts': 'test/unit/activities/etcd/cluster/fence.unit.test.ts',
   'test/sandbox/faults/etcd-host.faults.test.ts': 'test/unit/activities/etcd/agent/host/host-model.unit.test.ts',
   'test/sandbox/faults/etcd-member.faults.test.ts':
     'test/unit/activities/etcd/agent/members/member-changes.unit.test.ts',
   'test/sandbox/faults/karpenter.faults.test.ts': 'test/workflow/node-replacement/karpenter.workflow.test.ts',
-  'test/sandbox/faults/node-replacement.faults.test.ts': 'test/unit/node-replacement',
-  'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/restores/apply',
+  'test/sandbox/faults/node-replacement.faults.test.ts': 'test/unit/workflows/scenarios/node-replacement',
+  'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/activities/restore/apply',
   'test/sandbox/faults/secured-temporal.faults.test.ts': 'test/workflow/mutual-tls.workflow.test.ts',
   'test/sandbox/lifecycle/repair.sandbox.test.ts': 'test/sandbox/lifecycle/temporary.sandbox.test.ts',
   'test/sandbox/matrix/velero-sample.velero.test.ts': 'test/sandbox/matrix/sample.sandbox.test.ts',
-  'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/namespace-restore',
+  'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/workflows/scenarios/namespace-restore',
   'test/sandbox/namespace-restore/gitops.velero.test.ts': 'test/workflow/namespace-restore/verified.workflow.test.ts',
   'test/sandbox/namespace-restore/gone-velero.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',
   'test/sandbox/namespace-restore/gzip-bomb.faults.test.ts':
@@ -41,8 +41,8 @@ export const longFiles: Readonly<Record<string, string>> = {
     'test/sandbox/namespace-restore/applied.faults.test.ts',
   'test/sandbox/package/eks.faults.test.ts': 'test/sandbox/kubeconfig/eks.sandbox.test.ts',
   'test/sandbox/package/install-routes.sandbox.test.ts': 'test/sandbox/package/run-embedded.sandbox.test.ts',
-  'test/sandbox/readiness/readiness.velero.test.ts': 'test/unit/readiness',
-  'test/sandbox/runbook/by-hand.velero.test.ts': 'test/unit/runbook',
+  'test/sandbox/readiness/readiness.velero.test.ts': 'test/unit/workflows/services/readiness',
+  'test/sandbox/runbook/by-hand.velero.test.ts': 'test/unit/client/runbook',
 };
 
 /**

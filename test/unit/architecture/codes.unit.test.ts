@@ -5,7 +5,9 @@ import { repositorySources } from './source-file.ts';
 
 const used = new Set(
   repositorySources()
-    .filter(({ path }) => /^((activities|client|config|temporal|worker|workflows)\/|errors\/formats\.ts)/.test(path))
+    .filter(({ path }) =>
+      /^((activities|client|config|lib|server|temporal|worker|workflows)\/|errors\/formats\.ts)/.test(path),
+    )
     .flatMap(({ strings }) => [...strings]),
 );
 

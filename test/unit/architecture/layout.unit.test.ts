@@ -1,12 +1,33 @@
 import { describe, expect, it } from 'vitest';
 import { machinePaths, missingOfScenarios, scenarioFiles } from './layout.ts';
-import { readRepositoryFile, repositoryPaths } from './source-file.ts';
+import { readRepositoryFile, repositoryPaths, repositorySources } from './source-file.ts';
 
 const paths = repositoryPaths();
 
 describe('the repository', () => {
   it('has every file, test and README row of every scenario', () => {
     expect(missingOfScenarios(paths, readRepositoryFile('README.md'))).toEqual([]);
+  });
+
+  it('matches the code map in docs/architecture.md', () => {
+    const map = readRepositoryFile('docs/architecture.md').split('## Code map')[1].split('```')[1];
+    let parent = '';
+    const mapped = [...map.matchAll(/^( *)([\w-]+\/)/gm)].map(([, indent, name]) => {
+      if (indent === '') parent = name;
+      return indent === '' ? name : parent + name;
+    });
+    const folders = paths.flatMap((path) => [path.match(/^[^/]+\//), path.match(/^(activities|workflows)\/[^/]+\//)]);
+    const actual = new Set(folders.flatMap((match) => match?.[0] ?? []));
+    expect([...mapped, 'bin/', 'docs/', 'release/'].sort()).toEqual([...actual].sort());
+
+    const groups = mapped.filter((folder) => /^activities\/./.test(folder));
+    const rank = (path) => groups.findIndex((group) => path.startsWith(group));
+    const upwards = repositorySources()
+      .filter(({ path }) => rank(path) !== -1)
+      .flatMap(({ path, imports }) =>
+        imports.filter(({ target }) => rank(target) > rank(path)).map(({ target }) => `${path}: ${target}`),
+      );
+    expect(upwards).toEqual([]);
   });
 
   it('names no path of a machine', () => {

@@ -6,7 +6,7 @@ import { repositorySources } from './source-file.ts';
 
 /** Modules that say what a field may hold, and do nothing with it. */
 const onlyDescribes = /^config\/schema(\/|\.ts$)|\/input-schema\.ts$/;
-const product = /^(activities|client|config|contracts|temporal|worker|workflows)\//;
+const product = /^(activities|client|config|contracts|server|temporal|worker|workflows)\//;
 
 const read = new Set(
   repositorySources()

@@ -24,7 +24,7 @@ function waysOf(markdown: string): Way[] {
 }
 
 const typesBefore: Readonly<Record<string, readonly string[]>> = {
-  'activities.ts': ['contract.ts', 'types.ts'],
+  'activities.ts': ['contract.ts', 'host/contract.ts'],
   'client.ts': ['port.ts'],
 };
 

@@ -24,9 +24,9 @@ export class Release {
     return { ...process.env, ...variables, PATH: `${join(this.sandboxDir, 'bin')}:${process.env.PATH}` };
   }
 
-  /** Whether the release has this file or folder, and so the feature in it. */
-  has(path: string): boolean {
-    return existsSync(join(this.checkout, path));
+  /** Whether the release has one of these files or folders, and so the feature in it. Modules move between releases. */
+  has(...paths: string[]): boolean {
+    return paths.some((path) => existsSync(join(this.checkout, path)));
   }
 
   sandbox(...args: string[]): Promise<string> {

@@ -14,12 +14,14 @@ export async function runBackupsAndDrills(release: Release): Promise<void> {
   await release.recover('config-backup');
   await release.sandbox('break', 'volume-deleted');
   await release.recover('volume-rebind', { namespace: 'production', pvc: 'data-db-0' });
-  if (release.has('workflows/consistency-check')) {
+  if (release.has('workflows/scenarios/consistency-check', 'workflows/consistency-check')) {
     await release.recover('consistency-check', { namespace: 'production', baseline: 'record' });
   }
-  const restoreTest = release.has('activities/backups/restore-tests.ts') ? { restoreTest: 'production/data-db-0' } : {};
+  const restoreTest = release.has('activities/velero/backup/restore-tests.ts', 'activities/backups/restore-tests.ts')
+    ? { restoreTest: 'production/data-db-0' }
+    : {};
   await release.recover('cluster-backup', { policy: 'production', ...restoreTest });
-  if (release.has('workflows/recovery-drill')) {
+  if (release.has('workflows/scenarios/recovery-drill', 'workflows/recovery-drill')) {
     // Twice, so that the second report has a trend.
     await release.recover('recovery-drill', { drillCluster: 'dr' });
     await release.recover('recovery-drill', { drillCluster: 'dr' });
@@ -28,7 +30,7 @@ export async function runBackupsAndDrills(release: Release): Promise<void> {
 
 /** After the backups: these runs read them, or interrupt the cluster. */
 export async function runRestoresAndCommands(release: Release): Promise<void> {
-  if (release.has('client/evidence')) {
+  if (release.has('client/reports/evidence.ts', 'client/evidence')) {
     const today = new Date().toISOString().slice(0, 10);
     const output = join(release.sandboxDir, 'evidence');
     await release.rekindle('evidence', '-c', 'prod', '--from', today, '--to', today, '--output', output);

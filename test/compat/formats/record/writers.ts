@@ -43,16 +43,26 @@ export async function writeClusterFormats(release: Release): Promise<Recorded> {
   const { FakeKubernetes } = await load(release, 'test/adapters/fake-kubernetes.ts');
   const { holdObject } = await load(
     release,
+    'activities/kubernetes/workloads/hold-object.ts',
     'activities/workloads/hold-object.ts',
     'activities/kubernetes/hold-object.ts',
   );
   const { holdWebhooks } = await load(
     release,
+    'activities/restore/plan/webhooks.ts',
     'activities/restores/objects/webhooks.ts',
     'activities/restores/webhooks.ts',
   );
-  const { neutralise } = await load(release, 'activities/backup-stores/neutralise.ts');
-  const { writeFormer } = await load(release, 'activities/autoscaling/group-hold.ts');
+  const { neutralise } = await load(
+    release,
+    'activities/restore/cross-cluster/neutralise.ts',
+    'activities/backup-stores/neutralise.ts',
+  );
+  const { writeFormer } = await load(
+    release,
+    'activities/kubernetes/node-groups/group-hold.ts',
+    'activities/autoscaling/group-hold.ts',
+  );
   const { deployment, webhook, service } = subjects;
   const cluster = new FakeKubernetes();
   cluster.add(kinds.deployment, deployment);
@@ -74,8 +84,16 @@ export async function writeClusterFormats(release: Release): Promise<Recorded> {
 export async function writeRestoreFormats(release: Release): Promise<Recorded> {
   const { FakeKubernetes } = await load(release, 'test/adapters/fake-kubernetes.ts');
   const { FakeS3Region } = await load(release, 'test/adapters/fake-s3.ts');
-  const { storeList } = await load(release, 'activities/restores/stored-list.ts');
-  const { saveReplaced } = await load(release, 'activities/restores/replaced.ts');
+  const { storeList } = await load(
+    release,
+    'activities/restore/core/stored-list.ts',
+    'activities/restores/stored-list.ts',
+  );
+  const { saveReplaced } = await load(
+    release,
+    'activities/restore/apply/replaced.ts',
+    'activities/restores/replaced.ts',
+  );
   const [cluster, s3, sealing] = [new FakeKubernetes(), new FakeS3Region(bucket), await loadSealingKey(release)];
   const object = cluster.add(kinds.deployment, subjects.deployment);
   const resource = 'deployments.apps';
@@ -97,9 +115,13 @@ export async function writeRestoreFormats(release: Release): Promise<Recorded> {
 }
 
 export async function writeRestoreTest(release: Release): Promise<Recorded> {
-  if (!release.has('activities/backups/restore-tests.ts')) return {};
+  if (!release.has('activities/velero/backup/restore-tests.ts', 'activities/backups/restore-tests.ts')) return {};
   const { FakeKubernetes } = await load(release, 'test/adapters/fake-kubernetes.ts');
-  const { recordTest } = await load(release, 'activities/backups/restore-tests.ts');
+  const { recordTest } = await load(
+    release,
+    'activities/velero/backup/restore-tests.ts',
+    'activities/backups/restore-tests.ts',
+  );
   const cluster = new FakeKubernetes();
   await recordTest(
     { cluster, keys: await loadSealingKey(release) },
@@ -110,9 +132,13 @@ export async function writeRestoreTest(release: Release): Promise<Recorded> {
 }
 
 export async function writeRunbook(release: Release): Promise<Recorded> {
-  if (!release.has('activities/runbooks')) return {};
+  if (!release.has('activities/storage/runbooks', 'activities/runbooks')) return {};
   const { FakeS3Region } = await load(release, 'test/adapters/fake-s3.ts');
-  const { createRunbookActivities } = await load(release, 'activities/runbooks/activities.ts');
+  const { createRunbookActivities } = await load(
+    release,
+    'activities/storage/runbooks/activities.ts',
+    'activities/runbooks/activities.ts',
+  );
   const [s3, keys] = [new FakeS3Region(bucket), await loadSealingKey(release)];
   const inventory = { clusters: { prod: { region: place.region, buckets: { artefacts: bucket } } } };
   await createRunbookActivities({ inventory, regions: s3.regions, keys: () => keys, pace }).storeRunbook(runbook);
@@ -121,7 +147,11 @@ export async function writeRunbook(release: Release): Promise<Recorded> {
 
 /** The archive names the files by absolute path, so they are in a directory that is the same on every machine. */
 export async function writeHostFiles(release: Release): Promise<Recorded> {
-  const { saveHostFiles } = await load(release, 'activities/hosts/saved-files.ts');
+  const { saveHostFiles } = await load(
+    release,
+    'activities/etcd/agent/data/saved-files.ts',
+    'activities/hosts/saved-files.ts',
+  );
   const root = '/tmp/rekindle-fixture-host';
   const certificate = { [`${root}/pki/ca.crt`]: 'certificate\n' };
   const files = { ...certificate, [`${root}/pki/ca.key`]: 'private key\n' };
@@ -157,9 +187,9 @@ export async function writeHostFiles(release: Release): Promise<Recorded> {
 }
 
 export async function writeServerFormats(release: Release): Promise<Recorded> {
-  if (!release.has('client/server')) return {};
-  const { AuditLog } = await load(release, 'client/server/audit-log.ts');
-  const { ActorSigner } = await load(release, 'client/server/actor-signer.ts');
+  if (!release.has('server', 'client/server')) return {};
+  const { AuditLog } = await load(release, 'server/auth/audit-log.ts', 'client/server/audit-log.ts');
+  const { ActorSigner } = await load(release, 'client/recoveries/actor-signer.ts', 'client/server/actor-signer.ts');
   const file = join(release.sandboxDir, 'audit.jsonl');
   rmSync(file, { force: true });
   const log = new AuditLog(file);

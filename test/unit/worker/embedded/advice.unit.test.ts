@@ -70,9 +70,9 @@ it.each([
 it('results, refusals and error codes name no command that needs a Temporal service', () => {
   const exempt = [
     /by-hand/, // the runbook
-    /^workflows\/(readiness|watch)\//, // `run` does not start these
-    /^workflows\/recovery\/render\/details\.ts$/, // the Temporal UI
-    /^workflows\/recovery\/(notices|steering)\//, // tested above
+    /^workflows\/services\/readiness(-alerts)?\//, // `run` does not start these
+    /^workflows\/engine\/render\/details\.ts$/, // the Temporal UI
+    /^workflows\/engine\/(notifications|steering)\//, // tested above
   ];
   const files = repositoryPaths().filter(
     (path) => /^(activities|errors|workflows)\/.*\.ts$/.test(path) && !exempt.some((pattern) => pattern.test(path)),
