@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { WorkflowHandle } from '@temporalio/client';
+import { CancelledFailure, WorkflowFailedError, type WorkflowHandle } from '@temporalio/client';
 import type { Slug } from '../../contracts/catalogue.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
@@ -155,12 +155,12 @@ async function runCase(
       skipped = !(await freezesBefore(result, marker, lane.patienceMs));
       const cancels = !skipped && planned.point === 'frozen-cancelled';
       if (cancels) await handle.cancel();
-      if (skipped) await worker.kill();
+      // Without a freeze the worker lives on, and answers the world's queries until its successor polls.
       successor = await startSuccessor();
-      const end = await within(lane.patienceMs, 'the end of the run', result);
+      const end = await within(lane.patienceMs, 'the end of the run', cancels ? result.catch(nullIfCancelled) : result);
       // The world knows only its own end. A cancel that comes during the report does not change that end.
       const checkWorld = async () =>
-        cancels && end.status === 'cancelled' ? [] : world.problems(end, handle.firstExecutionRunId);
+        end === null || (cancels && end.status === 'cancelled') ? [] : world.problems(end, handle.firstExecutionRunId);
       // Before the thaw too: it waits for what outlives the run, such as its notifications.
       problems.push(...(await checkWorld()));
       if (!skipped) {
@@ -205,6 +205,12 @@ async function runCase(
       secondsAfterDeath: diedAt === null ? null : (now - diedAt) / 1000,
     },
   };
+}
+
+/** A workflow that is not a recovery, such as the runbook's, has no result when it is cancelled. */
+function nullIfCancelled(error: unknown): null {
+  if (error instanceof WorkflowFailedError && error.cause instanceof CancelledFailure) return null;
+  throw error;
 }
 
 /** False if the run ends first. */
