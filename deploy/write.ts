@@ -1,4 +1,7 @@
-/** `npm run schema`: writes the generated files of this folder, and copies the version from package.json. */
+/**
+ * This folder holds the deployment artefacts: Helm chart, image, IAM, RBAC, CloudFormation and monitoring. This script
+ * (`npm run schema`) writes the generated ones and copies the version from package.json.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import packageFile from '../package.json' with { type: 'json' };
 import { buildTemplates } from './cloudformation/templates.ts';

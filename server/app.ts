@@ -11,44 +11,50 @@ import { type Problem, problemOf } from './api/problem.ts';
 import { operations } from './api/routes/operations.ts';
 import { serveOperation } from './api/serve-operation.ts';
 import { asBearer } from './auth/access.ts';
+import { createRateLimiter, enforceRateLimit, type RateLimiter } from './auth/rate-limiter.ts';
 import { provedCertificate } from './auth/tls.ts';
 import { serveConsole } from './console/serve-console.ts';
 
-/** The longest input that strict JSON takes. */
+/** The input limit of the strict JSON parser. */
 const bodyLimit = 1024 * 1024;
-/** For a request to come in whole; whoever sends a byte a second must not hold a connection. */
+/** Time to receive a whole request, so that a slow client cannot hold a connection. */
 const requestTimeout = 30_000;
 
-/** The HTTP API, not listening yet. Nothing but health is answered to whoever proved nothing, not even what routes there are. */
+/** Builds the HTTP server without listening. An unauthenticated caller cannot even learn which API routes exist. */
 export function createServer(parts: ServerParts): FastifyInstance {
   const { api, tls, audit } = parts;
   const server = fastify({
     bodyLimit,
     requestTimeout,
-    // A call that comes while the server ends, on a connection that is still open, is answered like those before it.
+    // During shutdown, requests on open connections are still served.
     return503OnClosing: false,
     https: tls,
     trustProxy: (_address: string, hop: number) => hop < parts.proxies,
     genReqId: () => randomUUID(),
     exposeHeadRoutes: false,
     routerOptions: { maxParamLength: 3_000 },
-    // Of an address that cannot be read: before any hook, so nobody is known yet.
+    // For a malformed URL. This runs before any hook, so there is no caller yet.
     frameworkErrors: (error, _request, reply) => refuse(error, problemOf(error), reply as FastifyReply),
   }) as FastifyInstance;
 
+  const limiter = createRateLimiter(server, {
+    ...parts.rateLimit,
+    keyGenerator: ({ served: { caller }, ip }) =>
+      caller === null ? `address ${ip}` : `caller ${caller.issuer} ${caller.actor}`,
+  });
   server.decorateRequest('served');
   server.addHook('onRequest', async (request, reply) => {
     request.served = { caller: null, workflowId: null, code: null, started: [] };
     reply.headers({ 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', 'x-request-id': request.id });
-    if (!isHealth(request) && !isConsole(request)) await authenticate(parts, request);
+    if (!isHealth(request) && !isConsole(request)) await authenticate(parts, limiter, request);
   });
   server.addHook('onSend', async (_request, reply) => {
-    // So that the caller sends nothing more on a connection that is about to close.
+    // Tells the client not to reuse a connection that is about to close.
     if (api.closing.aborted) reply.header('connection', 'close');
   });
   server.setErrorHandler((error, request, reply) => {
     const problem = forCaller(request, problemOf(error));
-    // Before the answer, with which the audit log gets its line.
+    // Set before sending, because the audit entry is written on send.
     request.served.code = problem.code;
     if (problem.status === 500) parts.defect(error, request.id);
     refuse(error, problem, reply);
@@ -68,11 +74,11 @@ export function createServer(parts: ServerParts): FastifyInstance {
     return reply.code(ready ? 200 : 503).send({ status: ready ? 'ok' : 'not ready' });
   });
   for (const operation of operations) serveOperation(server, api, operation, audit);
-  serveConsole(server, parts);
+  serveConsole(server, parts, limiter);
   return server;
 }
 
-/** Sessions are no proof for the API, nor tokens for pages: see `server/console/`. */
+/** The API does not accept sessions, and the console does not accept bearer tokens. */
 function isConsole({ routeOptions }: FastifyRequest): boolean {
   return routeOptions.config?.console === true;
 }
@@ -81,30 +87,23 @@ function isHealth({ routeOptions: { url }, method }: FastifyRequest): boolean {
   return method === 'GET' && (url === '/healthz' || url === '/readyz');
 }
 
-/** Whoever proves nothing is slowed down by address, everybody else by who it is. */
-async function authenticate({ access, pace }: ServerParts, request: FastifyRequest): Promise<void> {
-  const slow = (who: string) => {
-    const waitSeconds = pace.wait(who);
-    if (waitSeconds === 0) return;
-    throw new RekindleError('too-many-calls', 'too many calls in a short time', { details: { waitSeconds } });
-  };
+/** Rate-limits authenticated requests by identity, and failed ones by IP address. */
+async function authenticate({ access }: ServerParts, limiter: RateLimiter, request: FastifyRequest): Promise<void> {
   const { authorization } = request.headers;
   try {
     request.served.caller = isWebhook(request)
       ? await access.callerOf(asBearer(authorization), provedCertificate(request.raw.socket))
       : await access.callerOf(authorization);
-  } catch (error) {
-    slow(`address ${request.ip}`);
-    throw error;
+  } finally {
+    await enforceRateLimit(limiter, request);
   }
-  slow(`caller ${request.served.caller.issuer} ${request.served.caller.actor}`);
 }
 
 function isWebhook({ routeOptions }: FastifyRequest): boolean {
   return routeOptions.config?.webhook === true;
 }
 
-/** Alertmanager drops what is answered with 4xx, 429 too, and sends it again after 5xx. */
+/** Alertmanager retries after 5xx, but drops a notification after any 4xx, including 429. */
 function forCaller(request: FastifyRequest, problem: Problem): Problem {
   const passes = problem.status === 429 || problem.status === 408;
   return passes && isWebhook(request) ? { ...problem, status: 503 } : problem;
@@ -117,7 +116,7 @@ function refuse(error: unknown, problem: Problem, reply: FastifyReply): void {
   reply.code(problem.status).type('application/problem+json').send(shownJson(problem));
 }
 
-/** Nothing at all is as good as an empty object: most bodies are optional. */
+/** An empty body counts as an empty object, because most bodies are optional. */
 function parsed(body: Buffer): unknown {
   try {
     const text = decodeText(body, 'the body');
@@ -136,20 +135,20 @@ function unknownRoute({ method, url }: FastifyRequest): string {
   return `there is no ${asked}${started ? `; what can be started: ${scenarios.map(({ slug }) => slug).join(', ')}` : ''}`;
 }
 
-/** A call waits ten seconds for a worker at most. */
+/** A request waits at most 10 s for a worker. */
 const lastCallsMs = 15_000;
-/** Whoever has just connected gets that long to say what they want. */
+/** Time that a new connection has to send its request during shutdown. */
 const lookMs = 100;
 
 /**
- * Gives what ends a server: it takes no new connections, lets calls that are under way be answered, and then closes what is left. A call that
- * is not answered in 15 s is cut off.
+ * Returns a graceful shutdown function: it stops accepting connections, gives requests in flight 15 s to finish, and
+ * closes the rest.
  */
 export function orderlyEnd(server: FastifyInstance): () => Promise<void> {
   const { server: http } = server;
   const connections = new Set<Socket>();
   let underWay = 0;
-  // Those of Node.js lack connections that never came to speak TLS, and would wait two minutes for them.
+  // Node.js does not track connections before their TLS handshake, and would wait two minutes for them.
   http.on('connection', (socket: Socket) => {
     connections.add(socket);
     socket.once('close', () => connections.delete(socket));

@@ -1,3 +1,7 @@
+/**
+ * `rekindle server`: the HTTP API, the alert webhooks and the web console. The codec server for the Temporal UI, in
+ * `codec/`, is a separate process that shares the code in `auth/`.
+ */
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -11,7 +15,6 @@ import { readKeyFile } from '../config/keys/key-file.ts';
 import { inventoryDigest } from '../config/load.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 import { vendorMessage } from '../lib/vendor-message.ts';
-import { isLoopback } from '../temporal/codec-server/listening.ts';
 import { AlertStarts } from './alerts/alert-starts.ts';
 import { DeferredStarter } from './alerts/deferred-starter.ts';
 import { DeferredStarts } from './alerts/deferred-starts.ts';
@@ -27,28 +30,26 @@ import { Access } from './auth/access.ts';
 import { type AuditEntry, AuditLog } from './auth/audit-log.ts';
 import { Identity } from './auth/identity.ts';
 import { ProviderLogin } from './auth/provider-login.ts';
-import { RateLimiter } from './auth/rate-limiter.ts';
 import { Sessions } from './auth/sessions.ts';
 import { readTls, type TlsFiles } from './auth/tls.ts';
+import { isLoopback } from './codec/listening.ts';
 
 export interface ServerOptions {
   readonly tls: TlsFiles | null;
-  /** TLS ends before this server, on the way that only the proxy can reach. */
+  /** A proxy terminates TLS, and only that proxy can reach this server. */
   readonly behindProxy: boolean;
 }
 
 export interface RunningServer {
   readonly url: string;
-  /** Takes no new calls, ends the streams, and lets calls that are under way be answered. */
+  /** Stops accepting requests, ends the event streams and lets requests in flight finish. */
   close(): Promise<void>;
 }
 
-/** What a person and a tool do in a second, and a page that asks for much at once. */
-const allowance = { burst: 200, perSecond: 50 };
-/** A person mistypes a few times; whoever guesses needs more. */
-const loginAllowance = { burst: 10, perSecond: 1 / 30 };
+/** Per caller: 50 requests a second on average, with room for bursts. */
+const rateLimit = { max: 200, timeWindow: 4_000 };
 
-/** Starts the HTTP API. Throws for what would let others in, or nobody. */
+/** Starts the server. Throws if the configuration would expose tokens, or if no caller could authenticate. */
 export async function startServer(
   { settings, client, recoveries, history, schedules }: Session,
   environment: ServerEnvironment,
@@ -121,16 +122,16 @@ export async function startServer(
       closing: closing.signal,
     },
     access,
-    pace: new RateLimiter(allowance),
+    rateLimit,
     sessions: new Sessions(
       settings.codecKeyFile === null ? null : readKeyFile(settings.codecKeyFile),
-      tls !== null || behindProxy,
+      // Lax, so that a link in a notification opens the recovery and not the login page.
+      { name: 'rekindle', secure: tls !== null || behindProxy, sameSite: 'lax' },
     ),
     provider:
       identityProvider === null || login === null
         ? null
         : new ProviderLogin(identityProvider, login, () => consoleUrl ?? url),
-    logins: new RateLimiter(loginAllowance),
     uiAddress: (workflowId) => uiAddress(settings, workflowId),
     proxies: behindProxy ? 1 : 0,
     audit: (entry) => audited(auditLog, entry),
@@ -172,7 +173,7 @@ export async function startServer(
   };
 }
 
-/** Seconds since the epoch. A file that is away has no time. */
+/** Modification times in Unix seconds. Missing files are omitted. */
 function changeTimes(files: Readonly<Record<string, string | null>>): Record<string, number> {
   const times = Object.entries(files).flatMap(([name, file]): [string, number][] => {
     const found = file === null ? undefined : statSync(file, { throwIfNoEntry: false });
@@ -181,7 +182,7 @@ function changeTimes(files: Readonly<Record<string, string | null>>): Record<str
   return Object.fromEntries(times);
 }
 
-/** What was done is done: a full disk must not hide it from whoever asked, nor stop a recovery. */
+/** A failed write is only logged: a full disk must not hide a completed action from the caller, or block a recovery. */
 function audited(auditLog: AuditLog, entry: AuditEntry): void {
   try {
     auditLog.write(entry);

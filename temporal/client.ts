@@ -1,3 +1,7 @@
+/**
+ * Temporal plumbing shared by the client, worker and server. It covers connections, payload encryption, search
+ * attributes and checks of whether a run can still be processed.
+ */
 import {
   Client,
   Connection,
@@ -16,10 +20,10 @@ export interface TemporalClient {
   close(): Promise<void>;
 }
 
-/** A client that reads and writes what the worker does. Fails when Temporal does not answer within `timeoutMs`. */
+/** Connects with the same data converter as the worker. Fails if Temporal does not respond within `timeoutMs`. */
 export async function connectClient(settings: Settings, timeoutMs = 10_000): Promise<TemporalClient> {
   const { temporal } = settings.inventory;
-  // Before the connection, which nobody would close if the keys cannot be used.
+  // Load the keys first, so that a bad key file does not leak a connection.
   const dataConverter = createDataConverter(settings.codecKeyFile, 'client');
   const calls = new ClosableCalls();
   const connection = Connection.lazy({

@@ -6,7 +6,7 @@ import { readPem, readPrivateFile } from '../config/files/private-file.ts';
 import type { Inventory } from '../config/schema.ts';
 import { vendorMessage } from '../lib/vendor-message.ts';
 
-/** What both kinds of connection take. The API key is read again at each start; it is never logged. */
+/** Options common to client and worker connections. The API key is read at each start and never logged. */
 export interface TemporalConnectionOptions {
   readonly address: string;
   readonly apiKey?: string;
@@ -36,7 +36,7 @@ function tlsOptions({ serverName, caFile, certFile, keyFile }: NonNullable<Inven
   };
 }
 
-// A process has two connections to Temporal, by two libraries. Both go through the proxy, or neither does.
+// The worker and the client connect through different libraries. Both must make the same proxy decision.
 
 export function forWorker(options: TemporalConnectionOptions, proxy = readProxy()): NativeConnectionOptions {
   const tunnel = tunnelOf(options, proxy);
@@ -44,7 +44,7 @@ export function forWorker(options: TemporalConnectionOptions, proxy = readProxy(
 }
 
 export function forClient(options: TemporalConnectionOptions, proxy = readProxy()): ConnectionOptions {
-  // gRPC would read the environment by rules of its own.
+  // Otherwise gRPC applies its own rules to the proxy variables.
   const direct = { 'grpc.enable_http_proxy': 0 };
   const tunnel = tunnelOf(options, proxy);
   if (tunnel === null) return { ...options, channelArgs: direct };
@@ -73,8 +73,8 @@ export const afterDenial =
   'Check the key in temporal.apiKeyFile and the certificate in temporal.tls of the inventory: one may have expired, or lack the rights.';
 
 /**
- * Temporal's own words where it has answered and refused the caller; null for any other error. The SDK calls that a failure to connect,
- * and keeps the status in the cause. Pure.
+ * Temporal's message if it denied the caller, otherwise null. The SDK reports a denial as a connection failure with
+ * the status in `cause`.
  */
 export function denialOf(error: unknown): string | null {
   const status = [error, error instanceof Error ? error.cause : null].find(isGrpcServiceError);

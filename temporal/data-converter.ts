@@ -3,12 +3,12 @@ import type { DataConverter } from '@temporalio/common';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { EncryptionCodec, type Reader } from './codec/encryption-codec.ts';
 
-/** The workflow bundle must be made with the same one. */
+/** The workflow bundle must be built with the same failure converter. */
 export const failureConverterPath = fileURLToPath(new URL('./failure-converter.cjs', import.meta.url));
 
 /**
- * How values become payloads. Client, worker and codec server must use the same keys. Failures are encoded in any case, so that
- * a later key file hides new ones; with `null` nothing is encrypted, and nothing authenticated.
+ * Client, worker and codec server must use the same keys. With `null`, payloads are neither encrypted nor
+ * authenticated. Failures are always encoded as payloads, so that adding a key file encrypts new ones.
  */
 export function createDataConverter(codecKeyFile: string | null, reader: Reader): DataConverter {
   if (codecKeyFile === null) return { failureConverterPath };

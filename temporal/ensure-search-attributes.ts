@@ -29,8 +29,8 @@ export interface SearchAttributeCheck {
 }
 
 /**
- * Adds the search attributes of recoveries that the namespace lacks; returns their names. Without them no recovery could start.
- * Safe to call at the same time from several workers.
+ * Creates the missing search attributes, which every recovery needs, and returns their names. Several workers can call
+ * it concurrently.
  */
 export async function ensureSearchAttributes(connection: Connection, namespace: string): Promise<readonly string[]> {
   const { missing } = await checkSearchAttributes(connection, namespace);
@@ -104,7 +104,7 @@ function hasStatus(error: unknown, code: number): boolean {
   return isGrpcServiceError(error) && Number(error.code) === code;
 }
 
-/** As the command line of Temporal calls the type. */
+/** The type's name in the Temporal CLI. */
 function formatType(type: SearchAttributeType): string {
   return type.toLowerCase().replace(/(^|_)([a-z])/g, (_match, _dash, letter: string) => letter.toUpperCase());
 }

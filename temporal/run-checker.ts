@@ -7,9 +7,9 @@ export interface RunOnQueue {
   readonly taskQueue: string;
 }
 
-/** Each check may cost a worker a replay, and recoveries that are under way need the worker more. */
+/** Each check can cost a worker a replay, and running recoveries take priority. */
 const concurrency = 8;
-/** A result is reused for so long: the console and `watch` list every few seconds. */
+/** Cache lifetime. The console and `watch` poll every few seconds. */
 const freshMs = 15_000;
 /** Results kept by a long-lived server; the oldest are dropped first. */
 const maxResults = 5_000;

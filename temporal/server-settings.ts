@@ -1,12 +1,12 @@
 /**
- * The dynamic configuration that a Temporal server should have for Rekindle (docs/sizing.md). Every server that we start has it, and a test
- * holds docker-compose.yml to it. Recoveries are correct without it, only slower.
+ * Recommended dynamic configuration of the Temporal server (docs/sizing.md). It affects speed, not correctness. A test
+ * keeps docker-compose.yml in sync.
  */
 const serverSettings = {
   /** At the default of 20, each step of a recovery waits some 50 ms in the server's queue. */
   'history.transferProcessorMaxPollRPS': 2000,
   'history.timerProcessorMaxPollRPS': 2000,
-  /** No timer fires sooner than this. At the default of a second, the work of a killed worker is handed on about a second later. */
+  /** Minimum timer delay. At the default of 1 s, a killed worker's tasks are reassigned about a second later. */
   'history.timerProcessorMaxTimeShift': '100ms',
 } as const;
 
@@ -16,7 +16,10 @@ export const serverSettingFlags: readonly string[] = Object.entries(serverSettin
   `${name}=${JSON.stringify(value)}`,
 ]);
 
-/** As the file of a server that many clusters share. Without fairness it ignores priority and fairness keys. */
+/**
+ * The configuration file for a server that many clusters share. Without fairness, Temporal ignores priority and
+ * fairness keys.
+ */
 export const dynamicConfiguration = Object.fromEntries(
   Object.entries({ ...serverSettings, 'matching.enableFairness': true }).map(([name, value]) => [name, [{ value }]]),
 );

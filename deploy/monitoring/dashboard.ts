@@ -1,9 +1,9 @@
-/** The Grafana dashboard as data: `npm run schema` writes `dashboard.json` from it. */
+/** The Grafana dashboard, defined as data. `npm run schema` generates `dashboard.json` from it. */
 
 interface Panel {
   readonly title: string;
   readonly type: 'stat' | 'timeseries' | 'table';
-  /** Columns of 24. */
+  /** Width in Grafana's 24-column grid. */
   readonly width: number;
   readonly unit?: string;
   readonly description: string;
@@ -122,7 +122,7 @@ const rows: readonly { readonly title: string; readonly panels: readonly Panel[]
   },
 ];
 
-/** Every query, for the test that compares them with what is served. */
+/** All queries, for the test that checks them against the exported metrics. */
 export const queries: readonly string[] = rows.flatMap(({ panels }) =>
   panels.flatMap((panel) => Object.values(panel.queries)),
 );

@@ -1,11 +1,11 @@
 import { parse, stringify } from 'yaml';
 
-/** The rules as the object that the Prometheus Operator reads. Pure. */
+/** Wraps the alert rules in a PrometheusRule resource for the Prometheus Operator. */
 export function prometheusRule(rules: string): string {
   const object = {
     apiVersion: 'monitoring.coreos.com/v1',
     kind: 'PrometheusRule',
-    // kube-prometheus-stack reads only rules with the name of its release.
+    // kube-prometheus-stack only loads rules that are labelled with its release name.
     metadata: { name: 'rekindle', labels: { release: 'kube-prometheus-stack' } },
     spec: parse(rules) as object,
   };

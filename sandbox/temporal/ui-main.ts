@@ -3,8 +3,8 @@
  * codec server that lets it read recoveries. Whoever may open the UI on this machine is logged in there: the sandbox has no secret of anybody.
  */
 import { createServer } from 'node:http';
-import { readToken } from '../../temporal/codec-server/listening.ts';
-import { type CodecServer, startCodecServer } from '../../temporal/codec-server/server.ts';
+import { readToken } from '../../server/codec/listening.ts';
+import { type CodecServer, startCodecServer } from '../../server/codec/server.ts';
 import { frontOf, longestHeader } from './ui-front.ts';
 
 const [port, uiPort, codecPort, keyFile, tokenFile] = process.argv.slice(2);

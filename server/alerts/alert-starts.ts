@@ -1,3 +1,7 @@
+/**
+ * Turns Alertmanager alerts and AWS events into recoveries, according to the inventory's rules. A start whose target
+ * is busy is deferred until the target is free.
+ */
 import { ClientError } from '../../client/recoveries/client-error.ts';
 import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
@@ -16,8 +20,8 @@ export function withAlertAccount(input: RecoveryInput): RecoveryInput {
 }
 
 /**
- * What became of a start that an alert asked for. `repeated`: this very alert has started its recovery before. `under-way`: the target is being
- * recovered. `cooling-down`: it was, a short while ago.
+ * `repeated`: this alert already started its recovery. `under-way`: a recovery of the target is running.
+ * `cooling-down`: one ended recently.
  */
 export type StartOutcome = 'started' | 'repeated' | 'under-way' | 'cooling-down';
 
@@ -30,16 +34,16 @@ export interface StartResult {
 /** The minimum time between a run and the next one for the same firing alert, where no cooldown applies. */
 const reassessAfterMs = 60_000;
 
-/** Targets at a time: a disaster brings hundreds of alerts, and Alertmanager waits for the answer. */
+/** Targets processed concurrently. A disaster raises hundreds of alerts, and Alertmanager waits for the response. */
 const atOnce = 8;
 
 /** How long a worker may take to confirm that it can read a note. After one timeout, the other notes of a call do not wait. */
 const noteCheckMs = 2_000;
 
-/** Whose keys the starts are: no caller of the API can have this name. */
+/** Owner of the idempotency keys of alerts. No API caller can have this name. */
 export const keysOf = 'alerts';
 
-/** Starts what alerts ask for. Nothing is remembered here: what was started, and when it ended, is asked of Temporal. */
+/** Starts the recoveries that alerts request. It is stateless: earlier runs are read from Temporal. */
 export class AlertStarts {
   readonly #recoveries: Pick<Recoveries, 'asking' | 'check' | 'describe' | 'handle'>;
   readonly #starts: Pick<StartOnce, 'start' | 'deferOnce'>;
@@ -59,8 +63,8 @@ export class AlertStarts {
   }
 
   /**
-   * The outcome of each start; `started` is called for a recovery as soon as Temporal has it. Throws `unavailable` when one could not be
-   * started now: the same alerts, sent again, start what is missing and nothing twice.
+   * Calls `started` for each recovery as soon as Temporal accepts it. Throws `unavailable` if a start fails; resending
+   * the same alerts starts only the missing recoveries.
    */
   async bring(
     wanted: readonly WantedStart[],
@@ -75,7 +79,7 @@ export class AlertStarts {
     return results;
   }
 
-  /** Has recoveries that are under way put a line into their timeline; one that is over needs none. Throws `unavailable`. */
+  /** Adds a line to the timeline of each recovery that is still running. Throws `unavailable`. */
   note(notes: readonly Note[]): Promise<void> {
     let waitMs = noteCheckMs;
     return each(notes, async ({ workflowId, line }) => {
@@ -91,7 +95,7 @@ export class AlertStarts {
     });
   }
 
-  /** One after the other: an alert that was answered before must not hide a new one of the same target. */
+  /** Sequential, so that an alert that was already handled cannot hide a new alert for the same target. */
   async #startTarget(
     workflowId: string,
     same: readonly WantedStart[],
@@ -172,12 +176,12 @@ async function ifThere<T>(asked: Promise<T>): Promise<T | null> {
   }
 }
 
-/** Works on some at a time. After a failure what was begun is finished, and nothing else begun. */
+/** Runs `work` with bounded concurrency. After a failure, items in flight finish and no new item starts. */
 async function each<T>(all: Iterable<T>, work: (one: T) => Promise<void>): Promise<void> {
   const open = [...all].values();
   const failures: unknown[] = [];
   const worker = async () => {
-    // All take from one iterator.
+    // The workers share one iterator.
     for (const one of open) {
       await work(one).catch((error: unknown) => failures.push(error));
       if (failures.length > 0) return;
@@ -197,10 +201,13 @@ function byTarget(wanted: readonly WantedStart[]): Map<string, WantedStart[]> {
   return targets;
 }
 
-/** Ends after which nobody waits: an event may come before the cluster shows what is lost, and the next alert is then the right one. */
+/**
+ * These results start no cooldown: an event can arrive before the cluster shows the damage, and the next alert must
+ * not be blocked.
+ */
 const nothingDone: readonly (string | null)[] = ['planned', 'nothing-to-do'];
 
-/** Whether the last recovery of a target keeps an alert from starting another one. Pure. */
+/** Returns why the target's last run blocks a new start, or null if it does not. */
 export function standingOf(
   last: (Pick<ListedRecovery, 'status' | 'result' | 'closedAt'> & Partial<Pick<ListedRecovery, 'phase'>>) | null,
   cooldownMs: number,
@@ -214,7 +221,7 @@ export function standingOf(
   return now - last.closedAt.getTime() < cooldownMs ? 'cooling-down' : null;
 }
 
-/** Alertmanager drops what is answered with 4xx: whatever keeps a start from Temporal is answered as something that passes. */
+/** Alertmanager drops a notification after a 4xx response, so every client error is reported as transient. */
 function worthRepeating(error: unknown): unknown {
   if (!(error instanceof ClientError)) return error;
   return new RekindleError('unavailable', `not every alert could be taken: ${error.message}`, { cause: error });

@@ -14,8 +14,8 @@ const alertSchema = z.looseObject({
 });
 
 /**
- * What Alertmanager posts to a webhook (version 4), and Grafana in the same shape (version 1). Fields that newer versions add are let through;
- * a receiver whose `payload` replaces the message is refused by what it lacks.
+ * The webhook payload of Alertmanager (version 4) and Grafana (version 1). Unknown fields are accepted. A custom
+ * `payload` is rejected because it lacks the required fields.
  */
 export const notificationSchema = z.looseObject({
   version: z.enum(['4', '1']).describe('Alertmanager sends 4, Grafana 1. Do not set a custom payload.'),
@@ -66,9 +66,9 @@ function findIgnoreReason(
   return null;
 }
 
-/** Alertmanager answers from its memory; the one that posted waits for us meanwhile. */
+/** Alertmanager responds from memory, and the webhook's sender is waiting meanwhile. */
 const limitMs = 10_000;
-/** Ten thousand alerts with long annotations. */
+/** Enough for 10,000 alerts with long annotations. */
 const mostBytes = 32 * 1024 * 1024;
 
 const listedSchema = z.array(
@@ -80,14 +80,14 @@ const listedSchema = z.array(
 );
 
 /**
- * The alerts of a group that its notification left out, asked of the Alertmanager that the inventory names: the address in a notification is
- * text of whoever posted it. Throws `unavailable`, since a repetition may find it answering.
+ * Fetches the alerts that a notification truncated. Uses the Alertmanager of the inventory, because the URL in a
+ * notification is untrusted. Throws `unavailable`, so that the sender retries.
  */
 export async function leftOut(
   { url, tokenFile }: Alertmanager,
   { receiver, groupLabels, alerts, version }: Notification,
 ): Promise<Signal[]> {
-  // In a notification the receiver is written as a regular expression already.
+  // The receiver in a notification is already a regular expression.
   const filter = new URLSearchParams({ active: 'true', silenced: 'false', inhibited: 'false', receiver });
   const address = `${url.replace(/\/$/, '')}/api/v2/alerts?${filter}`;
   try {
@@ -119,7 +119,7 @@ async function textOf({ body }: Response): Promise<string> {
   return bytes.toString('utf8');
 }
 
-/** What `fetch` throws names its reason in the cause. */
+/** `fetch` reports the reason for a failure in `cause`. */
 function wordsOf(error: unknown): string {
   const { message, cause } = error as Error;
   return cause instanceof Error ? cause.message : message;

@@ -45,7 +45,10 @@ export type DeferredStart = {
   | { readonly record: null; readonly problem: string }
 );
 
-/** What the current rules make of a record. `authenticated`: a server with an actor key of the inventory wrote it. */
+/**
+ * The result of applying the current rules to a record. `authenticated`: a server signed it with an actor key of the
+ * inventory.
+ */
 export type Resolution =
   | { readonly start: WantedStart; readonly authenticated: boolean; readonly problem: null }
   | { readonly start: null; readonly problem: string };

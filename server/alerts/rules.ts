@@ -5,13 +5,13 @@ import type { AlertRule, Inventory } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 
-/** A rule of the inventory that can start something. */
+/** A validated alert rule of the inventory. */
 export interface UsableRule extends Omit<AlertRule, 'scenario' | 'cooldownMinutes'> {
   readonly scenario: StartableScenario;
   readonly cooldownMs: number;
 }
 
-/** What only a person can say, or what the caller says by calling. */
+/** Input fields that a rule must not set, with the reason. */
 const notOfAnAlert: Readonly<Record<string, string>> = {
   force: 'that data is lost is the word of a person, not of an alert',
   requestedBy: 'it is whoever posts the alert',
@@ -20,7 +20,10 @@ const notOfAnAlert: Readonly<Record<string, string>> = {
   planHash: 'nobody has seen the plan yet',
 };
 
-/** The rules of the inventory. Throws `alert-rules-invalid` that names every problem that is there before any alert came. Pure. */
+/**
+ * Validates the inventory's alert rules. Throws `alert-rules-invalid`, listing every problem that can be detected
+ * without an alert.
+ */
 export function usableRules({ alerts, clusters }: Pick<Inventory, 'alerts' | 'clusters'>): UsableRule[] {
   if (alerts === undefined) return [];
   const problems: string[] = [];
@@ -47,7 +50,7 @@ function problemsOf({ input }: AlertRule, { schema }: StartableScenario, cluster
   const templates = textsOf(input)
     .filter(({ text }) => isTemplate(text) && labelsOf(text).length > 0)
     .map(({ keys }) => keys.join('.'));
-  // What a label will say is not known yet; that it says it as a text is.
+  // The value of a label template is not known yet, but its type is: string.
   const issues = (schema.safeParse(input).error?.issues ?? []).filter(
     ({ code, path }) => code === 'invalid_type' || !templates.includes(path.join('.')),
   );

@@ -2,10 +2,10 @@ import { z } from 'zod';
 export const ignoreReasons = ['test', 'no-data', 'query-error'] as const;
 export type IgnoreReason = (typeof ignoreReasons)[number];
 
-/** An alert or an AWS event, in the one form that the rules of the inventory look at. All of it is text from outside. */
+/** An alert or AWS event, normalised for matching against rules. All values are untrusted. */
 export interface Signal {
   readonly source: 'alertmanager' | 'aws';
-  /** With `startsAt` it is the same for every repetition. */
+  /** Together with `startsAt`, identifies the alert across redeliveries. */
   readonly fingerprint: string;
   /** ISO 8601, UTC. */
   readonly startsAt: string;
@@ -15,7 +15,7 @@ export interface Signal {
   readonly ignored?: IgnoreReason;
 }
 
-/** One form for a moment: replicas of Alertmanager may write it in different time zones. */
+/** Normalises a timestamp: Alertmanager replicas may use different time zones. */
 export function utc(time: string): string {
   return new Date(time).toISOString();
 }
@@ -31,14 +31,14 @@ export const awsEventSchema = z.looseObject({
 
 export type AwsEvent = z.infer<typeof awsEventSchema>;
 
-/** The longest event of EventBridge has 256 KB; one of AWS's own has a few dozen fields. */
+/** An EventBridge event can have 256 KB. Events of AWS services have a few dozen fields. */
 const mostFields = 1_000;
 
-/** Its labels are its fields by their paths, as event patterns write them: `detail.instance-id`, `resources.0`. */
+/** Flattens the event into labels named by field path: `detail.instance-id`, `resources.0`. */
 export function signalOf(event: AwsEvent): Signal {
   const labels = new Map<string, string>();
   const open = fieldsOf('', event);
-  // Grows while it is gone through.
+  // The array grows during the iteration.
   for (const [path, value] of open) {
     if (labels.size === mostFields) break;
     if (typeof value !== 'object') labels.set(path, String(value));
@@ -47,7 +47,10 @@ export function signalOf(event: AwsEvent): Signal {
   return { source: 'aws', fingerprint: event.id, startsAt: utc(event.time), resolved: false, labels };
 }
 
-/** `{"a.b": 1}` must not pass for `{"a": {"b": 1}}`: such a field is left out, and so is the end of a list that nobody reads to. */
+/**
+ * Skips keys that contain a dot, so that `{"a.b": 1}` cannot pose as `{"a": {"b": 1}}`, and entries beyond the field
+ * limit.
+ */
 function fieldsOf(prefix: string, value: object): [path: string, value: unknown][] {
   return Object.entries(value)
     .filter(([key]) => !key.includes('.'))

@@ -8,15 +8,15 @@ import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import type { UsableRule } from './rules.ts';
 import type { Signal } from './signal.ts';
 
-/** A recovery that an alert asks for. */
+/** A recovery that an alert requests. */
 export interface WantedStart {
   readonly rule: string;
-  /** The alert in a line. */
+  /** A one-line description of the alert. */
   readonly about: string;
   readonly scenario: StartableScenario;
   readonly input: RecoveryInput;
   readonly workflowId: string;
-  /** The same for every repetition of the alert: under it the recovery is started once. */
+  /** Idempotency key, equal for every redelivery of the alert. */
   readonly key: string;
   readonly cooldownMs: number;
   /** Equal for starts that one run can serve: the same scenario and input, apart from requester, reason and incident. */
@@ -32,7 +32,7 @@ export interface Note {
 
 export type Wish =
   | { readonly kind: 'no-rule' }
-  /** `note`: a line for the recovery that the alert would ask for, if that is under way; null where it would ask for none. */
+  /** `note`: a timeline line for the matching recovery, if it is running. Null if the alert would start none. */
   | { readonly kind: 'resolved'; readonly note: Note | null }
   | { readonly kind: 'unusable'; readonly rule: string; readonly why: string }
   | { readonly kind: 'start'; readonly start: WantedStart };
@@ -41,8 +41,8 @@ const longestValue = 200;
 const longestWords = 1_500;
 
 /**
- * What an alert asks for by the rules of the inventory. Its labels may be anybody's text: they become values of the input, which the schema
- * of the scenario judges, and never anything else. An alert that is resolved asks for nothing, and stops nothing either. Pure.
+ * Matches an alert against the rules. Labels are untrusted: they only become input values, which the scenario's schema
+ * validates. A resolved alert neither starts nor stops a recovery.
  */
 export function wishOf(
   signal: Signal,
@@ -97,7 +97,7 @@ function listReadLabels({ match, input }: UsableRule): string[] {
   return [...new Set([...Object.keys(match), ...labelsOf(input)])];
 }
 
-/** Only the labels that the rule looks at: the others are nobody's business in a report. */
+/** Includes only the labels that the rule reads, so that other labels do not leak into reports. */
 function wordsOf(rule: UsableRule, { source, startsAt, labels }: Signal): string {
   const told = listReadLabels(rule).map((label) => `${label}=${(labels.get(label) ?? '').slice(0, longestValue)}`);
   const what = source === 'aws' ? 'AWS event' : 'Alert';

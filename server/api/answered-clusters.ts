@@ -1,4 +1,7 @@
-/** What is known by now of each cluster: a look takes minutes, and no call does. `ask` gives null while the cluster is looked at. */
+/**
+ * Collects the results that are available now, because a scan takes minutes. `ask` returns null while a cluster is
+ * being scanned.
+ */
 export async function answeredClusters<Found>(
   names: readonly string[],
   ask: (cluster: string) => Promise<Found | null>,

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { unreadableCauses } from '../../contracts/recovery/unreadable.ts';
 import { ignoreReasons } from '../alerts/signal.ts';
 
-/*
- * What the API answers, for its description. Recoveries return more than is listed here: their types are those of `contracts/recovery/`,
- * and a field that is added there is no breach of this.
+/**
+ * Response schemas for the OpenAPI document. Responses can have more fields than are listed here: the full types are
+ * in `contracts/recovery/`.
  */
 
 const time = z.string().describe('ISO 8601, UTC.');

@@ -4,13 +4,13 @@ import { workflowId } from '../../workflows/shared/restore-points/contract.ts';
 
 interface Turn {
   readonly question: BackupsQuestion;
-  /** Callers whose request is not answered yet: the look may not have begun. */
+  /** Requests in flight. The scan may not have started yet. */
   callers: number;
 }
 
 /**
- * Looks for backups for the callers of a server, at one thing of a cluster at a time: whoever may only read could ask for any number of namespaces
- * and claims at once, and EC2 would throttle a recovery that is under way.
+ * Allows one restore point scan per cluster at a time. Otherwise a viewer could scan many namespaces at once, and EC2
+ * would throttle a running recovery.
  */
 export class BackupsInTurn {
   readonly #looks: Pick<BackupsClient, 'ask' | 'isUnderWay'>;
@@ -21,7 +21,7 @@ export class BackupsInTurn {
     this.#looks = looks;
   }
 
-  /** Null as well while the cluster is looked at for another question: ask again. */
+  /** Also returns null while another scan of the cluster is running. */
   async ask(question: BackupsQuestion, options: AskOptions): ReturnType<BackupsClient['ask']> {
     const turn = await this.#turnOf(question);
     if (turn === null) return null;
@@ -41,7 +41,7 @@ export class BackupsInTurn {
         return before;
       }
       if (before.callers > 0 || (await this.#looks.isUnderWay(before.question))) return null;
-      // Somebody else may have had the same answer.
+      // Another request may have taken the turn during the await.
       if (this.#turns.get(cluster) !== before || before.callers > 0) return null;
     }
     const turn = { question, callers: 1 };

@@ -3,21 +3,21 @@ import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts'
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
 import type { IndexedReport } from '../../client/reports/html/index-page.ts';
 
-/** A page is not kept waiting for longer; the next look at it goes on from there. */
+/** Time budget for one page load. The next load continues with the remaining reports. */
 const patienceMs = 3_000;
-/** Remembered at most: the pages of ten clusters. */
+/** Cache size: enough for the pages of ten clusters. */
 const mostReports = 500;
 
 export interface FoundReports {
-  /** Every recovery that was asked about, in the same order. */
+  /** One entry per requested recovery, in the same order. */
   readonly runs: readonly Reported<IndexedReport>[];
-  /** There was no time for all of them. */
+  /** The time budget ran out before all reports were read. */
   readonly pending: boolean;
-  /** Why the last one that is missing is; null when none is, or there was no time. */
+  /** The last error from reading a report, if any. */
   readonly trouble: string | null;
 }
 
-/** Reports for pages that show many. That of a recovery which is over never changes, so it is read once. */
+/** Caches report summaries for list pages. The report of a finished recovery never changes. */
 export class EndedReports {
   readonly #recoveries: Pick<Recoveries, 'report'>;
   readonly #known = new Map<string, IndexedReport>();
@@ -28,7 +28,7 @@ export class EndedReports {
     this.#now = now;
   }
 
-  /** Those that still run have none yet. */
+  /** Running recoveries have no report yet. */
   async of(recoveries: readonly ListedRecovery[]): Promise<FoundReports> {
     const until = this.#now() + patienceMs;
     const runs: Reported<IndexedReport>[] = [];
@@ -53,7 +53,7 @@ export class EndedReports {
       workflowId,
       runId,
     );
-    // A whole one can have megabytes.
+    // A full report can be several megabytes.
     const kept = {
       ...{ recoveryId, startedAt, dryRun, result, times },
       ...(drill !== undefined && { drill }),

@@ -1,69 +1,115 @@
-/** Upper bounds, seconds: a read takes milliseconds, an absent worker costs ten seconds. */
-const buckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30];
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
-interface Measured {
-  readonly counts: number[];
-  sum: number;
-  count: number;
+/** Type, labels and help text by metric name. */
+const definitions = {
+  rekindle_api_calls_total: ['counter', ['operation', 'status'], 'Calls of the HTTP API.'],
+  rekindle_api_call_duration_seconds: ['histogram', ['operation'], 'Time to the answer of a call.'],
+  rekindle_api_alerts_total: [
+    'counter',
+    ['source', 'outcome'],
+    'Alerts and AWS events that were posted, by what became of them.',
+  ],
+  rekindle_api_event_streams: ['gauge', [], 'Followers of recoveries that are connected.'],
+  rekindle_recoveries: ['gauge', ['scenario', 'cluster', 'state'], 'Recoveries under way, by what they wait for.'],
+  rekindle_unreadable_recovery: [
+    'gauge',
+    ['workflow_id', 'scenario', 'cluster', 'cause'],
+    '1 for a running recovery that is unreadable.',
+  ],
+  rekindle_recovery_last_duration_seconds: [
+    'gauge',
+    ['scenario', 'cluster', 'result'],
+    'How long the last recovery took, with the wait for people.',
+  ],
+  rekindle_recovery_last_end_timestamp_seconds: [
+    'gauge',
+    ['scenario', 'cluster', 'result'],
+    'When the last recovery ended.',
+  ],
+  rekindle_schedule_missed_total: [
+    'counter',
+    ['scenario', 'cluster'],
+    'Starts that a schedule missed, because Temporal was away for too long or the last run still ran.',
+  ],
+  rekindle_schedule_paused: ['gauge', ['scenario', 'cluster'], '1 for a schedule that is paused.'],
+  rekindle_workers: ['gauge', ['task_queue'], 'Workers that ask for recoveries to run.'],
+  rekindle_readiness_score: ['gauge', ['cluster'], 'Whether the cluster could be recovered, 0 to 100.'],
+  rekindle_not_ready: ['gauge', ['cluster'], '1 for a cluster of which something could not be recovered.'],
+  rekindle_certificate_end_timestamp_seconds: ['gauge', [], 'When the certificate of the server ends.'],
+  rekindle_key_changed_timestamp_seconds: ['gauge', ['key'], 'When the file of a key was last changed.'],
+  rekindle_unknown: ['gauge', ['of'], '1 for what could not be asked: its other metrics are missing.'],
+} as const;
+
+type MetricName = keyof typeof definitions;
+
+/** Every metric of the server. The metrics reference is generated from this list. */
+export const metricDefinitions: readonly { name: string; type: string; labels: readonly string[]; help: string }[] =
+  Object.entries(definitions).map(([name, [type, labels, help]]) => ({ name, type, labels, help }));
+
+function getMetricOptions(name: MetricName, registry: Registry) {
+  const [, labels, help] = definitions[name];
+  return { name, help, labelNames: labels as readonly string[], registers: [registry] };
 }
 
-/** What the server did, in the text format of Prometheus. Labels are names of our own, never text of a caller. */
+/** In seconds: a read takes milliseconds, and a missing worker costs 10 s. */
+const buckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30];
+
+/** Request metrics of this process. Label values never come from a caller. */
 export class Metrics {
-  readonly #calls = new Map<string, number>();
-  readonly #seconds = new Map<string, Measured>();
-  readonly #alerts = new Map<string, number>();
+  readonly #registry = new Registry();
+  readonly #calls = new Counter(getMetricOptions('rekindle_api_calls_total', this.#registry));
+  readonly #durations = new Histogram({
+    ...getMetricOptions('rekindle_api_call_duration_seconds', this.#registry),
+    buckets,
+  });
+  readonly #alerts = new Counter(getMetricOptions('rekindle_api_alerts_total', this.#registry));
+  readonly #streamGauge = new Gauge(getMetricOptions('rekindle_api_event_streams', this.#registry));
   #streams = 0;
 
-  called(operation: string, status: number, seconds: number): void {
-    const call = `operation="${operation}",status="${status}"`;
-    this.#calls.set(call, (this.#calls.get(call) ?? 0) + 1);
-    const name = `operation="${operation}"`;
-    const measured = this.#seconds.get(name) ?? { counts: buckets.map(() => 0), sum: 0, count: 0 };
-    this.#seconds.set(name, measured);
-    buckets.forEach((bound, index) => {
-      if (seconds <= bound) measured.counts[index] = (measured.counts[index] ?? 0) + 1;
-    });
-    measured.sum += seconds;
-    measured.count += 1;
+  recordCall(operation: string, status: number, seconds: number): void {
+    this.#calls.inc({ operation, status });
+    this.#durations.observe({ operation }, seconds);
   }
 
-  /** Alerts of a source, and what became of them. */
-  alerted(source: string, outcome: string, count = 1): void {
-    const labels = `source="${source}",outcome="${outcome}"`;
-    this.#alerts.set(labels, (this.#alerts.get(labels) ?? 0) + count);
+  recordAlerts(source: string, outcome: string, count = 1): void {
+    this.#alerts.inc({ source, outcome }, count);
   }
 
-  /** Followers that are connected. */
+  /** The number of open event streams. */
   get streams(): number {
     return this.#streams;
   }
 
-  streaming(change: 1 | -1): void {
+  recordStream(change: 1 | -1): void {
     this.#streams += change;
+    this.#streamGauge.set(this.#streams);
   }
 
-  text(): string {
-    const lines = [
-      '# HELP rekindle_api_calls_total Calls of the HTTP API.',
-      '# TYPE rekindle_api_calls_total counter',
-      ...[...this.#calls].map(([labels, count]) => `rekindle_api_calls_total{${labels}} ${count}`),
-      '# HELP rekindle_api_call_duration_seconds Time to the answer of a call.',
-      '# TYPE rekindle_api_call_duration_seconds histogram',
-      ...[...this.#seconds].flatMap(([labels, { counts, sum, count }]) => [
-        ...buckets.map(
-          (bound, at) => `rekindle_api_call_duration_seconds_bucket{${labels},le="${bound}"} ${counts[at]}`,
-        ),
-        `rekindle_api_call_duration_seconds_bucket{${labels},le="+Inf"} ${count}`,
-        `rekindle_api_call_duration_seconds_sum{${labels}} ${sum}`,
-        `rekindle_api_call_duration_seconds_count{${labels}} ${count}`,
-      ]),
-      '# HELP rekindle_api_alerts_total Alerts and AWS events that were posted, by what became of them.',
-      '# TYPE rekindle_api_alerts_total counter',
-      ...[...this.#alerts].map(([labels, count]) => `rekindle_api_alerts_total{${labels}} ${count}`),
-      '# HELP rekindle_api_event_streams Followers of recoveries that are connected.',
-      '# TYPE rekindle_api_event_streams gauge',
-      `rekindle_api_event_streams ${this.#streams}`,
-    ];
-    return `${lines.join('\n')}\n`;
+  text(): Promise<string> {
+    return this.#registry.metrics();
   }
+}
+
+export interface Sample {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
+export type Samples = Partial<Record<MetricName, readonly Sample[]>>;
+
+/** Renders counters and gauges whose values were read elsewhere. Label values are untrusted, so they are truncated. */
+export function renderSamples(samples: Samples): Promise<string> {
+  const registry = new Registry();
+  for (const name of Object.keys(samples) as MetricName[]) {
+    const options = getMetricOptions(name, registry);
+    const metric = definitions[name][0] === 'counter' ? new Counter(options) : new Gauge(options);
+    // prom-client initialises a metric without labels to 0, but a missing value must stay missing.
+    if (options.labelNames.length === 0) metric.remove();
+    for (const { labels, value } of samples[name] ?? []) {
+      const truncated = Object.fromEntries(Object.entries(labels).map(([label, text]) => [label, text.slice(0, 200)]));
+      if (metric instanceof Gauge) metric.set(truncated, value);
+      else metric.inc(truncated, value);
+    }
+  }
+  return registry.metrics();
 }

@@ -4,7 +4,7 @@ import type { Operation } from './operation.ts';
 
 type Json = Record<string, unknown>;
 
-/** What is asked without a token, for load balancers and kubelets. */
+/** Unauthenticated probes for load balancers and kubelets. */
 const health: Json = Object.fromEntries(
   [
     ['/healthz', 'live', 'Answers while the process lives'],
@@ -22,7 +22,7 @@ const health: Json = Object.fromEntries(
   ]),
 );
 
-/** The OpenAPI 3.1 description of the operations, made of the schemas that the server checks by. */
+/** Builds the OpenAPI 3.1 document from the schemas that the server validates with. */
 export function openApi(operations: readonly Operation[], version: string): Json {
   const paths: Record<string, Json> = {};
   for (const one of operations) {
@@ -71,7 +71,7 @@ function described(operation: Operation): Json {
         : []),
       ...queryParameters(query),
       ...Object.entries(headers).map(([name, { required, description }]) =>
-        // One that may be left out is left aside where it cannot be used.
+        // The server ignores an invalid optional header, so only required headers declare a limit.
         parameter('header', name, required, { type: 'string', ...(required && { maxLength: 255 }) }, description),
       ),
     ],
@@ -94,7 +94,7 @@ function described(operation: Operation): Json {
   };
 }
 
-/** Every status with which a call may be refused: tools that are made from the description know no other. */
+/** Lists every possible error status, because generated clients handle no others. */
 function refusalsOf({ path, body, webhook, refusals }: Operation): number[] {
   const ofRecovery = path.includes('{workflowId}') ? [404, 409] : [];
   const ofBody = body === null ? [] : [413, 415];
@@ -116,7 +116,7 @@ function parameter(place: string, name: string, required: boolean, schema: Json,
   return { in: place, name, required, ...(description !== undefined && { description }), schema };
 }
 
-/** Who asks is who calls. */
+/** The server sets the requester fields from the authenticated caller. */
 function withoutRequester(schema: Json): Json {
   const {
     requestedBy: _,

@@ -1,3 +1,7 @@
+/**
+ * The HTTP API. Each operation is declared once, and that declaration drives routing, authorization, validation and
+ * the OpenAPI document.
+ */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ServerOptions } from 'node:https';
 import { z } from 'zod';
@@ -15,7 +19,7 @@ import type { Access } from '../auth/access.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
 import type { Caller, Role } from '../auth/caller.ts';
 import type { ProviderLogin } from '../auth/provider-login.ts';
-import type { RateLimiter } from '../auth/rate-limiter.ts';
+import type { RateLimit } from '../auth/rate-limiter.ts';
 import type { Sessions } from '../auth/sessions.ts';
 import type { EndedReports } from './ended-reports.ts';
 import type { Metrics } from './metrics.ts';
@@ -23,10 +27,10 @@ import type { Looks } from './progress-cache.ts';
 import type { StartOnce } from './start-once.ts';
 import type { Standing } from './status-metrics.ts';
 
-/** What the operations work with. */
+/** The dependencies of the operation handlers. */
 export interface Api {
   readonly inventory: Inventory;
-  /** Hex SHA-256 of the file that the inventory was read from. */
+  /** Hex SHA-256 of the inventory file. */
   readonly inventorySha256: string;
   readonly recoveries: Recoveries;
   readonly history: HistorySource;
@@ -45,57 +49,60 @@ export interface Api {
   readonly backups: Pick<BackupsClient, 'ask'>;
   readonly metrics: Metrics;
   readonly standing: Pick<Standing, 'text'>;
-  /** Aborted when the server ends: streams end then. */
+  /** Aborted on shutdown, which ends the event streams. */
   readonly closing: AbortSignal;
 }
 
-/** One call, authenticated, allowed and checked. */
+/** An authenticated, authorized and validated request. */
 export interface Call<Query, Body> {
   readonly caller: Caller;
-  /** Of the path; empty where the path has none. */
+  /** From the path. Empty if the path has none. */
   readonly workflowId: string;
   readonly query: Query;
   readonly body: Body;
   readonly headers: IncomingHttpHeaders;
-  /** Notes a recovery that the call started, for the audit log, where there may be several. It counts also when the call fails later. */
+  /**
+   * Records a started recovery for the audit log, even if the request fails later. For requests that can start
+   * several.
+   */
   started(workflowId: string): void;
 }
 
 export interface Answer {
-  /** A text or a stream is sent as it is, anything else as JSON. */
+  /** A string or stream is sent unchanged, anything else as JSON. */
   readonly body: unknown;
-  /** Default: that of the operation. */
+  /** Default: the operation's status. */
   readonly status?: number;
   /** Default: `application/json`. */
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The recovery that was changed, for the audit log, where the path does not name it. */
+  /** The affected recovery, for the audit log, if the path does not name it. */
   readonly workflowId?: string;
 }
 
-/** One route: what serves it, and what `/openapi.json` says of it. */
+/** A route's handler and its OpenAPI description. */
 export interface Operation {
   readonly id: string;
   readonly method: 'GET' | 'POST';
-  /** As OpenAPI writes it: `/v1/recoveries/{workflowId}`. */
+  /** In OpenAPI syntax: `/v1/recoveries/{workflowId}`. */
   readonly path: string;
   readonly summary: string;
-  /** The weakest role that may call it. */
+  /** The minimum role. */
   readonly role: Role;
-  /** It covers every cluster at once: a role that is bound to some of them is not enough. */
+  /** Covers all clusters, so it requires an unscoped role. */
   readonly everywhere: boolean;
-  /** Calls of it are written to the audit log. */
+  /** Requests are written to the audit log. */
   readonly changes: boolean;
   readonly query: z.ZodType;
   readonly body: z.ZodType | null;
-  /** Called by a program that repeats a call after 5xx alone: what a repeat may fix is never answered with 4xx. */
+  /** The sender retries only after 5xx, so a transient failure must never return 4xx. */
   readonly webhook: boolean;
-  /** Headers that it reads, with what they are for. */
+  /** Request headers that the handler reads. */
   readonly headers: Readonly<Record<string, { readonly required: boolean; readonly description: string }>>;
   readonly status: number;
-  /** Other statuses of a call that went well, with what they mean. */
+  /** Other success statuses, with their meaning. */
   readonly otherStatuses: Readonly<Record<number, string>>;
-  /** Statuses of refusals that not every operation has. */
+  /** Error statuses in addition to the common ones. */
   readonly refusals: readonly number[];
   /** By media type. */
   readonly answers: Readonly<Record<string, z.ZodType>>;
@@ -107,7 +114,7 @@ type Described = Pick<Operation, 'id' | 'method' | 'path' | 'summary' | 'role'> 
     readonly answers: z.ZodType | Operation['answers'];
   };
 
-/** Describes a route; `handle` gets what its schemas made of query and body. */
+/** Declares an operation. `handle` receives the parsed query and body. */
 export function operation<Query = Record<string, never>, Body = Record<string, never>>(
   described: Described & {
     readonly query?: z.ZodType<Query>;
@@ -132,24 +139,22 @@ export function operation<Query = Record<string, never>, Body = Record<string, n
   };
 }
 
-/** What the server is made of; a test gives parts of its own. */
+/** The server's dependencies. Tests supply their own. */
 export interface ServerParts {
   readonly api: Api;
   readonly access: Pick<Access, 'callerOf'>;
-  readonly pace: RateLimiter;
+  readonly rateLimit: RateLimit;
   readonly sessions: Sessions;
-  /** Where people log in beside their tokens; null for nowhere else. */
+  /** OIDC login for the console. Null if only tokens are accepted. */
   readonly provider: Pick<ProviderLogin, 'name' | 'begin' | 'end'> | null;
-  /** How often an address may fail to log in. */
-  readonly logins: RateLimiter;
-  /** Of the recovery in the Temporal UI; null where nobody said where that is. */
+  /** The recovery's URL in the Temporal UI. Null if no UI is configured. */
   uiAddress(workflowId: string): string | null;
-  /** Proxies before the server whose word on the address of a caller counts. */
+  /** Number of trusted proxies in front of the server. */
   readonly proxies: number;
   audit(entry: AuditEntry): void;
   /** Whether Temporal can be reached. */
   ready(): Promise<boolean>;
-  /** Told of what nobody foresaw. */
+  /** Reports an unexpected error. */
   defect(error: unknown, requestId: string): void;
   readonly tls: ServerOptions | null;
 }

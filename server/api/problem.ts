@@ -4,7 +4,7 @@ import type { Code } from '../../errors/codes.ts';
 import { codes, isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-/** An answer of RFC 9457: why a call was not done, for people (`detail`, `next`) and for tools (`code`). */
+/** An RFC 9457 error response: `detail` and `next` are for people, `code` is for programs. */
 export interface Problem {
   readonly type: string;
   readonly title: string;
@@ -12,11 +12,14 @@ export interface Problem {
   readonly detail: string;
   readonly code: string;
   readonly next?: string;
-  /** Field by field, for an input that is not valid. */
+  /** Validation errors by field. */
   readonly problems?: readonly Omit<InputProblem, 'keys'>[];
 }
 
-/** 503 is for what a repeat may fix: Temporal or a worker does not answer, or the server's own access to it is not in order. */
+/**
+ * 503 marks errors that a retry may fix: Temporal or a worker is unavailable, or the server's own access to Temporal
+ * is misconfigured.
+ */
 const byClientCode: Readonly<Record<ClientErrorCode, number>> = {
   'already-running': 409,
   over: 409,
@@ -55,7 +58,7 @@ const byCode: Partial<Readonly<Record<Code, number>>> = {
   'too-many-calls': 429,
 };
 
-/** What a caller learns of an error; of an unforeseen one only that it happened. */
+/** Converts an error into a response. An unexpected error reveals no details. */
 export function problemOf(error: unknown): Problem {
   if (error instanceof ClientError) return problem(error.code, byClientCode[error.code], error.message);
   if (error instanceof RekindleError && isCode(error.code)) {
@@ -73,7 +76,7 @@ export function problemOf(error: unknown): Problem {
   return problem('internal', 500, 'the server failed', codes.internal.next);
 }
 
-/** The words of a parser would quote the request. */
+/** Fixed messages, because a parser's own message would quote the request. */
 const unreadable: Readonly<Record<number, string>> = {
   408: 'the request did not come in time',
   413: 'the body is too large',

@@ -3,24 +3,24 @@ import { failureOf } from '../../client/recoveries/failure-of.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 
-/** What one look at a recovery gave. */
+/** The state of a recovery at one moment. */
 export interface Look {
-  /** Null while no worker answers. */
+  /** Null while no worker responds. */
   readonly progress: Progress | null;
-  /** Of the workflow. */
+  /** Temporal's workflow status. */
   readonly status: string;
-  /** Why the run broke, or why nothing more is known now. */
+  /** Why the run failed, or why its progress is unavailable. */
   readonly trouble: string | null;
-  /** Set if the run itself is the reason that there is no progress. */
+  /** Set if progress is missing because the run is unreadable. */
   readonly unreadableRunId?: string;
 }
 
 type Source = Pick<Recoveries, 'describe' | 'progress' | 'report' | 'result'>;
 
-/** How old a look may be, milliseconds: however many follow a recovery, it is asked once in this time. */
+/** A recovery is queried at most once in this period, regardless of the number of followers. */
 const freshMs = 1_000;
 
-/** Looks at recoveries for all who follow them. Throws ClientError for a recovery that is not there. */
+/** Shares progress queries between followers. Throws ClientError for an unknown recovery. */
 export class Looks {
   readonly #recoveries: Source;
   readonly #latest = new Map<string, Promise<Look>>();

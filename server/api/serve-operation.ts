@@ -11,12 +11,12 @@ import { demand, demandSomewhere } from '../auth/authorize.ts';
 import { type Caller, rolesOf } from '../auth/caller.ts';
 import type { Answer, Api, Operation } from './operation.ts';
 
-/** What became known of a call while it was served; its line in the audit log has it. */
+/** Facts collected during a request, for its audit log entry. */
 export interface Served {
   caller: Caller | null;
   workflowId: string | null;
   code: string | null;
-  /** Recoveries that a call started which may start several. */
+  /** The recoveries started by a request that can start several. */
   readonly started: string[];
 }
 
@@ -27,14 +27,14 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** See `Operation`. */
     webhook?: boolean;
-    /** A page of the console, which knows who calls by a session. */
+    /** A console route, which authenticates by session. */
     console?: boolean;
   }
 }
 
 const workflowIdSchema = line(500, 'a workflow id');
 
-/** Registers the route of an operation. Who calls is known by then; whoever has the role nowhere is refused before a body is read. */
+/** Registers an operation's route. A caller who lacks the role in every scope is rejected before the body is read. */
 export function serveOperation(
   server: FastifyInstance,
   api: Api,
@@ -51,11 +51,11 @@ export function serveOperation(
     onSend: async (request, reply) => {
       if (changes) for (const entry of entriesOf(id, request, reply)) audit(entry);
     },
-    onResponse: async (_request, reply) => api.metrics.called(id, reply.statusCode, reply.elapsedTime / 1000),
+    onResponse: async (_request, reply) => api.metrics.recordCall(id, reply.statusCode, reply.elapsedTime / 1000),
   });
 }
 
-/** What a caller gave, not checked yet. */
+/** Unvalidated request data. */
 export interface Given {
   readonly workflowId?: string | undefined;
   readonly query: unknown;
@@ -63,7 +63,7 @@ export interface Given {
   readonly headers: FastifyRequest['headers'];
 }
 
-/** Checks what was given and does the call; `served` is told what the audit log must say. */
+/** Authorizes, validates and runs an operation. Records the audit facts in `served`. */
 export async function perform(
   api: Api,
   operation: Operation,
@@ -92,7 +92,7 @@ export async function perform(
 async function answer(api: Api, operation: Operation, request: FastifyRequest, reply: FastifyReply) {
   const { headers, query } = request;
   const { workflowId } = request.params as { readonly workflowId?: string };
-  // Nothing at all is an empty object; `null` is something else, and refused.
+  // A missing body counts as an empty object. `null` is rejected.
   const asked = request.body === undefined ? {} : request.body;
   const given = await perform(api, operation, request.served, { workflowId, query, body: asked, headers });
   reply.code(given.status ?? operation.status).headers(given.headers ?? {});
@@ -100,7 +100,7 @@ async function answer(api: Api, operation: Operation, request: FastifyRequest, r
   return reply.type(type).send(typeof body === 'string' || body instanceof Readable ? body : shownJson(body));
 }
 
-/** What the schema makes of a value; every problem is named at once. Nothing may be given where there is no schema. */
+/** Parses a value and reports all problems at once. Without a schema, the value is ignored. */
 function checked(what: string, schema: z.ZodType | null, value: unknown): unknown {
   if (schema === null) return {};
   const outcome = checkInput(schema, value);
@@ -111,7 +111,10 @@ function checked(what: string, schema: z.ZodType | null, value: unknown): unknow
   });
 }
 
-/** One for the call; where it started several recoveries one for each, beside that of a call which was not done in full. */
+/**
+ * One entry per request. A request that started several recoveries gets one per recovery, and one more if it then
+ * failed.
+ */
 export function entriesOf(
   action: string,
   { id, ip, served }: FastifyRequest,
@@ -126,7 +129,7 @@ export function entriesOf(
     address: ip,
     action,
     target: served.workflowId,
-    // A page sends whoever is not logged in to the login, and does nothing.
+    // The console redirects an anonymous request to the login page, which counts as a refusal.
     outcome: served.caller === null || (status >= 400 && status < 500) ? 'refused' : status < 400 ? 'done' : 'failed',
     status,
     code: served.code ?? (served.caller === null ? 'caller-unknown' : null),

@@ -10,20 +10,18 @@ import { describeWorkflow, findUndecodable } from '../../temporal/codec/tolerant
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { digest } from '../auth/tokens.ts';
 
-/** A key that nobody repeats is done with after so long; then Temporal ends its record by itself. */
+/** Temporal closes a record that is still open after this time. */
 const openFor = '1 day';
 
 const started = /^started ([0-9a-f-]{36})$/;
 
 /**
- * Starts a recovery once for each key of a caller, whatever is killed in between, and on however many servers. What a key stands for is
- * kept by Temporal, in a record of its own: a workflow that no worker ever runs, whose id is a digest of caller and key and so exists once.
- *
- * 1. The record is written before the start, with a digest of what is asked: another request under the same key is refused.
- * 2. The start carries the record's id as its request id: Temporal answers a repeat with the run that it started before.
- * 3. The record is ended with the id of that run: from then on it alone answers, for as long as Temporal keeps ended workflows.
- *
- * A key under which nothing could be started (the target is being recovered) stays open for the same request.
+ * Starts at most one recovery per caller and idempotency key, across crashes and replicas. The key's record is a
+ * Temporal workflow that no worker runs. Its id is a digest of caller and key, so it is unique.
+ * 1. The record is created first, with a digest of the request. A different request with the same key is rejected.
+ * 2. The start uses the record's id as its request id, so Temporal answers a retry with the existing run.
+ * 3. The record is terminated with that run's id, and answers retries until Temporal's retention removes it.
+ * If the target is busy and nothing starts, the key stays open for the same request.
  */
 export class StartOnce {
   readonly #client: Client;
@@ -70,7 +68,7 @@ export class StartOnce {
     await this.#close(recordId, `started ${lastRunId}`);
   }
 
-  /** Not part of what a key stands for: a repeat gets a new signature. */
+  /** The signature is not part of the request digest, so a retry gets a new one. */
   #signed(workflowId: string, input: RecoveryInput): RecoveryInput {
     const { requestedBy: actor, requesterAccount: account } = input;
     if (this.#signer === null || actor === undefined) return input;
@@ -80,7 +78,7 @@ export class StartOnce {
     };
   }
 
-  /** The run that the key has started; null when there is none yet. Throws `request-key-reused`. */
+  /** Returns the run that the key started, or null if there is none yet. Throws `request-key-reused`. */
   #claim(recordId: string, asked: string, workflowId: string): Promise<string | null> {
     return this.#recoveries.asking(`start ${workflowId}`, recordId, async () => {
       try {
@@ -119,7 +117,7 @@ export class StartOnce {
     });
   }
 
-  /** A record that stays open costs nothing but what step 2 says, so the caller learns of the start in any case. */
+  /** Returns the error instead of throwing: the recovery has started, and the request id still deduplicates retries. */
   async #close(recordId: string, reason: string): Promise<ClientError | null> {
     const handle = this.#client.workflow.getHandle(recordId);
     try {

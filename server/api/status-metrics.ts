@@ -6,10 +6,11 @@ import type { Schedules } from '../../client/schedules/schedules.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
+import { renderSamples, type Sample, type Samples } from './metrics.ts';
 
-/** Shorter than the interval of any scrape, so that several Prometheus ask Temporal once. */
+/** Shorter than a scrape interval, but lets several Prometheus replicas share one query. */
 const freshMs = 10_000;
-/** Ended recoveries that are looked through for the last of each kind. */
+/** Number of finished recoveries that are searched for the latest per scenario and cluster. */
 const mostEnded = 500;
 
 export interface Watched {
@@ -17,13 +18,16 @@ export interface Watched {
   readonly recoveries: Pick<Recoveries, 'list' | 'workers'>;
   readonly schedules: Pick<Schedules, 'list'>;
   readonly readiness: Pick<ReadinessClient, 'ask'>;
-  /** Seconds since the epoch at which the certificate of the server ends; null without one. */
+  /** Expiry of the server's certificate in Unix seconds. Null without TLS. */
   readonly certificateEnds: number | null;
-  /** When each key was last changed, seconds since the epoch, by what it is for. */
+  /** Modification time of each key file in Unix seconds, by purpose. */
   keysChanged(): Readonly<Record<string, number>>;
 }
 
-/** How recoveries, schedules, workers and clusters stand, for Prometheus. What cannot be asked is said to be unknown, never to be well. */
+/**
+ * Metrics on recoveries, schedules, workers and readiness. A source that fails is reported as unknown, never as
+ * healthy.
+ */
 export class Standing {
   readonly #watched: Watched;
   readonly #now: () => number;
@@ -49,7 +53,7 @@ export class Standing {
       unknown.push({ labels: { of }, value: answer === null ? 1 : 0 });
       return answer ?? [];
     };
-    // Whoever wants it newer asks `/v1/readiness`.
+    // `/v1/readiness` returns a fresher result.
     const looks = Object.entries(inventory.clusters).map(([cluster, { readinessEveryMinutes }]) =>
       readiness.ask(cluster, { maxAgeMs: readinessEveryMinutes * 60_000, deadline: this.#now() }),
     );
@@ -67,23 +71,17 @@ export class Standing {
     const looked = clusters.filter((one) => one !== null);
     const keys = Object.entries(keysChanged()).map(([key, value]) => ({ labels: { key }, value }));
     const ends = certificateEnds === null ? [] : [{ labels: {}, value: certificateEnds }];
-    const lines = [
-      measured('rekindle_recoveries', 'gauge', 'Recoveries under way, by what they wait for.', underWay(running)),
-      measured(
-        'rekindle_unreadable_recovery',
-        'gauge',
-        '1 for a running recovery that is unreadable.',
-        unreadable(running),
-      ),
+    return renderSamples({
+      rekindle_recoveries: underWay(running),
+      rekindle_unreadable_recovery: unreadable(running),
       ...ended(last),
       ...ofSchedules(kept),
-      measured('rekindle_workers', 'gauge', 'Workers that ask for recoveries to run.', workers),
+      rekindle_workers: workers,
       ...ofReadiness(looked),
-      measured('rekindle_certificate_end_timestamp_seconds', 'gauge', 'When the certificate of the server ends.', ends),
-      measured('rekindle_key_changed_timestamp_seconds', 'gauge', 'When the file of a key was last changed.', keys),
-      measured('rekindle_unknown', 'gauge', '1 for what could not be asked: its other metrics are missing.', unknown),
-    ];
-    return `${lines.flat().join('\n')}\n`;
+      rekindle_certificate_end_timestamp_seconds: ends,
+      rekindle_key_changed_timestamp_seconds: keys,
+      rekindle_unknown: unknown,
+    });
   }
 }
 
@@ -105,8 +103,8 @@ function unreadable(running: readonly ListedRecovery[]): Sample[] {
   );
 }
 
-/** The last of each scenario in each cluster. */
-function ended(last: readonly ListedRecovery[]): (readonly string[])[] {
+/** The latest finished run per scenario and cluster. */
+function ended(last: readonly ListedRecovery[]): Samples {
   const latest = new Map<
     string,
     { readonly labels: Sample['labels']; readonly started: number; readonly closed: number }
@@ -123,83 +121,29 @@ function ended(last: readonly ListedRecovery[]): (readonly string[])[] {
     });
   }
   const all = [...latest.values()];
-  return [
-    measured(
-      'rekindle_recovery_last_duration_seconds',
-      'gauge',
-      'How long the last recovery took, with the wait for people.',
-      all.map(({ labels, started, closed }) => ({ labels, value: closed - started })),
-    ),
-    measured(
-      'rekindle_recovery_last_end_timestamp_seconds',
-      'gauge',
-      'When the last recovery ended.',
-      all.map(({ labels, closed }) => ({ labels, value: closed })),
-    ),
-  ];
+  return {
+    rekindle_recovery_last_duration_seconds: all.map(({ labels, started, closed }) => ({
+      labels,
+      value: closed - started,
+    })),
+    rekindle_recovery_last_end_timestamp_seconds: all.map(({ labels, closed }) => ({ labels, value: closed })),
+  };
 }
 
-function ofSchedules(kept: readonly KeptSchedule[]): (readonly string[])[] {
+function ofSchedules(kept: readonly KeptSchedule[]): Samples {
   const each = (value: (one: KeptSchedule) => number) =>
     kept.map((one) => ({ labels: { scenario: one.scenario, cluster: one.cluster }, value: value(one) }));
-  return [
-    measured(
-      'rekindle_schedule_missed_total',
-      'counter',
-      'Starts that a schedule missed, because Temporal was away for too long or the last run still ran.',
-      each(({ missedCatchUp, skippedOverlap }) => missedCatchUp + skippedOverlap),
-    ),
-    measured(
-      'rekindle_schedule_paused',
-      'gauge',
-      '1 for a schedule that is paused.',
-      each(({ paused }) => (paused ? 1 : 0)),
-    ),
-  ];
+  return {
+    rekindle_schedule_missed_total: each(({ missedCatchUp, skippedOverlap }) => missedCatchUp + skippedOverlap),
+    rekindle_schedule_paused: each(({ paused }) => (paused ? 1 : 0)),
+  };
 }
 
-function ofReadiness(clusters: readonly ClusterReadiness[]): (readonly string[])[] {
+function ofReadiness(clusters: readonly ClusterReadiness[]): Samples {
   const each = (value: (one: ClusterReadiness) => number) =>
     clusters.map((one) => ({ labels: { cluster: one.cluster }, value: value(one) }));
-  return [
-    measured(
-      'rekindle_readiness_score',
-      'gauge',
-      'Whether the cluster could be recovered, 0 to 100.',
-      each(({ score }) => score),
-    ),
-    measured(
-      'rekindle_not_ready',
-      'gauge',
-      '1 for a cluster of which something could not be recovered.',
-      each(({ readiness }) => (readiness === 'not-ready' ? 1 : 0)),
-    ),
-  ];
-}
-
-/** A measured value and what it is of. */
-export interface Sample {
-  readonly labels: Readonly<Record<string, string>>;
-  readonly value: number;
-}
-
-/** Lines of the text format of Prometheus. Labels may hold text of anybody: it ends neither its label nor its line. Pure. */
-function measured(
-  name: string,
-  type: 'gauge' | 'counter',
-  help: string,
-  samples: readonly Sample[],
-): readonly string[] {
-  return [
-    `# HELP ${name} ${help}`,
-    `# TYPE ${name} ${type}`,
-    ...samples.map(({ labels, value }) => {
-      const inner = Object.entries(labels).map(([label, text]) => `${label}="${escaped(text)}"`);
-      return `${name}${inner.length === 0 ? '' : `{${inner.join(',')}}`} ${value}`;
-    }),
-  ];
-}
-
-function escaped(text: string): string {
-  return text.slice(0, 200).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
+  return {
+    rekindle_readiness_score: each(({ score }) => score),
+    rekindle_not_ready: each(({ readiness }) => (readiness === 'not-ready' ? 1 : 0)),
+  };
 }

@@ -1,15 +1,18 @@
+/**
+ * Authentication and authorization for the API, the console and the codec server. It covers tokens, client
+ * certificates, OIDC, roles, sessions, rate limits and the audit log.
+ */
 import type { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { bearerOf } from '../../temporal/codec-server/access.ts';
 import type { Caller } from './caller.ts';
 import type { Identity } from './identity.ts';
 import { digest, type KnownCallers, readTokens } from './tokens.ts';
 
-/** How soon a token that was taken out of the file opens nothing any more. */
+/** Maximum delay until a token that was removed from the file is rejected. */
 const freshMs = 2_000;
 
-/** Who may call: whoever shows a token of the file, which may change while the server runs, or one of the identity provider. */
+/** Authenticates callers against the token file, which is reloaded when it changes, and the identity provider. */
 export class Access {
   readonly #file: string | null;
   readonly #identity: Identity | null;
@@ -18,7 +21,7 @@ export class Access {
   #changed = '';
   #lookedAt = Date.now();
 
-  /** `trouble` is called for a file that can no longer be used; then its last tokens stay. */
+  /** If the file becomes unusable, `trouble` is called and the previous tokens stay valid. */
   constructor(file: string | null, identity: Identity | null, trouble: (message: string) => void) {
     this.#file = file;
     this.#identity = identity;
@@ -27,12 +30,12 @@ export class Access {
     this.#known = file === null ? { tokens: new Map(), certificates: new Map() } : readTokens(file);
   }
 
-  /** Whether the file names anybody by a certificate. */
+  /** Whether the file identifies any caller by client certificate. */
   get knowsCertificates(): boolean {
     return this.#known.certificates.size > 0;
   }
 
-  /** `certificate`: what counts for a caller without a token. Throws `caller-unknown`. */
+  /** `certificate` is used only if there is no token. Throws `caller-unknown`. */
   async callerOf(authorization: string | undefined, certificate: X509Certificate | null = null): Promise<Caller> {
     this.#reread();
     const token = bearerOf(authorization);
@@ -42,7 +45,7 @@ export class Access {
     return known;
   }
 
-  /** By its common name or one of its DNS names, letter by letter: `*.example.com` in a certificate is nobody's name. */
+  /** Matches the common name or a DNS name exactly. Wildcard names match nothing. */
   #certified(certificate: X509Certificate | null): Caller {
     if (certificate === null) throw new RekindleError('caller-unknown', 'the call carries no token');
     for (const [name, caller] of this.#known.certificates) {
@@ -66,14 +69,20 @@ export class Access {
 }
 
 /**
- * The header of a webhook, whose sender may know no other way than to give the token as the password of basic authentication. No other route
- * takes that: a browser that was given a password sends it by itself, also for a page of somebody else.
+ * Converts Basic authentication into a bearer token, for webhook senders that support nothing else. Other routes must
+ * not accept it: browsers resend Basic credentials on cross-site requests.
  */
 export function asBearer(authorization: string | undefined): string | undefined {
   const [, credentials = ''] = /^basic +([A-Za-z0-9+/=]+)$/i.exec(authorization ?? '') ?? [];
   const text = Buffer.from(credentials, 'base64').toString('utf8');
   const colon = text.indexOf(':');
   return colon === -1 ? authorization : `Bearer ${text.slice(colon + 1)}`;
+}
+
+/** The token of an `Authorization: Bearer` header. Null if the header is absent or has another scheme. */
+export function bearerOf(authorization: string | undefined): string | null {
+  const [scheme, credential] = (authorization ?? '').split(/\s+/, 2);
+  return scheme?.toLowerCase() === 'bearer' && credential !== undefined ? credential : null;
 }
 
 function stateOf(file: string): string {

@@ -4,10 +4,10 @@ import { objectOf } from '../../config/keys/report-code.ts';
 import { checkFormat, formats } from '../../errors/formats.ts';
 import { digest } from './tokens.ts';
 
-/** One call that would change something, done or not. */
+/** A mutating request, whether or not it succeeded. */
 export interface AuditEntry {
   readonly requestId: string;
-  /** Null for a caller that proved nothing. */
+  /** Null for an unauthenticated caller. */
   readonly actor: string | null;
   readonly issuer: string | null;
   /** The immutable id of the actor's account, if there is one. */
@@ -15,19 +15,19 @@ export interface AuditEntry {
   readonly role: string | null;
   readonly address: string;
   readonly action: string;
-  /** The recovery; null when none was named. */
+  /** The recovery's workflow id, if the request names one. */
   readonly target: string | null;
   readonly outcome: 'done' | 'refused' | 'failed';
   readonly status: number;
   readonly code: string | null;
 }
 
-/** No line is longer: every field is bounded. */
+/** Upper bound for a line, because every field is bounded. */
 const longestLine = 16 * 1024;
 
 /**
- * JSON lines, only ever added to. Each holds the SHA-256 of the line before it, so that one that is changed or taken out shows. A server
- * writes a file of its own.
+ * An append-only JSON Lines log. Each line holds the SHA-256 of the previous one, which exposes edits and deletions.
+ * Each replica needs its own file.
  */
 export class AuditLog {
   readonly #descriptor: number;
@@ -41,7 +41,7 @@ export class AuditLog {
     this.#previous = last === null ? '' : digest(last);
   }
 
-  /** Before the answer is sent: whatever a caller learned is in the log. */
+  /** Called before the response is sent, so that every result a caller receives is logged. */
   write(entry: AuditEntry): void {
     const line = JSON.stringify({
       version: formats['audit-log'].current,

@@ -4,18 +4,18 @@ import type { Inventory } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type Caller, groupOverage, hasSomewhere, may, type Role, rolesOf } from './caller.ts';
 
-/** Before a body is read: whoever has the role nowhere need not send one. Throws `role-too-low`, as all of these do. */
+/** Requires the role in at least one scope, which can be checked before the body is read. Throws `role-too-low`. */
 export function demandSomewhere(caller: Caller | null, role: Role, id: string): asserts caller is Caller {
   if (caller === null) throw new RekindleError('caller-unknown', 'nobody is known to call');
   if (!hasSomewhere(caller, role)) throw tooLow(caller, role, id);
 }
 
-/** Once it is known what the call is about; null: every cluster. */
+/** Requires the role for `about`, or for all clusters if it is null. Throws `role-too-low`. */
 export function demand(caller: Caller, role: Role, about: Subject | null, id: string): void {
   if (!may(caller, role, about)) throw tooLow(caller, role, id, about);
 }
 
-/** The named cluster, or all that the caller may see as a whole. */
+/** The named cluster, or all clusters that the caller may view in full. */
 export function visibleClusters(caller: Caller, inventory: Inventory, cluster: string | undefined): readonly string[] {
   const names = namedClusters(inventory, cluster);
   const visible = names.filter((name) => may(caller, 'viewer', { scenario: null, clusters: [name] }));

@@ -3,24 +3,24 @@ import { type Slug, slugs } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
 import type { Account } from '../../contracts/recovery/actor-proof.ts';
 
-/** What a caller may do; each may also do all that those before it may. */
+/** Each role includes the permissions of the roles before it. */
 export const roles = ['viewer', 'operator', 'approver', 'admin'] as const;
 
 export type Role = (typeof roles)[number];
 
-/** A role, and what it is bound to. Null: to nothing. */
+/** A role and its scope. Null means unrestricted. */
 export interface Grant {
   readonly role: Role;
   readonly cluster: string | null;
   readonly scenario: Slug | null;
 }
 
-/** Who calls, as the server proved it. */
+/** An authenticated caller. */
 export interface Caller {
-  /** What the recovery records. */
+  /** The name that the recovery records. */
   readonly actor: string;
   readonly grants: readonly Grant[];
-  /** Who vouches for it: `tokens`, or the address of the identity provider. */
+  /** `tokens`, or the identity provider's URL. */
   readonly issuer: string;
   /** Absent for a static token that names neither an account nor a service. */
   readonly account?: Account;
@@ -33,7 +33,9 @@ export const groupOverage =
 
 export const grantForm = `${roles.join(', ')}; or bound: approver@staging, operator@prod/volume-rebind, operator@*/etcd-backup`;
 
-/** `role`, `role@cluster`, `role@cluster/scenario`, where the cluster may be `*`. Null for anything else. */
+/**
+ * Parses `role`, `role@cluster` or `role@cluster/scenario`, where the cluster may be `*`. Returns null if malformed.
+ */
 export function parseGrant(text: string): Grant | null {
   const [, word, cluster = '*', slug] = /^([a-z]+)(?:@([^/]+)(?:\/(.+))?)?$/.exec(text) ?? [];
   const role = roles.find((one) => one === word);
@@ -56,17 +58,17 @@ function reaches(role: Role, needed: Role): boolean {
   return roles.indexOf(role) >= roles.indexOf(needed);
 }
 
-/** Whether a caller has the role for something, whatever that is. */
+/** Whether the caller has the role in at least one scope. */
 export function hasSomewhere({ grants }: Pick<Caller, 'grants'>, needed: Role): boolean {
   return grants.some(({ role }) => reaches(role, needed));
 }
 
-/** Whether there is anything that the caller may not even look at. */
+/** Whether all of the caller's roles are scoped. */
 export function isBound({ grants }: Pick<Caller, 'grants'>): boolean {
   return !grants.some(isEverywhere);
 }
 
-/** Whether a caller may look at anything of a cluster, perhaps only at some scenarios. */
+/** Whether the caller may view at least one scenario of the cluster. */
 export function seesOf({ grants }: Pick<Caller, 'grants'>, cluster: string): boolean {
   return grants.some((grant) => grant.cluster === null || grant.cluster === cluster);
 }
@@ -75,7 +77,7 @@ function isEverywhere({ cluster, scenario }: Grant): boolean {
   return cluster === null && scenario === null;
 }
 
-/** Whether a caller has the role wherever it is needed; null: for everything there is. */
+/** Whether the caller has the role for all of `about`. Null requires an unscoped role. */
 export function may({ grants }: Pick<Caller, 'grants'>, needed: Role, about: Subject | null): boolean {
   const strong = grants.filter(({ role }) => reaches(role, needed));
   if (about === null || about.clusters.length === 0) return strong.some(isEverywhere);

@@ -5,13 +5,13 @@ import { isPlainLine } from '../../contracts/names.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type Caller, type Grant, grantForm, groupOverage, parseGrant } from './caller.ts';
 
-/** Signed by a key that only the provider has; a shared secret would let whoever checks a token make one. */
+/** Asymmetric only: with a shared secret, any verifier could also issue tokens. */
 const algorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
 
-/** Of a claim; the groups of a large company are many, and each call looks through them. */
+/** Maximum number of values read from a claim. Group lists can be long, and every request scans them. */
 const mostClaimed = 1_000;
 
-/** What of a token is wrong is for nobody to know: these all mean that it proves nothing. */
+/** Errors that mean an invalid token. The caller is not told which one occurred. */
 const unproved = [
   errors.JWTExpired,
   errors.JWTClaimValidationFailed,
@@ -24,7 +24,7 @@ const unproved = [
   errors.JWKSMultipleMatchingKeys,
 ];
 
-/** Judges tokens of an identity provider; its keys are fetched once and again when it signs with a new one. */
+/** Verifies OIDC tokens. The provider's keys are cached, and fetched again when it signs with a new one. */
 export class Identity {
   readonly #provider: IdentityProvider;
   readonly #keys: ReturnType<typeof createRemoteJWKSet>;
@@ -42,7 +42,10 @@ export class Identity {
     this.#keys = createRemoteJWKSet(provider.keysUrl);
   }
 
-  /** Null for a token that proves nothing. Throws `unavailable` when the provider's keys cannot be had, and as `callerIn` does. */
+  /**
+   * Returns null for an invalid token. Throws `unavailable` if the keys cannot be fetched, and `caller-unknown` on
+   * group overage.
+   */
   async callerOf(token: string): Promise<Caller | null> {
     const options = { ...listAccepted(this.#provider), algorithms, requiredClaims: ['exp', 'sub'] };
     const verified = await jwtVerify(token, this.#keys, options).catch((cause: unknown) => {

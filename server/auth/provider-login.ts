@@ -17,12 +17,12 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Caller } from './caller.ts';
 import { callerIn, usesGroups } from './identity.ts';
 
-/** What the browser brings back from the provider, sealed: without it an answer of the provider counts for nobody. */
+/** The state of a pending login, kept in an encrypted cookie. A callback without it is rejected. */
 export interface BegunLogin {
   readonly state: string;
   readonly nonce: string;
   readonly verifier: string;
-  /** Path of this server where the way goes on. */
+  /** Local path to redirect to after the login. */
   readonly next: string;
   /** The `groups` scope was added because the provider lists it. The provider may still deny it to this client. */
   readonly addedGroups?: true;
@@ -33,7 +33,7 @@ export interface BeginningLogin {
   readonly begun: BegunLogin;
 }
 
-/** Logs people in at an identity provider by the authorization code flow with PKCE. */
+/** Console login through the OIDC authorization code flow with PKCE. */
 export class ProviderLogin {
   readonly #provider: IdentityProvider;
   readonly #clientId: string;
@@ -42,7 +42,7 @@ export class ProviderLogin {
   readonly #returnTo: () => string;
   #found: Promise<Configuration> | null = null;
 
-  /** @param consoleUrl - address of this server for browsers; the provider must know `<consoleUrl>/login/callback` */
+  /** `consoleUrl` is this server's public URL. `<consoleUrl>/login/callback` must be registered at the provider. */
   constructor(provider: IdentityProvider, login: NonNullable<IdentityProvider['login']>, consoleUrl: () => string) {
     this.#provider = provider;
     this.#clientId = login.clientId;
@@ -51,12 +51,12 @@ export class ProviderLogin {
     this.#returnTo = () => `${consoleUrl().replace(/\/$/, '')}/login/callback`;
   }
 
-  /** For the button. */
+  /** Shown on the login button. */
   get name(): string {
     return new URL(this.#provider.issuer).host;
   }
 
-  /** Throws `unavailable` when the provider does not answer. */
+  /** Throws `unavailable` if the provider is unreachable. */
   async begin(next: string, { mayAddGroups = true } = {}): Promise<BeginningLogin> {
     const found = await this.#configuration();
     // Dex puts groups into a token only for this scope. Entra and Google do not list it, and reject it.
@@ -76,7 +76,7 @@ export class ProviderLogin {
     return { address: address.href, begun };
   }
 
-  /** The user of the callback's query; null if the login failed or gives no role. Throws as `callerIn` does. */
+  /** Completes the login. Returns null if it failed or grants no role. Throws `caller-unknown` on group overage. */
   async end(query: string, { state, nonce, verifier }: BegunLogin): Promise<Caller | null> {
     const found = await this.#configuration();
     try {
@@ -95,7 +95,7 @@ export class ProviderLogin {
     }
   }
 
-  /** Asked for again after a failure: the provider may have been away. */
+  /** A failed discovery is not cached. */
   async #configuration(): Promise<Configuration> {
     this.#found ??= this.#discover();
     try {
@@ -109,7 +109,7 @@ export class ProviderLogin {
   async #discover(): Promise<Configuration> {
     const issuer = new URL(this.#provider.issuer);
     const secret = this.#secretFile === null ? undefined : readPrivateFile(this.#secretFile).trim();
-    // Only on this machine, as for the keys.
+    // The configuration allows plain HTTP only for a loopback issuer.
     const plain = issuer.protocol === 'http:' ? [allowInsecureRequests] : [];
     return discovery(issuer, this.#clientId, secret, secret === undefined ? None() : undefined, {
       execute: [enableNonRepudiationChecks, ...plain],
@@ -123,7 +123,7 @@ export class ProviderLogin {
   }
 }
 
-/** `fetch` failed, or took too long; everything else is an answer. */
+/** Whether `fetch` failed or timed out, as opposed to an error response. */
 function isUnanswered(error: unknown): boolean {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   return cause instanceof TypeError || (cause instanceof Error && /^(Timeout|Abort)Error$/.test(cause.name));

@@ -1,46 +1,39 @@
-/** Remembered at most: an attacker with a network of addresses must not fill the memory. */
-const mostCallers = 10_000;
+import rateLimit from '@fastify/rate-limit';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { RekindleError } from '../../errors/rekindle-error.ts';
 
-export interface Allowance {
-  /** Calls at once. */
-  readonly burst: number;
-  /** Calls that come back each second. */
-  readonly perSecond: number;
+/** At most `max` requests in a window of `timeWindow` milliseconds. */
+export interface RateLimit {
+  readonly max: number;
+  readonly timeWindow: number;
 }
 
-/** How often each caller may call. */
-export class RateLimiter {
-  readonly #allowance: Allowance;
-  readonly #now: () => number;
-  readonly #left = new Map<string, { readonly calls: number; readonly at: number }>();
+/** Returns the seconds to wait, or 0 if the request is allowed. With `increment: false` the request is not counted. */
+export type RateLimiter = (request: FastifyRequest, options?: { readonly increment: boolean }) => Promise<number>;
 
-  constructor(allowance: Allowance, now: () => number = Date.now) {
-    this.#allowance = allowance;
-    this.#now = now;
-  }
+/** Bounds the memory that a client with many addresses can use. */
+const maxKeys = 10_000;
 
-  /** Seconds until the next call is allowed, without counting one. */
-  exhausted(caller: string): number {
-    const { perSecond } = this.#allowance;
-    const calls = this.#allowed(caller);
-    return calls < 1 ? Math.ceil((1 - calls) / perSecond) : 0;
-  }
+/** Without `keyGenerator`, requests are counted per IPv4 address or IPv6 /64. */
+export function createRateLimiter(
+  server: FastifyInstance,
+  limit: RateLimit & { readonly keyGenerator?: (request: FastifyRequest) => string },
+): RateLimiter {
+  let check: ReturnType<FastifyInstance['createRateLimit']>;
+  server.register(async (scope) => {
+    await scope.register(rateLimit, { global: false, cache: maxKeys, ...limit });
+    check = scope.createRateLimit();
+  });
+  return async (request, options) => {
+    const result = await check(request, options);
+    return !result.isAllowed && result.isExceeded ? result.ttlInSeconds : 0;
+  };
+}
 
-  /** Counts a call; gives the seconds to wait when it is one too many, else 0. */
-  wait(caller: string): number {
-    const { perSecond } = this.#allowance;
-    const calls = this.#allowed(caller);
-    this.#left.delete(caller);
-    this.#left.set(caller, { calls: calls < 1 ? calls : calls - 1, at: this.#now() });
-    const [oldest] = this.#left.keys();
-    if (this.#left.size > mostCallers && oldest !== undefined) this.#left.delete(oldest);
-    return calls < 1 ? Math.ceil((1 - calls) / perSecond) : 0;
-  }
-
-  #allowed(caller: string): number {
-    const { burst, perSecond } = this.#allowance;
-    const now = this.#now();
-    const before = this.#left.get(caller) ?? { calls: burst, at: now };
-    return Math.min(burst, before.calls + ((now - before.at) / 1000) * perSecond);
+/** Counts the request. Throws `too-many-calls` if it exceeds the limit. */
+export async function enforceRateLimit(limiter: RateLimiter, request: FastifyRequest): Promise<void> {
+  const waitSeconds = await limiter(request);
+  if (waitSeconds > 0) {
+    throw new RekindleError('too-many-calls', 'too many calls in a short time', { details: { waitSeconds } });
   }
 }

@@ -7,11 +7,11 @@ import { readCertificates, readPem, readPrivateFile } from '../../config/files/p
 export interface TlsFiles {
   readonly certFile: string;
   readonly keyFile: string;
-  /** The authorities whose client certificates count at the webhooks; null: nobody is asked for one. */
+  /** CA bundle for the client certificates of webhook senders. Null: no certificate is requested. */
   readonly clientCaFile: string | null;
 }
 
-/** Nobody is turned away for want of a certificate: people and tools show a token instead. */
+/** Client certificates are optional, because other callers use tokens. */
 export function readTls({ certFile, keyFile, clientCaFile }: TlsFiles): ServerOptions & { readonly cert: Buffer } {
   return {
     cert: readCertificates(certFile),
@@ -24,12 +24,12 @@ export function readTls({ certFile, keyFile, clientCaFile }: TlsFiles): ServerOp
   };
 }
 
-/** The certificate that a caller has proved to be theirs, signed by one of the authorities and valid now; null without one. */
+/** The peer's certificate, if a trusted CA signed it and it is valid now. */
 export function provedCertificate(socket: Socket, now = Date.now()): X509Certificate | null {
   if (!(socket instanceof TLSSocket) || !socket.authorized) return null;
-  // Node calls a resumed session authorized also where no certificate was ever shown.
+  // Node.js reports a resumed session as authorized even if no certificate was presented.
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return null;
-  // A connection may outlive the certificate that it began with.
+  // A connection can outlive its certificate.
   return Date.parse(certificate.validFrom) <= now && now <= Date.parse(certificate.validTo) ? certificate : null;
 }

@@ -8,7 +8,7 @@ import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
 import { checkFormat } from '../../errors/formats.ts';
 import { type Caller, type Grant, grantForm, parseGrant, roles } from './caller.ts';
 
-/** Fewer characters can be guessed over the network. */
+/** A shorter token could be guessed over the network. */
 const shortest = 20;
 
 const token = z
@@ -21,7 +21,7 @@ const token = z
 
 const version = z.literal(1).optional();
 
-/** One token for each role, as it is. */
+/** One plain-text token per role. */
 const plainSchema = z.strictObject({ version, viewer: token, operator: token, approver: token, admin: token });
 
 const grant = z.string().transform((text, context): Grant => {
@@ -35,7 +35,7 @@ const grants = z.union([
   z.array(grant).min(1, 'at least one role').max(100, 'at most 100 roles'),
 ]);
 
-/** A token for each person or tool, of which the file holds only the digest, or a name in their client certificate. */
+/** One entry per person or tool, with the digest of a token or a name in a client certificate. */
 const hashedSchema = z.strictObject({
   version,
   tokens: z
@@ -62,7 +62,7 @@ const hashedSchema = z.strictObject({
 type Hashed = z.infer<typeof hashedSchema>;
 
 export interface KnownCallers {
-  /** By the SHA-256 of their token, so that looking one up reveals nothing about the others. */
+  /** Keyed by the token's SHA-256, so that lookup timing reveals nothing about other tokens. */
   readonly tokens: ReadonlyMap<string, Caller>;
   /** By a name in their client certificate. */
   readonly certificates: ReadonlyMap<string, Caller>;
@@ -102,7 +102,7 @@ function parsed(text: string, file: string): unknown {
   try {
     return parseStrictJson(text);
   } catch (error) {
-    // The words of the parser quote what they stumbled over.
+    // The parser's message could quote a token.
     if (error instanceof JsonError)
       throw new PrivateFileError(file, `not valid JSON, or a field is written twice${locateJsonError(text, error)}`);
     throw error;

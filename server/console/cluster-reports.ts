@@ -11,11 +11,11 @@ import { demand } from '../auth/authorize.ts';
 import { type Caller, isBound, may, seesOf } from '../auth/caller.ts';
 import { addressOf } from './frame.ts';
 
-/** As many as `rekindle report index` shows. */
+/** The same limit as `rekindle report index`. */
 const shown = 50;
 const bucketTimeoutMs = 10_000;
 
-/** The page of a cluster's reports, with what the caller may see of it. Default: the first cluster of which that is anything. */
+/** The reports page of a cluster, filtered by the caller's roles. Defaults to the first visible cluster. */
 export async function clusterReports(
   { inventory, history, endedReports }: Api,
   caller: Caller,
@@ -39,7 +39,7 @@ export async function clusterReports(
   };
 }
 
-/** The id says whose it is; what lists show could be written by others. */
+/** Authorizes by workflow id, because others could have written the listed attributes. */
 function hasReport(caller: Caller, { workflowId }: ListedRecovery): boolean {
   return may(caller, 'viewer', subjectOf(workflowId, 'own'));
 }
@@ -49,17 +49,17 @@ function reportAddress({ workflowId, runId }: ListedRecovery): string {
 }
 
 export interface ShownReports {
-  /** To choose from. */
+  /** The clusters that the caller can select. */
   readonly clusters: readonly string[];
   readonly cluster: string;
   readonly index: Html;
-  /** Further reports are still to be read. */
+  /** Some reports are still being read. */
   readonly pending: boolean;
-  /** Why some are missing. */
+  /** Why some reports are missing. */
   readonly trouble: string | null;
 }
 
-/** The index of reports, as `rekindle report index` writes it, of one cluster after the other. */
+/** The index of `rekindle report index`, with a cluster selector. */
 function reportsPage({ clusters, cluster, index, pending, trouble }: ShownReports): Html {
   const links = clusters.map((name) =>
     name === cluster

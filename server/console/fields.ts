@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { clusterFields } from '../../client/recoveries/scenario-input.ts';
 import { parseStrictJson } from '../../config/files/strict-json.ts';
 
-/** A field of a form, made from a field of a scenario's schema. */
+/** A form field derived from a scenario's input schema. */
 export interface Field {
   readonly name: string;
   readonly required: boolean;
@@ -13,7 +13,7 @@ export interface Field {
     | { readonly type: 'number' | 'yes' | 'lines' | 'json' };
 }
 
-/** What the console decides itself: it begins with a dry run, and names who asks. */
+/** Fields that the console sets itself: it starts with a dry run, on behalf of the session's user. */
 const notAsked: readonly string[] = [
   'dryRun',
   'approval',
@@ -33,7 +33,7 @@ interface JsonSchema {
   readonly required?: readonly string[];
 }
 
-/** The fields of a scenario's input, required ones first. Pure. */
+/** The fields of a scenario's input, required ones first. */
 export function fieldsOf(schema: z.ZodType, clusters: readonly string[]): Field[] {
   const { properties = {}, required = [] } = z.toJSONSchema(schema, { io: 'input' }) as JsonSchema;
   const fields = Object.entries(properties)
@@ -57,7 +57,7 @@ function kindOf({ type, enum: options, maxLength = 10_000, items }: JsonSchema):
   return { type: type === 'array' && items?.type === 'string' ? 'lines' : 'json' };
 }
 
-/** What a form says, as the input that its scenario's schema then judges: a field left empty was not given. Pure. */
+/** Converts a submitted form into unvalidated scenario input. Empty fields are omitted. */
 export function inputFrom(fields: readonly Field[], form: URLSearchParams): Record<string, unknown> {
   const given = fields.flatMap(({ name, kind }): [string, unknown][] => {
     const text = (form.get(`input.${name}`) ?? '').trim();
@@ -66,7 +66,7 @@ export function inputFrom(fields: readonly Field[], form: URLSearchParams): Reco
   return Object.fromEntries(given);
 }
 
-/** What cannot be read is left as it is, for the schema to name. */
+/** A value that cannot be parsed is passed on unchanged, so that the schema reports it. */
 function readAs({ type }: Field['kind'], text: string): unknown {
   switch (type) {
     case 'yes':

@@ -3,7 +3,7 @@ import { type Html, html, type Shown } from '../../client/reports/html/html.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type Caller, rolesOf } from '../auth/caller.ts';
 
-/** What a page of the console may load and where its forms may go: this server alone, and nothing that stands in the page itself. */
+/** Allows same-origin resources and form targets only, and no inline scripts or styles. */
 export const contentPolicy =
   "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
@@ -19,13 +19,13 @@ export interface Framed {
   readonly title: string;
   readonly caller: Caller | null;
   readonly content: Shown;
-  /** Of the session; needed to leave it. */
+  /** CSRF token for the logout form. */
   readonly csrf?: string;
-  /** What is shown changes by itself: without a script the page is loaded again. */
+  /** The content changes over time, so the page reloads periodically if scripts are disabled. */
   readonly live?: boolean;
 }
 
-/** A page of the console. It works without its script, which only keeps it up to date. */
+/** Renders a console page. It works without the script, which only refreshes it. */
 export function frame({ title, caller, content, csrf = '', live = false }: Framed): string {
   return html`<!doctype html>
 <html lang="en">
@@ -68,8 +68,8 @@ export function formOf({ body }: FastifyRequest): URLSearchParams {
   throw new RekindleError('request-unreadable', 'the body is no form; nothing was done');
 }
 
-/** Browsers say where a request comes from; a form of another site is refused, whatever it holds. */
-export function refuseForeign({ headers }: FastifyRequest): void {
+/** Rejects a form that the browser marks as coming from another site. */
+export async function refuseForeign({ headers }: FastifyRequest): Promise<void> {
   const from = headers['sec-fetch-site'];
   if (from !== undefined && from !== 'same-origin' && from !== 'none') throw foreignForm();
 }
@@ -78,7 +78,7 @@ export function foreignForm(): RekindleError {
   return new RekindleError('form-foreign', 'this form was not made by a page of your session; nothing was done');
 }
 
-/** A path of this server: whoever writes a link to the login must not choose another place to go on. */
+/** Accepts only local paths, which prevents open redirects after the login. */
 export function ownPath(given: unknown): string {
   return typeof given === 'string' && /^\/(?![/\\])[\x21-\x7e]{0,2000}$/.test(given) ? given : '/';
 }

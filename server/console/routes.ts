@@ -13,7 +13,7 @@ import { entriesOf, perform } from '../api/serve-operation.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
 import { demand } from '../auth/authorize.ts';
 import { type Caller, isBound } from '../auth/caller.ts';
-import type { ConsoleSession } from '../auth/sessions.ts';
+import type { BrowserSession } from '../auth/sessions.ts';
 import { clusterReports } from './cluster-reports.ts';
 import { fieldsOf, inputFrom } from './fields.ts';
 import { addressOf } from './frame.ts';
@@ -25,13 +25,14 @@ import { formPage, nowForReal, startPage } from './pages/start.ts';
 interface Asked {
   readonly parts: ServerParts;
   readonly request: FastifyRequest;
-  readonly session: ConsoleSession;
+  readonly session: BrowserSession;
+  readonly csrf: string;
   readonly caller: Caller;
-  /** Empty for what is only read. */
+  /** Empty for GET requests. */
   readonly form: URLSearchParams;
 }
 
-/** A page within the frame, a page of its own, or another place. */
+/** Content for the page layout, a complete document, or a redirect. */
 type ConsoleAnswer =
   | { readonly title: string; readonly content: Html; readonly live?: boolean }
   | { readonly whole: string; readonly headers?: Readonly<Record<string, string>> }
@@ -41,7 +42,7 @@ export interface ConsoleRoute {
   readonly method: 'GET' | 'POST';
   readonly path: string;
   handle(asked: Asked): Promise<ConsoleAnswer>;
-  /** Writes what a form changed, or tried to. */
+  /** Writes the audit entries of a submitted form. */
   audit(request: FastifyRequest, reply: FastifyReply, write: (entry: AuditEntry) => void): void;
 }
 
@@ -66,18 +67,18 @@ export const routes: readonly ConsoleRoute[] = [
     const ended = last.runs.filter(({ status }) => status !== 'running');
     return { title: 'Recoveries', content: recoveriesPage([...running, ...ended], last.problems), live: true };
   }),
-  get('/recoveries/:workflowId', async ({ parts, request, session, caller }) => {
+  get('/recoveries/:workflowId', async ({ parts, request, session, csrf, caller }) => {
     const workflowId = idOf(request);
     demand(caller, 'viewer', subjectOf(workflowId, 'own'), 'this page');
     const { progress, status, trouble } = await parts.api.historyLooks.at(workflowId);
     if (progress === null) throw new RekindleError('unavailable', trouble ?? 'no worker answers');
-    const after = progress.result?.status === 'planned' ? again(request, session, parts, progress) : '';
+    const after = progress.result?.status === 'planned' ? again(request, session, csrf, parts, progress) : '';
     const shown = {
       progress,
       status,
       trouble,
       caller,
-      csrf: session.secret,
+      csrf,
       after,
       uiAddress: parts.uiAddress(workflowId),
     };
@@ -111,10 +112,10 @@ export const routes: readonly ConsoleRoute[] = [
     },
   },
   get('/start', async () => ({ title: 'Start a recovery', content: startPage(scenarios) })),
-  get('/start/:slug', async ({ parts, request, session }) => {
+  get('/start/:slug', async ({ parts, request, csrf }) => {
     const { slug, summary, schema } = scenarioOf(request);
     const fields = fieldsOf(schema, Object.keys(parts.api.inventory.clusters));
-    return { title: slug, content: formPage(slug, summary, fields, { csrf: session.secret, key: randomUUID() }) };
+    return { title: slug, content: formPage(slug, summary, fields, { csrf, key: randomUUID() }) };
   }),
   {
     method: 'POST',
@@ -122,14 +123,14 @@ export const routes: readonly ConsoleRoute[] = [
     async handle(asked) {
       const { parts, request, session, form } = asked;
       const { slug, schema } = scenarioOf(request);
-      const kept = parts.sessions.kept(session, form.get('kept')) as Kept | null;
+      const kept = parts.sessions.unseal(session, form.get('kept')) as Kept | null;
       if (form.has('kept') && kept?.slug !== slug)
         throw new RekindleError('form-foreign', 'this page is of another session');
       const input = kept?.input ?? inputFrom(fieldsOf(schema, Object.keys(parts.api.inventory.clusters)), form);
       const dryRun = kept === null;
       const key = form.get('key') ?? '';
       const { workflowId = '' } = await call(asked, `start-${slug}`, { body: { ...input, dryRun }, key });
-      const then = dryRun ? `?then=${parts.sessions.keep(session, { slug, input } satisfies Kept)}` : '';
+      const then = dryRun ? `?then=${parts.sessions.seal(session, { slug, input } satisfies Kept)}` : '';
       return { goTo: `${addressOf(workflowId)}${then}` };
     },
     audit: (request, reply, write) => {
@@ -152,28 +153,29 @@ export const routes: readonly ConsoleRoute[] = [
   }),
 ];
 
-/** What a dry run was asked, for the real one after it. */
+/** The input of a dry run, carried over to the real run. */
 interface Kept {
   readonly slug: string;
   readonly input: Readonly<Record<string, unknown>>;
 }
 
-/** The button that starts what a dry run has planned; only for whoever asked for it. */
+/** The button that starts the planned recovery. Only the session that requested the dry run gets it. */
 function again(
   request: FastifyRequest,
-  session: ConsoleSession,
+  session: BrowserSession,
+  csrf: string,
   { sessions }: ServerParts,
   { runId, plan }: Progress,
 ): Shown {
   const { then } = request.query as { readonly then?: unknown };
-  const kept = sessions.kept(session, typeof then === 'string' ? then : null) as Kept | null;
+  const kept = sessions.unseal(session, typeof then === 'string' ? then : null) as Kept | null;
   if (kept === null) return '';
   const input = { ...kept.input, planHash: plan?.hash };
   return nowForReal(kept.slug, {
-    csrf: session.secret,
-    // The same each time that the page is loaded: what one dry run has planned is started once.
+    csrf,
+    // Stable across page loads, so that one dry run starts at most one recovery.
     key: `console-${runId}`,
-    kept: sessions.keep(session, { slug: kept.slug, input } satisfies Kept),
+    kept: sessions.seal(session, { slug: kept.slug, input } satisfies Kept),
   });
 }
 
@@ -185,7 +187,7 @@ interface CallOptions {
   readonly key?: string;
 }
 
-/** Does what the API does at that operation, as the person of the session. */
+/** Runs an API operation as the session's user. */
 async function call(
   { parts, request }: Asked,
   id: string,

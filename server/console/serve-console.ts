@@ -1,3 +1,9 @@
+/**
+ * The web console: server-rendered pages for following, approving and starting recoveries. It calls the API's
+ * operations, so roles and the audit log apply unchanged.
+ */
+import cookie from '@fastify/cookie';
+import csrfProtection from '@fastify/csrf-protection';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Html } from '../../client/reports/html/html.ts';
 import { html, withCode } from '../../client/reports/html/html.ts';
@@ -6,26 +12,33 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { ServerParts } from '../api/operation.ts';
 import type { Problem } from '../api/problem.ts';
 import { problemOf } from '../api/problem.ts';
-import type { ConsoleSession } from '../auth/sessions.ts';
+import { enforceRateLimit, type RateLimiter } from '../auth/rate-limiter.ts';
+import type { BrowserSession } from '../auth/sessions.ts';
 import { contentPolicy, foreignForm, formOf, frame, refuseForeign } from './frame.ts';
 import { type ConsoleRoute, routes } from './routes.ts';
 import { serveLogin } from './serve-login.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Of a page of the console; null before the login. */
-    session: ConsoleSession | null;
+    /** The console session. Null before the login. */
+    session: BrowserSession | null;
   }
 }
 
-/** Comments are the longest that a form says. */
+/** The largest field is a comment. */
 const longestForm = 64 * 1024;
 const page = 'text/html; charset=utf-8';
 
-/** The pages below `/`. They do what the API does, by the same operations and with the same roles and audit log. */
-export function serveConsole(server: FastifyInstance, parts: ServerParts): void {
+export function serveConsole(server: FastifyInstance, parts: ServerParts, limiter: RateLimiter): void {
   server.decorateRequest('session', null);
   server.register(async (scope) => {
+    await scope.register(cookie);
+    await scope.register(csrfProtection, {
+      // In this mode the plugin reads the secret from `request.session`, and sets no cookie of its own.
+      sessionPlugin: '@fastify/session',
+      sessionKey: 'secret',
+      getToken: (request) => formOf(request).get('csrf') ?? '',
+    });
     scope.addContentTypeParser(
       'application/x-www-form-urlencoded',
       { parseAs: 'string', bodyLimit: longestForm },
@@ -36,20 +49,20 @@ export function serveConsole(server: FastifyInstance, parts: ServerParts): void 
     });
     scope.setErrorHandler((error, request, reply) => refuse(parts, error, request, reply));
     serveLogin(scope, parts);
-    for (const route of routes) servePage(scope, parts, route);
+    for (const route of routes) servePage(scope, parts, limiter, route);
   });
 }
 
-function servePage(scope: FastifyInstance, parts: ServerParts, route: ConsoleRoute): void {
+function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimiter, route: ConsoleRoute): void {
   const { method, path, handle } = route;
   scope.route({
     method,
     url: path,
     config: { console: true },
     onRequest: async (request, reply) => {
-      request.session = parts.sessions.of(request.headers.cookie);
-      const known = request.session !== null && (await knows(parts, request, request.session.proof));
-      // A form that comes too late is lost; the way goes on at the page that it was on.
+      request.session = parts.sessions.find(request);
+      const known = request.session !== null && (await knows(parts, limiter, request, request.session.proof));
+      // A form submitted after the session expired is discarded. The login returns to the form's page.
       if (!known) return reply.redirect(`/login?next=${encodeURIComponent(request.url.replace(/\/act$/, ''))}`, 303);
     },
     handler: async (request, reply) => {
@@ -57,38 +70,33 @@ function servePage(scope: FastifyInstance, parts: ServerParts, route: ConsoleRou
       if (session === null || served.caller === null)
         throw new RekindleError('caller-unknown', 'nobody is known to call');
       const form = method === 'POST' ? formOf(request) : new URLSearchParams();
-      if (method === 'POST') {
-        refuseForeign(request);
-        if (!parts.sessions.isOwn(session, form.get('csrf'))) throw foreignForm();
-      }
-      const answer = await handle({ parts, request, session, caller: served.caller, form });
+      const csrf = reply.generateCsrf();
+      const answer = await handle({ parts, request, session, csrf, caller: served.caller, form });
       if ('goTo' in answer) return reply.redirect(answer.goTo, 303);
       if ('whole' in answer)
         return reply
           .headers(answer.headers ?? {})
           .type(page)
           .send(answer.whole);
-      return reply.type(page).send(frame({ ...answer, caller: served.caller, csrf: session.secret }));
+      return reply.type(page).send(frame({ ...answer, caller: served.caller, csrf }));
     },
     ...(method === 'POST' && {
+      preHandler: [refuseForeign, scope.csrfProtection],
       onSend: async (request: FastifyRequest, reply: FastifyReply) => route.audit(request, reply, parts.audit),
     }),
   });
 }
 
-/** Whether a session still counts: its token may have been taken back a moment ago. */
+/** Authenticates the session's token again, because it may have been revoked. */
 async function knows(
-  { access, pace }: ServerParts,
+  { access }: ServerParts,
+  limiter: RateLimiter,
   request: FastifyRequest,
-  proof: ConsoleSession['proof'],
+  proof: BrowserSession['proof'],
 ): Promise<boolean> {
   try {
-    const caller = typeof proof === 'string' ? await access.callerOf(`Bearer ${proof}`) : proof;
-    const waitSeconds = pace.wait(`caller ${caller.issuer} ${caller.actor}`);
-    if (waitSeconds > 0) {
-      throw new RekindleError('too-many-calls', 'too many calls in a short time', { details: { waitSeconds } });
-    }
-    request.served.caller = caller;
+    request.served.caller = typeof proof === 'string' ? await access.callerOf(`Bearer ${proof}`) : proof;
+    await enforceRateLimit(limiter, request);
     return true;
   } catch (error) {
     if (error instanceof RekindleError && error.code === 'caller-unknown') return false;
@@ -97,18 +105,18 @@ async function knows(
 }
 
 function refuse({ defect }: ServerParts, error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-  const problem = problemOf(error);
+  const isCsrfError = (error as { readonly code?: unknown } | null)?.code === 'FST_CSRF_INVALID_TOKEN';
+  const problem = problemOf(isCsrfError ? foreignForm() : error);
   request.served.code = problem.code;
   if (problem.status === 500) defect(error, request.id);
   const content: Html = problemPage(problem);
-  const csrf = request.session?.secret ?? '';
+  const csrf = request.session === null ? '' : reply.generateCsrf();
   reply
     .code(problem.status)
     .type(page)
     .send(frame({ title: problem.title, caller: request.served.caller, csrf, content }));
 }
 
-/** Why something was not done, and the way back. */
 function problemPage({ title, detail, next, problems = [] }: Problem): Html {
   return html`<h1>${title}</h1>
 <p class="problem" role="alert">${withCode(detail)}</p>

@@ -4,9 +4,10 @@ import { style } from '../../client/reports/html/page.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { ServerParts } from '../api/operation.ts';
 import { groupOverage } from '../auth/caller.ts';
-import { foreignForm, formOf, frame, hidden, ownPath, refuseForeign } from './frame.ts';
+import { createRateLimiter, type RateLimiter } from '../auth/rate-limiter.ts';
+import { formOf, frame, hidden, ownPath, refuseForeign } from './frame.ts';
 
-/** Buttons are as high as a thumb is wide. */
+/** Buttons are sized for touch screens. */
 const consoleStyle = `${style.text}
 header { display: flex; flex-wrap: wrap; gap: .25rem 1rem; justify-content: space-between; align-items: center; padding: .5rem 1rem;
   border-bottom: 1px solid var(--line); }
@@ -32,7 +33,7 @@ button.plain { border: 0; min-width: 0; padding: .5rem 0; font-weight: 400; text
 .stale #live { opacity: .55; }
 `;
 
-/** Keeps the part of a page that changes up to date; loads the page again when there is something else to decide. */
+/** Refreshes the live part of a page, and reloads the page when the available actions change. */
 const consoleScript = `'use strict';
 const live = document.getElementById('live');
 const busy = () => [...document.querySelectorAll('textarea, input:not([type=hidden])')].some((field) => field.value !== field.defaultValue);
@@ -56,10 +57,13 @@ if (live !== null && live.dataset.over !== 'yes') setTimeout(look, 2000);
 `;
 
 const config = { console: true };
+/** Failed logins allowed per address. */
+const failureLimit = { max: 10, timeWindow: 5 * 60_000 };
 
-/** What nobody needs a session for: the login, by a token or at the identity provider, and what its page loads. */
+/** The routes that need no session: token login, OIDC login and static assets. */
 export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
-  const { access, sessions, logins } = parts;
+  const { access, sessions } = parts;
+  const failures = createRateLimiter(scope, failureLimit);
   scope.get('/console.css', { config }, async (_request, reply) =>
     reply.type('text/css; charset=utf-8').send(consoleStyle),
   );
@@ -67,68 +71,71 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
     reply.type('text/javascript; charset=utf-8').send(consoleScript),
   );
   scope.get('/login', { config }, async (request, reply) => show(parts, reply, nextOf(request), null));
-  scope.post('/login', { config }, async (request, reply) => {
-    refuseForeign(request);
+  scope.post('/login', { config, preHandler: refuseForeign }, async (request, reply) => {
     const form = formOf(request);
     const next = ownPath(form.get('next'));
-    // Before the token is looked at: a guess that comes too soon learns nothing, also when it is right.
-    if (tooSoon(parts, request, reply)) return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+    // Checked before the token, so that a throttled attempt learns nothing, even if it is correct.
+    if (await tooSoon(failures, request, reply))
+      return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
     const token = (form.get('token') ?? '').trim();
     try {
       request.served.caller = await access.callerOf(`Bearer ${token}`);
     } catch (error) {
       if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
-      logins.wait(addressOf(request));
+      await failures(request);
       const problem =
         error.message === groupOverage ? groupOverage : 'The server does not know this token, or it is over.';
       return show(parts, reply, next, problem, 401);
     }
-    return reply.header('set-cookie', sessions.begin(token)).redirect(next, 303);
+    return sessions.create(reply, token).redirect(next, 303);
   });
-  if (parts.provider !== null) serveProvider(scope, parts, parts.provider);
-  scope.post('/logout', { config }, async (request, reply) => {
-    refuseForeign(request);
-    const session = sessions.of(request.headers.cookie);
-    if (session === null) return reply.redirect('/login', 303);
-    if (!sessions.isOwn(session, formOf(request).get('csrf'))) throw foreignForm();
-    return reply.header('set-cookie', sessions.end(session)).redirect('/login', 303);
+  if (parts.provider !== null) serveProvider(scope, parts, parts.provider, failures);
+  const requireSession = async (request: FastifyRequest, reply: FastifyReply) => {
+    request.session = sessions.find(request);
+    if (request.session === null) return reply.redirect('/login', 303);
+  };
+  const preHandler = [refuseForeign, requireSession, scope.csrfProtection];
+  scope.post('/logout', { config, preHandler }, async ({ session }, reply) => {
+    if (session !== null) sessions.revoke(reply, session);
+    return reply.redirect('/login', 303);
   });
 }
 
-/** To the identity provider, and back with what it says. An answer counts only for the browser that was sent. */
+/** The OIDC redirect and callback. A callback is valid only in the browser that started the login. */
 function serveProvider(
   scope: FastifyInstance,
   parts: ServerParts,
   provider: NonNullable<ServerParts['provider']>,
+  failures: RateLimiter,
 ): void {
-  const { sessions, logins } = parts;
+  const { sessions } = parts;
   scope.get('/login/provider', { config }, async (request, reply) => {
     const { address, begun } = await provider.begin(nextOf(request));
-    return reply.header('set-cookie', sessions.leave(begun)).redirect(address, 303);
+    return sessions.saveLogin(reply, begun).redirect(address, 303);
   });
   scope.get('/login/callback', { config }, async (request, reply) => {
-    const { login, cookie } = sessions.cameBack(request.headers.cookie);
-    reply.header('set-cookie', cookie);
+    const login = sessions.takeLogin(request, reply);
     if (login === null) return show(parts, reply, '/', 'This login was not begun here, or too long ago.', 401);
     const { next } = login;
-    if (tooSoon(parts, request, reply)) return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+    if (await tooSoon(failures, request, reply))
+      return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
     const query = request.url.split('?')[1] ?? '';
     const scopeRejected = new URLSearchParams(query).get('error') === 'invalid_scope';
     if (scopeRejected && login.addedGroups) {
       const { address, begun } = await provider.begin(next, { mayAddGroups: false });
-      return reply.header('set-cookie', sessions.leave(begun)).redirect(address, 303);
+      return sessions.saveLogin(reply, begun).redirect(address, 303);
     }
     let problem = scopeRejected
       ? `${provider.name} rejected a requested scope. An administrator must correct REKINDLE_OIDC_SCOPES.`
       : `${provider.name} gives you no role here, or did not log you in.`;
     try {
       const caller = await provider.end(query, login);
-      if (caller !== null) return reply.header('set-cookie', sessions.begin(caller)).redirect(next, 303);
+      if (caller !== null) return sessions.create(reply, caller).redirect(next, 303);
     } catch (error) {
       if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
       problem = error.message;
     }
-    logins.wait(addressOf(request));
+    await failures(request);
     return show(parts, reply, next, problem, 401);
   });
 }
@@ -145,20 +152,13 @@ function nextOf({ query }: FastifyRequest): string {
   return ownPath((query as { readonly next?: unknown }).next);
 }
 
-function addressOf({ ip }: FastifyRequest): string {
-  return `login ${ip}`;
-}
-
-function tooSoon({ logins }: ServerParts, request: FastifyRequest, reply: FastifyReply): boolean {
-  const waitSeconds = logins.exhausted(addressOf(request));
+async function tooSoon(failures: RateLimiter, request: FastifyRequest, reply: FastifyReply): Promise<boolean> {
+  const waitSeconds = await failures(request, { increment: false });
   if (waitSeconds > 0) reply.header('retry-after', `${waitSeconds}`);
   return waitSeconds > 0;
 }
 
-/**
- * @param next - path of this server where the way goes on
- * @param provider - name of the identity provider; null without one
- */
+/** `next` is the local path to open after the login. `provider` is null without OIDC. */
 function loginPage(next: string, problem: string | null, provider: string | null): Html {
   return html`<h1>Rekindle</h1>
 ${problem === null ? '' : html`<p class="problem" role="alert">${problem}</p>\n`}${provider === null ? '' : html`<p><a class="button" href="/login/provider?next=${encodeURIComponent(next)}">Log in with ${provider}</a></p>\n`}<form class="fields" method="post" action="/login">${hidden({ next })}

@@ -1,3 +1,7 @@
+/**
+ * Encrypts Temporal payloads and binds each to its workflow or activity. `tolerant-client.ts` reads runs whose
+ * payloads cannot be decrypted.
+ */
 import type { Payload, PayloadCodec, SerializationContext } from '@temporalio/common';
 import proto from '@temporalio/proto';
 import type { KeyRing, MasterKey } from '../../config/keys/key-ring.ts';
@@ -14,15 +18,15 @@ const placeField = 'encryption-place';
 const versionField = 'encryption-version';
 
 /**
- * Who reads. `worker` and `client` read histories, and so also what was encrypted before payloads were bound to a place. An `agent`
- * reads only what was sent to it a moment ago. `codec-server` shows to a person whatever is there.
+ * `worker` and `client` read histories, so they accept legacy payloads without a binding. An `agent` only reads fresh
+ * tasks and does not. `codec-server` displays every payload that it can decrypt.
  */
 export type Reader = 'worker' | 'client' | 'agent' | 'codec-server';
 
 /**
- * Encrypts each payload whole, its metadata included. The names of the key and of the place stand in the metadata and are
- * authenticated: namespace, workflow id, and the activity's id. What is in plain text, or was written for another place, comes out of
- * `decode` wrapped (`contracts/unauthenticated.ts`), not as an error: an error here would stop the workflow for good.
+ * Encrypts each payload with its metadata. The key id and the binding (namespace, workflow id, activity id) are
+ * authenticated metadata. `decode` wraps a plain-text or misbound payload as unauthenticated instead of throwing,
+ * because an error would block the workflow permanently.
  */
 export class EncryptionCodec implements PayloadCodec {
   readonly #ring: KeyRing;
@@ -91,7 +95,7 @@ export function keyIdOf({ metadata }: Payload): string | null {
   return text(metadata?.encoding) === encrypted ? text(metadata?.[keyIdField]) : null;
 }
 
-/** Null for what is no JSON: nothing of ours is written by hand in another form. */
+/** Returns null for other encodings: Rekindle accepts only JSON from manual input. */
 function jsonOf({ metadata, data }: Payload): unknown {
   if (text(metadata?.encoding) !== 'json/plain') return null;
   try {
@@ -105,13 +109,19 @@ function text(bytes: Uint8Array | null | undefined): string {
   return bytes ? Buffer.from(bytes).toString('utf8') : '';
 }
 
-/** Temporal adds the time to the workflow id of a scheduled run, after its input was encrypted; runs of a schedule also hand on results. */
+/**
+ * Temporal appends a timestamp to a scheduled run's workflow id after its input is encrypted. Runs of a schedule also
+ * pass results to each other.
+ */
 const addedBySchedule = /-\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z$/;
 
-/** Of what the SDK encodes without saying for whom: a schedule's own memo, and whatever the codec server encodes for the Temporal UI. */
+/**
+ * The binding of payloads encoded without a context: a schedule's memo, and everything that the codec server encodes
+ * for the Temporal UI.
+ */
 const unplaced = '';
 
-/** What a payload is bound to, as text that is different for any two places. */
+/** Serialises a payload's binding unambiguously. */
 export function placeOf(context: SerializationContext | undefined): string {
   if (context === undefined) return unplaced;
   const { namespace, workflowId = '' } = context;

@@ -38,7 +38,7 @@ async function serve(options: CodecServerCommandOptions): Promise<void> {
   if ((certFile === undefined) !== (keyFile === undefined))
     throw new UsageError('--tls-cert and --tls-key go together.');
   const tls = certFile === undefined || keyFile === undefined ? {} : { tls: { certFile, keyFile } };
-  const { startCodecServer } = await import('../../../temporal/codec-server/server.ts');
+  const { startCodecServer } = await import('../../../server/codec/server.ts');
   const server = await startCodecServer({ keyFile: codecKeyFile, tokenFile, uiOrigins, host, names, port, ...tls });
   printText(`codec server at ${server.url} for ${uiOrigins.join(', ')}`);
   await new Promise<void>((resolve) => {

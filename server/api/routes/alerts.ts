@@ -10,14 +10,14 @@ import { type Caller, may, rolesOf } from '../../auth/caller.ts';
 import { deferredStarts, takenAlerts } from '../answers.ts';
 import { type Api, type Call, type Operation, operation } from '../operation.ts';
 
-/** So many are named in an answer; Alertmanager writes it into one line of its log. */
+/** Maximum number of alerts named in an error. Alertmanager logs the response on one line. */
 const mostNamed = 10;
 
 type TakenAlert = z.infer<typeof takenAlerts>['alerts'][number];
 
 /**
- * Webhooks answer 2xx only when Temporal has every recovery that was started or deferred. What cannot be used is refused after all the others were taken, so
- * that one alert without a label keeps no other from being answered, and is not lost in silence either.
+ * A webhook returns 2xx only after Temporal has stored every started or deferred recovery. Unusable alerts are
+ * rejected after the others are processed, so they neither block those nor get lost silently.
  */
 export const alerts: readonly Operation[] = [
   operation({
@@ -34,7 +34,7 @@ export const alerts: readonly Operation[] = [
       const came = await take(api, call, signalsOf(call.body));
       const { left, trouble } = await leftOutOf(api, call.body);
       const more = await take(api, call, left);
-      // What may pass goes first: it is answered with 503, and all is sent again.
+      // A transient error takes precedence: after a 503 the sender resends the whole group.
       if (trouble?.code === 'unavailable') throw trouble;
       refuseUnusable([...came.unusable, ...more.unusable]);
       if (trouble !== null) throw trouble;
@@ -74,14 +74,14 @@ export const alerts: readonly Operation[] = [
   }),
 ];
 
-/** The alerts that `max_alerts` of the receiver cut off, or why they are not known. The others are taken in any case. */
+/** Fetches the alerts that the receiver's `max_alerts` truncated, or returns why that failed. */
 async function leftOutOf(
   { inventory, metrics }: Api,
   notification: Notification,
 ): Promise<{ readonly left: readonly Signal[]; readonly trouble: RekindleError | null }> {
   const { truncatedAlerts: count } = notification;
   if (count === 0) return { left: [], trouble: null };
-  metrics.alerted('alertmanager', 'left-out', count);
+  metrics.recordAlerts('alertmanager', 'left-out', count);
   if (notification.version === '1') {
     // The inventory's Alertmanager does not know Grafana's alerts, and its empty answer would hide the loss.
     const message = `Grafana left out ${count} alerts of the group: set Max Alerts of the contact point to 0`;
@@ -122,7 +122,7 @@ async function take(
     const { fingerprint, source, ignored } = signal;
     if (wish.kind === 'unusable') {
       unusable.push(`${fingerprint}, rule ${wish.rule}: ${wish.why}`);
-      metrics.alerted(source, wish.kind);
+      metrics.recordAlerts(source, wish.kind);
       continue;
     }
     const start = wish.kind === 'start' ? wish.start : null;
@@ -137,12 +137,12 @@ async function take(
       deferred,
       ...(ignored !== undefined && { ignored }),
     });
-    metrics.alerted(source, outcome);
+    metrics.recordAlerts(source, outcome);
   }
   return { taken, unusable };
 }
 
-/** Whoever posts an alert starts no more by it than by a call. */
+/** An alert can only start what its sender could start directly. */
 function allowed(wish: Wish, caller: Caller): Wish {
   const workflowId =
     wish.kind === 'start' ? wish.start.workflowId : wish.kind === 'resolved' ? wish.note?.workflowId : null;

@@ -6,7 +6,7 @@ import { answeredClusters } from '../answered-clusters.ts';
 import { backups as answers } from '../answers.ts';
 import { type Operation, operation } from '../operation.ts';
 
-/** Whoever asks the same again within this time gets the same answer. */
+/** Maximum age of a cached scan. */
 const freshMs = 10 * 60 * 1000;
 const againSeconds = 5;
 
@@ -23,7 +23,7 @@ export const backups: Operation = operation({
   summary: 'What clusters could be restored from, over all backup tools, and which claims have no usable copy',
   role: 'viewer',
   otherStatuses: { 202: 'A cluster is looked at: ask again.' },
-  // The look broke off.
+  // The scan failed.
   refusals: [409],
   query,
   answers,

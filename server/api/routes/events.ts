@@ -6,13 +6,12 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type Operation, operation } from '../operation.ts';
 import type { Look, Looks } from '../progress-cache.ts';
 
-/** Between two looks. */
 const intervalMs = 1_000;
-/** Proxies close a connection on which nothing comes for a minute. */
+/** Keep-alive interval. Proxies close a connection that is idle for a minute. */
 const silenceMs = 15_000;
-/** Then the follower reconnects with `Last-Event-ID` and presents its token again. */
+/** Maximum duration of a stream. The client then reconnects with `Last-Event-ID` and is authenticated again. */
 const longestMs = 15 * 60_000;
-/** Each holds a connection and its buffers. */
+/** Each stream holds a connection and its buffers. */
 const mostStreams = 5_000;
 
 export const events: readonly Operation[] = [
@@ -42,8 +41,8 @@ export const events: readonly Operation[] = [
         });
       }
       const stream = Readable.from(follow(looks, workflowId, position, closing));
-      metrics.streaming(1);
-      stream.once('close', () => metrics.streaming(-1));
+      metrics.recordStream(1);
+      stream.once('close', () => metrics.recordStream(-1));
       return { body: stream, type: 'text/event-stream', headers: { 'x-accel-buffering': 'no' } };
     },
   }),
@@ -73,7 +72,7 @@ async function* follow(
   }
 }
 
-/** Null when Temporal does not answer: the follower reconnects by itself. */
+/** Returns null if Temporal is unavailable. The client reconnects. */
 async function next(looks: Looks, workflowId: string, last: Pick<Sent, 'position' | 'state'>): Promise<Sent | null> {
   try {
     return eventsAfter(last, await looks.at(workflowId));
@@ -83,22 +82,22 @@ async function next(looks: Looks, workflowId: string, last: Pick<Sent, 'position
   }
 }
 
-/** Where a follower is: the recovery, and how many entries of its timeline were sent; `end` once the end was sent. */
+/** A client's position: the recovery and the number of timeline entries sent, or `end` after the final event. */
 export interface Position {
   readonly recoveryId: string;
   readonly sent: number | 'end';
 }
 
-/** What is sent next, as server-sent events, and where the follower is after it. */
+/** The next server-sent events, and the client's position after them. */
 export interface Sent {
   readonly text: string;
   readonly position: Position | null;
-  /** The state that was sent last, to be compared with the next one. */
+  /** The last state sent, to detect changes. */
   readonly state: string;
   readonly ended: boolean;
 }
 
-/** The position that `Last-Event-ID` names; null for none, or for one that is not ours. */
+/** Parses `Last-Event-ID`. Returns null if it is absent or malformed. */
 export function positionOf(lastEventId: string | undefined): Position | null {
   const [, recoveryId, sent] = /^([\w-]{1,100}):(\d{1,6}|end)$/.exec(lastEventId ?? '') ?? [];
   if (recoveryId === undefined || sent === undefined) return null;
@@ -106,8 +105,8 @@ export function positionOf(lastEventId: string | undefined): Position | null {
 }
 
 /**
- * The events between what a follower knows and a look: each new entry of the timeline, then the state where it changed, then the end. A
- * follower of an earlier recovery of the same target begins with the timeline of this one. Pure.
+ * Builds the events that a client has not received: new timeline entries, the state if it changed, then the end. A
+ * client that followed an earlier recovery of the same target receives the whole timeline.
  */
 export function eventsAfter(before: Pick<Sent, 'position' | 'state'>, look: Look): Sent {
   const { progress, status, trouble, unreadableRunId } = look;

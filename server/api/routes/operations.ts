@@ -10,7 +10,7 @@ import { reading } from './reading.ts';
 import { starting } from './starting.ts';
 import { steering } from './steering.ts';
 
-/** Everything that needs a token. */
+/** All authenticated operations. */
 export const operations: readonly Operation[] = [
   ...starting,
   ...reading,
@@ -28,7 +28,7 @@ export const operations: readonly Operation[] = [
     everywhere: true,
     answers: { 'text/plain': z.string() },
     handle: async ({ metrics, standing }) => ({
-      body: `${metrics.text()}${await standing.text()}`,
+      body: `${await metrics.text()}${await standing.text()}`,
       type: 'text/plain; version=0.0.4; charset=utf-8',
     }),
   }),

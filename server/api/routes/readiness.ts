@@ -6,7 +6,7 @@ import { answeredClusters } from '../answered-clusters.ts';
 import { readiness as answers } from '../answers.ts';
 import { type Operation, operation } from '../operation.ts';
 
-/** As often as somebody should look; whoever may only read cannot keep a cluster busy by asking. */
+/** Maximum age of a cached result, so that a viewer cannot keep a cluster busy with checks. */
 const freshMs = 60 * 60 * 1000;
 const againSeconds = 15;
 
@@ -21,7 +21,7 @@ export const readiness: Operation = operation({
   summary: 'Whether clusters could be recovered now, with the reasons; at most an hour old',
   role: 'viewer',
   otherStatuses: { 202: 'A cluster is looked at: ask again.' },
-  // The look broke off.
+  // The check failed.
   refusals: [409],
   query,
   answers,

@@ -13,7 +13,7 @@ import { isBound, may } from '../../auth/caller.ts';
 import { listed, plan, progress, report, runbook, schedules } from '../answers.ts';
 import { type Operation, operation } from '../operation.ts';
 
-/** Further back nobody pages; a narrower filter finds it. */
+/** Maximum paging depth. Older runs need a narrower filter. */
 const longestList = 10_000;
 
 const whole = (least: number, most: number) =>
@@ -43,7 +43,7 @@ const oneCluster = z.strictObject({
   cluster: label('the name of a cluster').optional().describe('Default: every cluster, one after the other.'),
 });
 
-/** The page brings its own styles, and nothing else. */
+/** The report has inline styles and loads nothing else. */
 const withoutScripts = {
   'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'",
 };
@@ -164,7 +164,7 @@ export const reading: readonly Operation[] = [
   }),
 ];
 
-/** The offered type that `accept` likes best; of equals, and without a wish, the first. Throws `format-unavailable`. */
+/** Picks the offered type that `Accept` prefers, or the first on a tie. Throws `format-unavailable`. */
 function mediaTypeOf<Type extends string>(accept: string | undefined, offered: readonly [Type, ...Type[]]): Type {
   if (accept === undefined || accept.trim() === '') return offered[0];
   const wishes = accept.slice(0, 1_000).split(',').map(wish);
@@ -189,7 +189,7 @@ function wish(text: string): Wish {
   return { range, weight: weight >= 0 && weight <= 1 ? weight : 0 };
 }
 
-/** The most exact range that names the type decides. */
+/** The most specific matching range decides. */
 function weightOf(type: string, wishes: readonly Wish[]): number {
   const ranges = [type, `${type.split('/')[0]}/*`, '*/*'];
   for (const range of ranges) {

@@ -12,7 +12,7 @@ const keyDescription =
   'A value of your own for this request, such as a UUID. Repeated with the same body it starts nothing and gives the first answer again; ' +
   'with another body it is refused.';
 
-/** One route for each scenario, with the input of that scenario. */
+/** One route per scenario. */
 export const starting: readonly Operation[] = scenarios.map((scenario) =>
   operation({
     id: `start-${scenario.slug}`,
@@ -50,7 +50,7 @@ function keyOf(header: string | string[] | undefined): string {
   );
 }
 
-/** The input as it is started: asked for by the caller, on clusters that the inventory has. */
+/** Sets the caller as the requester, and checks that the inventory has the named clusters. */
 function inputOf(
   { slug, schema }: StartableScenario,
   given: RecoveryInput,

@@ -20,7 +20,7 @@ const aboutStep = z.strictObject({
 
 type Words = z.infer<typeof onlyComment>;
 
-/** Who acts is who called: no body can name anybody else. */
+/** The actor is always the authenticated caller, never a value from the body. */
 function acted({ actor, account }: Caller, words: Words): Acted {
   return {
     actor,
@@ -55,7 +55,7 @@ const answerPlan =
   async (api: Api, workflowId: string, by: Acted, { planHash: hash }: z.infer<typeof aboutPlan>) =>
     api.steering.approve(await api.recoveries.progress(workflowId), { ...by, planHash: hash, decision });
 
-/** Each is sent as the command line sends it: repeated by the same person it is done once. */
+/** These use the same client as the CLI, so a request that the same actor repeats takes effect once. */
 export const steering: readonly Operation[] = [
   steer('approve', 'approver', 'Approve the plan', aboutPlan, answerPlan('approve')),
   steer('reject', 'approver', 'Reject the plan: the recovery ends refused', aboutPlan, answerPlan('reject')),

@@ -9,7 +9,7 @@ const badges: Readonly<Record<ClusterReadiness['readiness'], Badge>> = {
   'not-ready': { mark: '✗', word: 'Not ready', tone: 'bad' },
 };
 
-/** Whether clusters could be recovered now, with the reasons that cost the most first. */
+/** The readiness of each cluster, with the most serious reasons first. */
 export function readinessPage(clusters: readonly ClusterReadiness[], pending: readonly string[]): Html {
   const shown = clusters.map(({ cluster, readiness, score, madeAt, reasons, runbook }) =>
     section(

@@ -24,7 +24,7 @@ function stateCell({ workflowId, status, waitingFor, phase, result, unreadable, 
   return html`${status === 'running' ? '' : badge(ended)} ${flag} <code>${workflowId}</code>`;
 }
 
-/** What is under way, with what waits for a person first; then what ended. */
+/** Lists recoveries that need an operator, then other running ones, then finished ones. */
 export function recoveriesPage(recoveries: readonly ListedRecovery[], problems: readonly string[] = []): Html {
   const running = recoveries.filter(({ status }) => status === 'running');
   const ended = recoveries.filter(({ status }) => status !== 'running');

@@ -14,27 +14,27 @@ import { may, type Role, rolesOf } from '../../auth/caller.ts';
 import { addressOf, hidden } from '../frame.ts';
 import { standingBadge } from './recoveries.ts';
 
-/** The last entries of a timeline that a phone shows without scrolling for long. */
+/** Number of timeline entries shown, to suit a phone screen. */
 const latest = 15;
 
 export interface ShownRecovery {
   readonly progress: Progress;
-  /** Of the workflow. */
+  /** Temporal's workflow status. */
   readonly status: string;
-  /** Why it broke off; null while it runs and for one that has a result. */
+  /** Why the run failed. Null while it runs, or if it has a result. */
   readonly trouble: string | null;
   readonly caller: Caller;
   readonly csrf: string;
-  /** What can be done after a dry run. */
+  /** The actions offered after a dry run. */
   readonly after: Shown;
-  /** Of the Temporal UI. */
+  /** The recovery's URL in the Temporal UI. */
   readonly uiAddress: string | null;
 }
 
 export function recoveryPage({ progress, status, trouble, caller, csrf, after, uiAddress }: ShownRecovery): Html {
   const { slug, cluster, target, workflowId, phase, standstill, plan, operatorRequest } = progress;
   const over = status !== 'running';
-  // Whatever changes the buttons.
+  // Everything that affects the buttons. The script reloads the page when it changes.
   const state = [over, standstill, plan?.hash.slice(0, 12), operatorRequest?.since, phase === 'reporting'].join(' ');
   const address = addressOf(workflowId);
   return html`<h1>${slug}: ${target || cluster}</h1>
@@ -106,7 +106,7 @@ const words: Readonly<Record<string, string>> = {
   abort: 'Abort the recovery',
 };
 
-/** What the recovery wants to know now, with the buttons that answer; empty when it goes by itself. */
+/** The pending approval or decision with its buttons, if there is one. */
 function question(progress: Progress, caller: Caller, csrf: string): Shown {
   const { standstill, plan, operatorRequest, workflowId } = progress;
   const reaches = (role: Role) => may(caller, role, subjectOf(workflowId, 'all'));
@@ -136,7 +136,7 @@ ${buttons}
   return '';
 }
 
-/** Holds, goes on with, or ends a recovery that is under way. */
+/** The pause, resume and cancel buttons. */
 function steering({ standstill, workflowId }: Progress, caller: Caller, csrf: string): Shown {
   if (!may(caller, 'operator', subjectOf(workflowId, 'all'))) return '';
   const hold =
@@ -158,7 +158,7 @@ ${content}
 `;
 }
 
-/** What is destroyed and lost stands before everything else. */
+/** Summarises a plan for the approver, with data loss and deletions first. */
 export function consequences({ summary, steps, recoveryPoint, warnings, preconditions, ...plan }: Plan): Html {
   const destroyed = steps
     .filter(({ effect }) => effect === 'delete')

@@ -9,7 +9,7 @@ export function startPage(scenarios: readonly { readonly slug: string; readonly 
 ${list(scenarios.map(({ slug, summary }) => html`<a href="/start/${slug}">${slug}</a><br />${summary}`))}`;
 }
 
-/** `key`: of this form, so that a second tap starts nothing more. */
+/** `key` is the form's idempotency key, so a double submit starts one run. */
 export function formPage(
   slug: string,
   summary: string,
@@ -50,7 +50,7 @@ ${input}</label>
 `;
 }
 
-/** After a dry run: the same again, for real. `kept` holds the input, and nobody but this session can have made it. */
+/** The form that starts the real recovery after a dry run. `kept` is the input, encrypted for this session. */
 export function nowForReal(slug: string, { csrf, key, kept }: { csrf: string; key: string; kept: string }): Html {
   return html`<section class="ask" aria-labelledby="ask">
 <h2 id="ask">Start it now?</h2>

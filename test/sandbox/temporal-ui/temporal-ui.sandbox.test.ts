@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import { frontOf, longestHeader } from '../../../sandbox/temporal/ui-front.ts';
 import { codecTokenFile } from '../../../sandbox/temporal/ui-part.ts';
-import { type CodecServer, startCodecServer } from '../../../temporal/codec-server/server.ts';
+import { type CodecServer, startCodecServer } from '../../../server/codec/server.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/config-backup/contract.ts';
 import { openBrowser } from '../../worlds/browser.ts';
 import {

@@ -5,7 +5,7 @@ import { parseInventory } from '../../../config/load.ts';
 import { dashboard, queries } from '../../../deploy/monitoring/dashboard.ts';
 import { prometheusRule } from '../../../deploy/monitoring/prometheus-rule.ts';
 import { usableRules } from '../../../server/alerts/rules.ts';
-import { Metrics } from '../../../server/api/metrics.ts';
+import { Metrics, metricDefinitions } from '../../../server/api/metrics.ts';
 import { Standing } from '../../../server/api/status-metrics.ts';
 
 interface Rule {
@@ -99,11 +99,12 @@ it('every metric of ours that a rule or the dashboard asks for is served', async
     certificateEnds: null,
     keysChanged: () => ({}),
   });
-  const served = `${new Metrics().text()}${await standing.text()}`;
+  const served = `${await new Metrics().text()}${await standing.text()}`;
   const asked = [...queries, ...rules.map(({ expr }) => expr)].flatMap((text) => text.match(/\brekindle_\w+/g) ?? []);
   expect(asked.length).toBeGreaterThan(10);
   expect([...new Set(asked)].filter((name) => !served.includes(`# TYPE ${name} `))).toEqual([]);
   // What could not be asked is unknown, and nothing says that all is well.
   expect(served.match(/^rekindle_unknown\{of="[\w ]+"\} 1$/gm)).toHaveLength(5);
-  expect(served).not.toMatch(/^rekindle_workers/m);
+  expect(served).not.toMatch(/^rekindle_(workers|certificate)/m);
+  expect(served.match(/^# TYPE .*/gm)).toEqual(metricDefinitions.map(({ name, type }) => `# TYPE ${name} ${type}`));
 });

@@ -12,7 +12,6 @@ import { Looks } from '../../../../server/api/progress-cache.ts';
 import { createServer } from '../../../../server/app.ts';
 import type { AuditEntry } from '../../../../server/auth/audit-log.ts';
 import { type Caller, parseGrant } from '../../../../server/auth/caller.ts';
-import { RateLimiter } from '../../../../server/auth/rate-limiter.ts';
 import { Sessions } from '../../../../server/auth/sessions.ts';
 import { progressOf } from '../../client/progress-of.ts';
 
@@ -90,12 +89,11 @@ export function served(over: Over = {}) {
       closing: new AbortController().signal,
     },
     access: { callerOf: async (authorization) => callerOf(authorization) },
-    sessions: new Sessions(null, false),
+    sessions: new Sessions(null, { name: 'rekindle', secure: false, sameSite: 'lax' }),
     provider: over.provider ?? null,
-    logins: new RateLimiter({ burst: 10, perSecond: 0.001 }),
     uiAddress: (workflowId) => `https://temporal.example.com/${workflowId}`,
     proxies: 0,
-    pace: new RateLimiter({ burst: over.burst ?? 1_000, perSecond: 0.001 }),
+    rateLimit: { max: over.burst ?? 1_000, timeWindow: 3_600_000 },
     audit: (entry) => audited.push(entry),
     ready: async () => true,
     defect: (error) => defects.push(error),

@@ -1,22 +1,32 @@
+/**
+ * The codec server implements Temporal's remote codec protocol, so that the Temporal UI and CLI can read encrypted
+ * payloads. It requires a token or a login, and never logs payloads.
+ */
 import type { AddressInfo } from 'node:net';
+import cookie from '@fastify/cookie';
 import type { Payload } from '@temporalio/common';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { readCertificates, readPem, readPrivateFile } from '../../config/files/private-file.ts';
 import { parseStrictJson } from '../../config/files/strict-json.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
+import { sameMac } from '../../config/keys/key-ring.ts';
 import { isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { EncryptionCodec } from '../codec/encryption-codec.ts';
-import { Access, bearerOf, type LoginState, LoginThrottle, loginPage } from './access.ts';
+import { EncryptionCodec } from '../../temporal/codec/encryption-codec.ts';
+import { bearerOf } from '../auth/access.ts';
+import { createRateLimiter } from '../auth/rate-limiter.ts';
+import { Sessions } from '../auth/sessions.ts';
+import { digest } from '../auth/tokens.ts';
 import { hostOf, type ListenOptions, listeningOf, readToken } from './listening.ts';
+import { type LoginState, loginPage } from './login-page.ts';
 
 export interface CodecServerOptions extends ListenOptions {
   /** Key file of the payload codec. */
   readonly keyFile: string;
   /** File that holds the token, mode 0600; at least 128 bits. */
   readonly tokenFile: string;
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly tls?: { readonly certFile: string; readonly keyFile: string };
 }
@@ -26,32 +36,49 @@ export interface CodecServer {
   close(): Promise<void>;
 }
 
-/** Two payloads of Temporal's largest size in base64, and the rest of the body. */
+/** Two payloads of Temporal's maximum size in base64, plus the envelope. */
 const bodyLimit = 8 * 1024 * 1024;
+/** Wrong tokens allowed per address. */
+const failureLimit = { max: 5, timeWindow: 15 * 60_000 };
 
-/**
- * Temporal's remote codec protocol, so that its UI and CLI can read encrypted recoveries. Nothing is encoded or decoded without
- * the token or a login; nothing of a payload is logged.
- */
+/** A throttled address learns nothing about its token, even if the token is correct. */
+type TokenCheck = (
+  request: FastifyRequest,
+  token: string,
+) => Promise<'right' | 'wrong' | { readonly waitSeconds: number }>;
+
 export async function startCodecServer(options: CodecServerOptions): Promise<CodecServer> {
   const codec = new EncryptionCodec(readKeyFile(options.keyFile), 'codec-server');
   const { host, origins, hosts } = listeningOf(options);
-  const access = new Access(readToken(options.tokenFile), options.tls !== undefined);
-  const guesses = new LoginThrottle();
+  const tokenDigest = digest(readToken(options.tokenFile));
+  // No keys: a restart, which is how the token is rotated, must end all sessions.
+  const sessions = new Sessions(null, {
+    name: 'rekindle-codec',
+    secure: options.tls !== undefined,
+    sameSite: 'strict',
+  });
   const server = createServer(options.tls);
+  await server.register(cookie);
+  const failures = createRateLimiter(server, failureLimit);
+  const checkToken: TokenCheck = async (request, token) => {
+    const valid = sameMac(digest(token), tokenDigest);
+    const waitSeconds = await failures(request, { increment: !valid });
+    if (waitSeconds > 0) return { waitSeconds };
+    return valid ? 'right' : 'wrong';
+  };
   answerHosts(server, hosts);
   answerOrigins(server, origins);
-  addLogin(server, access, guesses);
+  addLogin(server, sessions, checkToken);
 
   const authenticate = async (request: FastifyRequest, reply: FastifyReply) => {
-    const { authorization, cookie, origin } = request.headers;
-    // A session is for the pages of the UI: only their requests carry its origin.
-    if (origin !== undefined && origins.has(origin) && access.hasSession(cookie)) return;
+    const { authorization, origin } = request.headers;
+    // A session is valid only for requests from the Temporal UI's origin.
+    if (origin !== undefined && origins.has(origin) && sessions.find(request) !== null) return;
     const token = bearerOf(authorization);
     if (token !== null) {
-      const judged = judge(access, guesses, request.ip, token);
-      if (judged === 'right') return;
-      if (judged !== 'wrong') return tooMany(reply, judged.waitSeconds).send({ message: 'too many wrong tokens' });
+      const verdict = await checkToken(request, token);
+      if (verdict === 'right') return;
+      if (verdict !== 'wrong') return tooMany(reply, verdict.waitSeconds).send({ message: 'too many wrong tokens' });
     }
     await reply
       .code(401)
@@ -85,18 +112,6 @@ async function listen(server: FastifyInstance, host: string, port: number): Prom
   }
 }
 
-/** Whether a token is right; how long the address has to wait when it guessed too often. */
-function judge(access: Access, guesses: LoginThrottle, address: string, token: string) {
-  const waitSeconds = guesses.waitSeconds(address);
-  if (waitSeconds > 0) return { waitSeconds };
-  if (access.accepts(token)) {
-    guesses.right(address);
-    return 'right';
-  }
-  guesses.wrong(address);
-  return 'wrong';
-}
-
 function tooMany(reply: FastifyReply, waitSeconds: number): FastifyReply {
   return reply.code(429).header('retry-after', String(waitSeconds));
 }
@@ -116,7 +131,7 @@ function createServer(tls: CodecServerOptions['tls']): FastifyInstance {
       return reply.code(400).send({ code: error.code, message: error.message });
     }
     const status = error.statusCode ?? 500;
-    // The words of a parser would quote the request.
+    // A parser's message would quote the request.
     return reply
       .code(status)
       .send({ message: status < 500 ? 'the request cannot be read' : 'the codec server failed' });
@@ -131,7 +146,7 @@ function answerHosts(server: FastifyInstance, hosts: ReadonlySet<string>): void 
   });
 }
 
-/** Lets the UI's pages read the answers, with their cookies; refuses the pages of every other origin. */
+/** CORS: allows credentialed requests from the Temporal UI, and rejects other origins. */
 function answerOrigins(server: FastifyInstance, allowed: ReadonlySet<string>): void {
   server.addHook('onRequest', async (request, reply) => {
     reply.header('vary', 'Origin').header('cache-control', 'no-store');
@@ -153,7 +168,7 @@ function answerOrigins(server: FastifyInstance, allowed: ReadonlySet<string>): v
   server.options('/*', async (_request, reply) => reply.code(404).send());
 }
 
-function addLogin(server: FastifyInstance, access: Access, guesses: LoginThrottle): void {
+function addLogin(server: FastifyInstance, sessions: Sessions, checkToken: TokenCheck): void {
   const show = (reply: FastifyReply, state: LoginState) =>
     reply
       .type('text/html; charset=utf-8')
@@ -165,18 +180,18 @@ function addLogin(server: FastifyInstance, access: Access, guesses: LoginThrottl
   const form = async (_request: FastifyRequest, body: string | Buffer) =>
     Object.fromEntries(new URLSearchParams(String(body)));
   server.addContentTypeParser('application/x-www-form-urlencoded', { parseAs: 'string' }, form);
-  server.get('/', async (request, reply) => show(reply, access.hasSession(request.headers.cookie) ? 'in' : 'asked'));
+  server.get('/', async (request, reply) => show(reply, sessions.find(request) === null ? 'asked' : 'in'));
   server.post('/login', async (request, reply) => {
     const token = (request.body as { token?: unknown } | null)?.token;
-    const judged = typeof token === 'string' ? judge(access, guesses, request.ip, token) : 'wrong';
-    if (judged === 'right') return show(reply.header('set-cookie', access.login()), 'in');
-    return judged === 'wrong' ? show(reply.code(401), 'wrong') : show(tooMany(reply, judged.waitSeconds), 'waiting');
+    const verdict = typeof token === 'string' ? await checkToken(request, token) : 'wrong';
+    if (verdict === 'right') return show(sessions.create(reply, 'codec-token'), 'in');
+    return verdict === 'wrong' ? show(reply.code(401), 'wrong') : show(tooMany(reply, verdict.waitSeconds), 'waiting');
   });
 }
 
 const base64 = z.string().regex(/^[A-Za-z0-9+/_-]*={0,2}$/, 'base64');
 
-/** A body of the remote codec protocol: the protobuf JSON form of payloads. */
+/** The remote codec protocol's body: payloads in protobuf JSON. */
 const payloadsSchema = z.object({
   payloads: z.array(z.object({ metadata: z.record(z.string(), base64).optional(), data: base64.optional() })),
 });

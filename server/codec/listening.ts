@@ -3,26 +3,26 @@ import { PrivateFileError, readPrivateFile } from '../../config/files/private-fi
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 export interface ListenOptions {
-  /** Origins of the Temporal UI whose pages may read the answers, such as `http://127.0.0.1:8233`. */
+  /** Temporal UI origins that may read responses, such as `http://127.0.0.1:8233`. */
   readonly uiOrigins: readonly string[];
-  /** Default: this machine only. */
+  /** Default: loopback. */
   readonly host?: string;
-  /** Host names under which browsers and tools reach a server that others can reach; none of them the Temporal UI's. */
+  /** Public host names of a server that is not on loopback. They must differ from the Temporal UI's. */
   readonly names?: readonly string[];
   readonly tls?: object;
 }
 
 export interface Listening {
   readonly host: string;
-  /** Of the Temporal UI. */
+  /** The Temporal UI's origins. */
   readonly origins: ReadonlySet<string>;
-  /** Requests for any other host are refused: a name that an attacker lets point here must not pass for ours. */
+  /** Requests for other hosts are rejected, which prevents DNS rebinding. */
   readonly hosts: ReadonlySet<string>;
 }
 
 const loopback = ['localhost', '127.0.0.1', '[::1]'];
 
-/** Where and for whom it listens. @throws RekindleError `precondition-unmet` for what would let others in */
+/** Validates the listen options. Throws `precondition-unmet` for an insecure combination. */
 export function listeningOf({ uiOrigins, host = '127.0.0.1', names = [], tls }: ListenOptions): Listening {
   const origins = uiOrigins.map(originOf);
   if (isLoopback(host)) {
@@ -68,7 +68,7 @@ export function readToken(file: string): string {
   }
 }
 
-/** What a random text of such characters could hold; a repeated pattern holds little. */
+/** An upper bound for the token's entropy. A repeated pattern scores low. */
 function bitsOf(token: string): number {
   const distinct = new Set(token).size;
   if (distinct < 8) return token.length * Math.log2(Math.max(1, distinct));

@@ -3,14 +3,13 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import cookies from '@fastify/cookie';
+import fastify from 'fastify';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
-import { Access, LoginThrottle } from '../../../../temporal/codec-server/access.ts';
-import {
-  type CodecServer,
-  type CodecServerOptions,
-  startCodecServer,
-} from '../../../../temporal/codec-server/server.ts';
+import { createRateLimiter } from '../../../../server/auth/rate-limiter.ts';
+import { Sessions } from '../../../../server/auth/sessions.ts';
+import { type CodecServer, type CodecServerOptions, startCodecServer } from '../../../../server/codec/server.ts';
 
 const token = randomBytes(24).toString('hex');
 const uiOrigin = 'http://127.0.0.1:8233';
@@ -84,7 +83,7 @@ describe('the codec server', () => {
   it('logs a browser in by a cookie that scripts cannot read and other sites cannot send', async () => {
     const answer = await login(token);
     const cookie = answer.headers.get('set-cookie') ?? '';
-    expect(cookie).toMatch(/; HttpOnly; SameSite=Strict; Max-Age=43200$/);
+    expect(cookie.split('; ').slice(1).sort()).toEqual(['HttpOnly', 'Max-Age=43200', 'Path=/', 'SameSite=Strict']);
     expect(cookie).not.toContain(token);
     const session = cookie.split(';')[0] ?? '';
     expect((await post('/decode', plain, { cookie: session, origin: uiOrigin })).status).toBe(200);
@@ -200,28 +199,37 @@ describe('the codec server', () => {
   });
 });
 
-describe('a session', () => {
-  it('ends after twelve hours', () => {
-    let now = 0;
-    const access = new Access(token, true, () => now);
-    const login = access.login();
-    expect(login).toMatch(/^__Host-rekindle-codec=.*; Secure$/);
-    const cookie = login.split(';')[0];
-    expect(access.hasSession(cookie)).toBe(true);
-    now = 12 * 3_600_000 + 1;
-    expect(access.hasSession(cookie)).toBe(false);
-  });
-});
+describe('over time', () => {
+  afterEach(() => void vi.useRealTimers());
 
-it('the wait after wrong tokens doubles, ends, and is for a whole IPv6 network', () => {
-  let now = 0;
-  const guesses = new LoginThrottle(() => now);
-  const waits = Array.from({ length: 8 }, (_, index) => {
-    guesses.wrong(`2001:db8:0:1::${index}`);
-    return guesses.waitSeconds('2001:db8:0:1::ffff');
+  it('a session ends after twelve hours', async () => {
+    vi.useFakeTimers({ toFake: ['Date'], now: 0 });
+    const sessions = new Sessions(null, { name: 'rekindle-codec', secure: true, sameSite: 'strict' });
+    const app = fastify().register(cookies);
+    app.post('/', async (_request, reply) => sessions.create(reply, 'codec-token').send());
+    app.get('/', async (incoming) => sessions.find(incoming) !== null);
+    const header = String((await app.inject({ method: 'POST', url: '/' })).headers['set-cookie']);
+    expect(header).toMatch(/^__Host-rekindle-codec=.*; Secure/);
+    const isValid = async () => (await app.inject({ url: '/', headers: { cookie: header.split(';')[0] } })).json();
+    expect(await isValid()).toBe(true);
+    vi.setSystemTime(12 * 3_600_000 + 1);
+    expect(await isValid()).toBe(false);
   });
-  expect(waits).toEqual([0, 0, 0, 0, 1, 2, 4, 8]);
-  expect(guesses.waitSeconds('2001:db8:0:2::1')).toBe(0);
-  now = 8_000;
-  expect(guesses.waitSeconds('2001:db8:0:1::1')).toBe(0);
+
+  it('the wait after wrong tokens ends, and applies to a whole IPv6 /64', async () => {
+    vi.useFakeTimers({ toFake: ['Date'], now: 0 });
+    const app = fastify();
+    const failures = createRateLimiter(app, { max: 3, timeWindow: 8_000 });
+    app.all('/', (incoming) => failures(incoming, { increment: incoming.method === 'POST' }));
+    const waitOf = async (remoteAddress: string) => (await app.inject({ url: '/', remoteAddress })).json();
+    const waits = [];
+    for (const index of [1, 2, 3, 4]) {
+      await app.inject({ method: 'POST', url: '/', remoteAddress: `2001:db8:0:1::${index}` });
+      waits.push(await waitOf('2001:db8:0:1::ffff'));
+    }
+    expect(waits).toEqual([0, 0, 8, 8]);
+    expect(await waitOf('2001:db8:0:2::1')).toBe(0);
+    vi.setSystemTime(8_000);
+    expect(await waitOf('2001:db8:0:1::1')).toBe(0);
+  });
 });
