@@ -56,7 +56,7 @@ export function createInventoryActivities({
   };
 }
 
-/** Pure. @throws RekindleError `policy-unknown` with the names that there are */
+/** @throws RekindleError `policy-unknown`, which lists the known policies */
 function backupPolicy(name: string, { velero, policies }: Cluster): BackupPolicyFacts {
   const known = policies?.backups ?? {};
   const found = Object.hasOwn(known, name) ? known[name] : undefined;

@@ -10,9 +10,9 @@ import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recov
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
 /**
- * Pure: checks the input of a recovery and fills in what the inventory decides. Throws the refusals `invalid-input` and
- * `unknown-cluster`; what the input says itself wins over the inventory,
- * but for the approval: whoever starts a recovery may ask for more of it than the inventory does, never for less.
+ * Validates a recovery's input and applies the inventory's defaults. The input overrides the inventory, except that it
+ * can only make approval stricter.
+ * @throws RekindleError `invalid-input`, `unknown-cluster`
  */
 export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given: unknown): Admitted<RecoveryInput> {
   const checked = checkInput(schema, given);
@@ -56,7 +56,7 @@ function stricter(asked: ApprovalMode | undefined, policy: ApprovalMode): Approv
   return asked === 'required' ? asked : policy;
 }
 
-/** @throws RekindleError `unknown-cluster` with the names that there are */
+/** @throws RekindleError `unknown-cluster`, which lists the known clusters */
 export function findCluster(inventory: Inventory, name: string): Cluster {
   const names = Object.keys(inventory.clusters);
   const cluster = Object.hasOwn(inventory.clusters, name) ? inventory.clusters[name] : undefined;
@@ -83,7 +83,7 @@ function settingsOf(inventory: Inventory, cluster: Cluster, approvalTimeoutSecon
   };
 }
 
-/** Without what a channel is: the history must not know its address, and a change of it counts at once. */
+/** Omits channel addresses: they must stay out of the history, and a changed address applies immediately. */
 function notificationsOf(
   { channels }: NonNullable<Inventory['notifications']>,
   contacts: readonly Contact[],

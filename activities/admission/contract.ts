@@ -1,35 +1,22 @@
+/**
+ * Validates the input of a recovery and reads settings from the inventory. These activities only read the worker's
+ * memory, so all are safe to retry.
+ */
 import { z } from 'zod';
-import type { Slug } from '../../contracts/catalogue.ts';
 import { slugs } from '../../contracts/catalogue.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import { inputsOf } from '../runtime/checked-inputs.ts';
+import type { Input } from '../runtime/checked-inputs.ts';
 import { name, ofCluster } from '../runtime/input-fields.ts';
 
 export interface InventoryActivities {
-  /**
-   * Checks a recovery's input and fills in the defaults of the inventory. Refuses with `invalid-input` or `unknown-cluster`.
-   *
-   * Safe to retry: reads only what the worker holds in memory.
-   */
-  admitRecovery(request: { slug: Slug; input: Record<string, unknown> }): Promise<Admitted<RecoveryInput>>;
-  /**
-   * What the inventory says of a cluster's Velero and of what comes back first. Throws `unknown-cluster`.
-   *
-   * Safe to retry: reads only what the worker holds in memory.
-   */
-  readVeleroSettings(request: { cluster: string }): Promise<VeleroSettings>;
-  /**
-   * A backup policy of a cluster. `default` is there also where the inventory has none. Throws `unknown-cluster`, `policy-unknown`.
-   *
-   * Safe to retry: reads only what the worker holds in memory.
-   */
-  readBackupPolicy(request: { cluster: string; policy: string }): Promise<BackupPolicyFacts>;
-  /**
-   * Where the Velero of a cluster keeps its backups, by the inventory. Throws `unknown-cluster`.
-   *
-   * Safe to retry: reads only what the worker holds in memory.
-   */
-  readBackupStore(request: { cluster: string }): Promise<BackupStoreFacts>;
+  /** Validates a recovery's input and applies the inventory's defaults. Throws `invalid-input`, `unknown-cluster`. */
+  admitRecovery(request: Input<typeof inventoryInputs.admitRecovery>): Promise<Admitted<RecoveryInput>>;
+  /** A cluster's Velero namespace and critical namespaces. Throws `unknown-cluster`. */
+  readVeleroSettings(request: Input<typeof inventoryInputs.readVeleroSettings>): Promise<VeleroSettings>;
+  /** The policy `default` always exists. Throws `unknown-cluster`, `policy-unknown`. */
+  readBackupPolicy(request: Input<typeof inventoryInputs.readBackupPolicy>): Promise<BackupPolicyFacts>;
+  /** Where a cluster's Velero stores its backups. Throws `unknown-cluster`. */
+  readBackupStore(request: Input<typeof inventoryInputs.readBackupStore>): Promise<BackupStoreFacts>;
 }
 
 export interface BackupPolicyFacts {
@@ -40,15 +27,15 @@ export interface BackupPolicyFacts {
   readonly ttlHours: number;
   /** Null: all. */
   readonly namespaces: readonly string[] | null;
-  /** Values of the label app.kubernetes.io/component that are left out. */
+  /** Excluded values of the label app.kubernetes.io/component. */
   readonly excludedComponents: readonly string[];
   readonly fileSystemVolumes: boolean;
-  /** These four are absent in runs that began before policies had them. */
+  /** These four fields are absent in runs of earlier releases. */
   readonly moveSnapshotData?: boolean;
   readonly keepLastGood?: boolean;
   readonly restoreTest?: boolean;
   readonly require?: readonly ('other-region' | 'object-lock')[];
-  /** Policies of K10 that are run instead of a Velero backup: that of the cluster, then that of the one which imports. */
+  /** K10 policies to run instead of a Velero backup: first the cluster's own, then that of the importing cluster. */
   readonly kasten?: {
     readonly policy: string;
     readonly importInto: { readonly cluster: string; readonly policy: string } | null;
@@ -57,13 +44,12 @@ export interface BackupPolicyFacts {
 
 export interface BackupStoreFacts {
   readonly region: string;
-  /** Null where the inventory names none. */
+  /** Null if the inventory sets none. */
   readonly bucket: string | null;
-  /** Folder of the bucket; absent: none. */
   readonly prefix?: string;
-  /** Secret by which another cluster's Velero reads the bucket; null: that Velero's own rights. */
+  /** The Secret with which another cluster's Velero reads the bucket. Null: that Velero's own credentials. */
   readonly readCredential: { readonly secret: string; readonly key: string } | null;
-  /** Where the counts of its databases lie, among others. */
+  /** Holds the database baselines, among other artefacts. */
   readonly artefactBucket: string;
   /** Clusters that may be in another AWS account, judging by `roleArn`. Absent: none. */
   readonly foreignClusters?: readonly string[];
@@ -71,16 +57,16 @@ export interface BackupStoreFacts {
 
 export interface VeleroSettings {
   readonly veleroNamespace: string;
-  /** Lower numbers first; a namespace that is not named comes after all of them. */
+  /** Lower priorities are restored first, and unlisted namespaces last. */
   readonly criticalNamespaces: readonly { readonly name: string; readonly priority: number }[];
 }
 
 const cluster = z.strictObject(ofCluster);
 
-export const inventoryInputs = inputsOf<InventoryActivities>()({
-  // The scenario's own schema judges the input, and says to people what is wrong with it.
+export const inventoryInputs = {
+  // The scenario's own schema validates `input` and explains what is wrong.
   admitRecovery: z.strictObject({ slug: z.enum(slugs), input: z.record(z.string(), z.unknown()) }),
   readVeleroSettings: cluster,
   readBackupPolicy: z.strictObject({ ...ofCluster, policy: name }),
   readBackupStore: cluster,
-});
+};

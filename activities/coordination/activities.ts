@@ -7,7 +7,7 @@ import type { LeaseClient } from './port.ts';
 
 export interface CoordinationDependencies {
   readonly leases: LeaseClient;
-  /** How late the activities of a terminated run learn of its end. */
+  /** Maximum delay before the activities of a terminated run notice the termination. */
   readonly heartbeatIntervalMs?: number;
   readonly pace?: ActivityRuntime;
 }
@@ -37,7 +37,7 @@ export function createCoordinationActivities({
   };
 }
 
-/** The same for every attempt of this activity, and of no other. */
+/** Unique to this activity and stable across its attempts. */
 function ownUpdateId(verb: string): string {
   const { workflowExecution, activityId } = Context.current().info;
   return `${verb}/${workflowExecution?.runId ?? 'no-run'}/${activityId}`;

@@ -27,14 +27,14 @@ import { limitConcurrency } from '../../lib/concurrency.ts';
 import { confirmAttempt } from '../runtime/attempt-fence.ts';
 import type { HolderState, LeaseClient } from './port.ts';
 
-/** Temporal bears ten updates in flight to one workflow; several workers share them. Beyond, the activity's retry waits. */
+/** Temporal allows ten in-flight Updates per workflow, shared by all workers. Excess calls fail and are retried. */
 const updatesInFlight = 6;
 
 export interface LeaseClientOptions extends TaskQueues {
   readonly client: Client;
-  /** Ends the wait for an answer when the activity is cancelled. */
+  /** Aborts the call when the activity is cancelled. */
   readonly signal: () => AbortSignal;
-  /** Workflow id of the run that asks. */
+  /** Workflow id of the calling run. */
   readonly asker?: () => string | undefined;
   /** Describes holders, also those whose memo cannot be decrypted. Default: `client`. */
   readonly tolerantClient?: Client;
@@ -86,7 +86,7 @@ export function createLeaseClient(options: LeaseClientOptions): LeaseClient {
       call(async () => {
         const state = await describe(tolerantClient, holder);
         if (state.kind !== 'ended' || holder.workflowId === asker?.()) return state;
-        // The later run under its workflow id may have taken it over from a lost Temporal, and hold in its name.
+        // A later run with this workflow id may have taken the recovery over from a lost Temporal, and hold its lease.
         const mayLiveOn =
           (await isRunning(tolerantClient, holder.workflowId)) && !(await knowsRun(tolerantClient, holder));
         return mayLiveOn ? { kind: 'unknown-to-temporal' } : state;
@@ -94,7 +94,7 @@ export function createLeaseClient(options: LeaseClientOptions): LeaseClient {
   };
 }
 
-/** Whether this Temporal has the history of that very run. */
+/** Whether this Temporal has the history of this exact run. */
 export async function knowsRun(client: Client, { workflowId, recoveryId }: RecoveryIdentity): Promise<boolean> {
   try {
     await client.workflow.getHandle(workflowId, recoveryId).describe();
@@ -140,10 +140,10 @@ type ExecutionInfo = temporal.api.workflow.v1.IWorkflowExecutionInfo;
 /** Numbers of temporal.api.enums.v1.WorkflowExecutionStatus. */
 const status = { running: 1, failed: 3, terminated: 5, continuedAsNew: 6, timedOut: 7 } as const;
 
-/** Pure: how the holder stands, from the latest run under its workflow id. */
+/** Derives the holder's state from the latest run with its workflow id. */
 export function holderState(holder: RecoveryIdentity, latest: ExecutionInfo): HolderState {
   if (latest.firstRunId !== holder.recoveryId) {
-    // A later recovery has the id now, so this one ended before that began; how, is not known.
+    // A later recovery has the id, so this one ended before that one started. How it ended is unknown.
     return { kind: 'ended', endedAt: milliseconds(latest.startTime), abrupt: true };
   }
   if (latest.status === status.running || latest.status === status.continuedAsNew) return { kind: 'running' };
@@ -152,7 +152,7 @@ export function holderState(holder: RecoveryIdentity, latest: ExecutionInfo): Ho
   return { kind: 'ended', endedAt: milliseconds(latest.closeTime), abrupt };
 }
 
-/** Codes of gRPC by its numbers; everything else is a defect. */
+/** Error codes by gRPC status. Any other status is `internal`. */
 const byStatus: Readonly<Record<number, Code>> = {
   4: 'unavailable',
   7: 'forbidden',
@@ -164,7 +164,7 @@ const byStatus: Readonly<Record<number, Code>> = {
   16: 'unauthenticated',
 };
 
-/** Pure: an error of the Temporal client as ours; a cancelled call as Temporal's own cancellation. */
+/** Translates a Temporal client error to a RekindleError, or to CancelledFailure if the call was cancelled. */
 export function translateTemporalError(error: unknown, cancelled: boolean): Error {
   if (cancelled) return new CancelledFailure('the call to the lease was cancelled');
   if (error instanceof RekindleError) return error;

@@ -1,15 +1,17 @@
 import type { AcquireAnswer, AcquireRequest } from '../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 
-/** How the run of a holder stands. `endedAt`: milliseconds since the epoch; `abrupt`: ended without its own say. */
+/**
+ * The state of a holder's run. `endedAt` is in epoch milliseconds. `abrupt`: it failed, timed out or was terminated.
+ */
 export type HolderState =
   | { readonly kind: 'running' }
   | { readonly kind: 'ended'; readonly endedAt: number; readonly abrupt: boolean }
   | { readonly kind: 'unknown-to-temporal' };
 
-/** The lease workflow of a cluster and the runs of its holders, as seen through Temporal. Throws RekindleErrors. */
+/** Access to a cluster's lease workflow and to the runs of its holders. Throws RekindleErrors. */
 export interface LeaseClient {
-  /** `updateId` makes a repeat of the same call return the first answer. */
+  /** A repeated call with the same `updateId` returns the first result. */
   acquire(cluster: string, request: AcquireRequest, updateId: string): Promise<AcquireAnswer>;
   release(cluster: string, holder: RecoveryIdentity, updateId: string): Promise<void>;
   stateOf(holder: RecoveryIdentity): Promise<HolderState>;

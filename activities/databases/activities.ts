@@ -21,10 +21,10 @@ import type { Baseline, CheckFigures, FindBaselineInput, FoundBaseline, SaveBase
 
 export interface DatabaseDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
-  /** What the inventory says of a cluster's checks. */
+  /** The cluster's checks in the inventory. */
   readonly checksOf: (cluster: string) => readonly ConsistencyCheck[];
   readonly regions: S3Regions;
-  /** Keys of the codec, by which a baseline can be distinguished from what others put there; null: there are none. */
+  /** Codec keys that authenticate baselines. Null if none are configured. */
   readonly keys: () => KeyRing | null;
   readonly pace?: ActivityRuntime;
 }
@@ -34,10 +34,7 @@ const pauseMs = 2_000;
 export function createDatabaseActivities(dependencies: DatabaseDependencies): DatabaseActivities {
   const { clusters, checksOf, pace = activityRuntime } = dependencies;
   return {
-    /**
-     * Safe to retry: reads only.
-     * @throws RekindleError `invalid-input` for a check that the inventory does not name
-     */
+    /** Read-only. @throws RekindleError `invalid-input` for a check that is not in the inventory */
     async locateChecks(input) {
       const declared = checksOf(input.cluster);
       const unknown = input.checks?.find((name) => !declared.some((check) => check.name === name));
@@ -56,8 +53,8 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
     },
 
     /**
-     * Safe to retry: reads only, and finds a check again that a dead worker began. Asks until the server is up and answers, or until the
-     * limit; then the last answer is returned as it is.
+     * Read-only. Polls until the server responds, and returns the last result at the limit. A retry attaches to a
+     * check that is still running.
      */
     async runCheck(input) {
       const { check, limitSeconds } = input;
@@ -80,7 +77,7 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
     /** Safe to retry: the same recovery writes the same object. */
     saveBaseline: (input) => saveBaseline(dependencies, input, new Date(pace.began()).toISOString()),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     findBaseline: (input) => findBaseline(dependencies, input, pace.signal()),
   };
 }
@@ -104,16 +101,14 @@ async function askOnce(
   return probe(cluster, { check: { ...check, pod, port }, options }, pace);
 }
 
-// Baselines on S3: `baselines/<cluster>/<time>-<recovery>.json`, so that the order of the keys is that of time.
-
 export interface BaselineStore {
   readonly regions: S3Regions;
   readonly keys: () => KeyRing | null;
 }
 
-/** Whoever may write to the bucket must not make us read without end: more broken ones are somebody's doing. */
+/** Bounds the reads that anyone with write access to the bucket can cause. */
 const mostBroken = 20;
-/** Of a baseline an hour for each of ten namespaces these are the last day. */
+/** One day of hourly baselines for ten namespaces. */
 const mostRead = 240;
 
 const record = z.object({
@@ -147,7 +142,7 @@ export async function saveBaseline(
 }
 
 /**
- * The newest figures that are ours; a baseline without a code counts only where there are no keys to check it by.
+ * The newest authentic figures. An unsigned baseline is accepted only if no codec keys are configured.
  * @throws RekindleError `format-unsupported` instead of falling back to an older baseline
  */
 export async function findBaseline(

@@ -2,7 +2,7 @@ import type { CheckFinding } from './contract.ts';
 
 type FindingOptions = Omit<CheckFinding, 'question' | 'outcome' | 'detail'>;
 
-/** What a check's script has printed: `<word><tab><value>...` a line. */
+/** The output of a check script: one `<word><tab><value>...` per line. */
 export class AnswerLines {
   readonly #lines: readonly (readonly string[])[];
 
@@ -54,9 +54,9 @@ export function finding(
   return { question, outcome, detail: detail.slice(0, longestDetail), ...rest, ...advice };
 }
 
-/** A few names of damaged tables fit; all of them are in the server's own log. */
+/** Fits a few names of damaged tables. The server's log has all of them. */
 const longestDetail = 600;
-/** Names in one finding; the rest is counted. */
+/** Maximum number of names in one finding. */
 const mostNamed = 10;
 
 export function named(names: readonly string[]): string {
@@ -64,7 +64,9 @@ export function named(names: readonly string[]): string {
   return `${names.slice(0, mostNamed).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
-/** A question that was asked and of which a part stayed without an answer, or that named something wrong. */
+/**
+ * Fails if `wrong` has entries, is inconclusive if `open` has entries, and otherwise passes with the detail `right`.
+ */
 export function judged(
   question: string,
   wrong: readonly string[],
@@ -79,7 +81,7 @@ export function judged(
 
 const must = { decides: true } as const;
 
-/** The custom queries of the inventory: each answers one number. */
+/** Evaluates the inventory's custom queries. Each must return one number. */
 export function customFigures(lines: AnswerLines): readonly CheckFinding[] {
   const asked = lines.all('figure');
   if (asked.length === 0) return [];

@@ -6,18 +6,18 @@ import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 
 const runner = readFileSync(new URL('./scripts/detached.sh', import.meta.url), 'utf8');
 
-/** Within one exec; an exec that stays silent for 5 minutes is cut by the API server. */
+/** Wait per exec. The API server closes an exec that is idle for 5 minutes. */
 const waitSeconds = 20;
 const execSeconds = 60;
 const pauseMs = 1_000;
-/** One that ended without an answer is begun again once: the container may have been short of memory for a moment. */
+/** A script that dies without a result is restarted once: the container may have run out of memory briefly. */
 const mostLost = 2;
 
 export interface DetachedScript {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string | null;
-  /** The same for the same question, also after the worker that asked has died. */
+  /** Stable across retries and worker restarts. */
   readonly id: string;
   readonly script: string;
   /** Names, numbers and queries; never a credential. */
@@ -28,7 +28,7 @@ export type DetachedAnswer =
   | { readonly kind: 'done'; readonly exitCode: number; readonly text: string }
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** A name for the question, short and safe for a path. */
+/** A short id that is safe in a path. */
 export function questionId(recoveryId: string, ...parts: readonly string[]): string {
   return createHash('sha256')
     .update(JSON.stringify([recoveryId, ...parts]))
@@ -37,8 +37,8 @@ export function questionId(recoveryId: string, ...parts: readonly string[]): str
 }
 
 /**
- * Has a script run inside a pod until it has answered, whatever becomes of the connections meanwhile. A connection that ends without a
- * status says nothing of the script, which is looked for again; when the time is over the answer is unknown.
+ * Runs a script in a pod and waits for its result, across dropped connections. After a disconnect it attaches to the
+ * script again. At the deadline the result is unknown.
  */
 export async function askDetached(
   cluster: KubernetesPort,
@@ -62,7 +62,7 @@ export async function askDetached(
       if (lost >= mostLost) return { kind: 'unknown', why: 'it ended without an answer, twice' };
       why = answer === 'running' ? 'it still runs' : (outcome.reason ?? 'its answer was cut off');
     } catch (error) {
-      // A pod that is being replaced, or an unreachable API server, is one more answer that did not come.
+      // Keep trying while the pod is being replaced or the API server is unreachable.
       if (!(error instanceof RekindleError) || !(error.retryable || error.code === 'not-found')) throw error;
       why = error.message;
     }
@@ -72,7 +72,7 @@ export async function askDetached(
   }
 }
 
-/** What the runner said; `silent` where the sentinel line is missing. */
+/** Parses the runner's output. `silent`: the sentinel line is missing. */
 function readAnswer(stdout: string): DetachedAnswer | 'running' | 'lost' | 'silent' {
   const [state, ...lines] = stdout.trimEnd().split('\n');
   if (state === 'running' || state === 'lost') return state;

@@ -1,7 +1,11 @@
+/**
+ * Checks that databases and services work after a recovery, by read-only scripts in their pods or by HTTP and TCP
+ * probes. Also stores the baselines (row counts and sizes) with which later checks are compared.
+ */
 import { z } from 'zod';
 import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
 import { databaseKinds } from '../kubernetes/workloads/contract.ts';
-import { inputsOf } from '../runtime/checked-inputs.ts';
+import type { Input } from '../runtime/checked-inputs.ts';
 import {
   count,
   name,
@@ -16,15 +20,15 @@ import {
 
 export type CheckKind = DatabaseKind | 'http' | 'tcp' | 'command';
 
-/** One question and its answer. `unknown`: no answer came; never taken as success. */
+/** The result of one test within a check. `unknown` never counts as success. */
 export interface CheckFinding {
   readonly question: string;
   readonly outcome: 'proved' | 'disproved' | 'unknown' | 'not-available';
-  /** Names of tables, counts, versions, sizes; never contents of rows. */
+  /** Table names, counts, versions and sizes. Never row contents. */
   readonly detail: string;
-  /** Without a positive answer to it nothing is proved. */
+  /** The check passes only if this finding does. */
   readonly decides?: boolean;
-  /** Time may change the answer, as while a server starts. */
+  /** The outcome is transient, for example while a server starts. */
   readonly passing?: boolean;
   /** Advice for this finding if it does not pass. */
   readonly next?: string;
@@ -35,59 +39,41 @@ export interface CheckFinding {
 }
 
 export interface CheckAnswer {
-  /** What answered: `PostgreSQL 16.2`. */
+  /** For example `PostgreSQL 16.2`. */
   readonly server: string;
   readonly findings: readonly CheckFinding[];
-  /** What a baseline holds, by name: `rows shop.orders`, `database shop` in bytes, `keys db0`, `figure newest-order`. */
+  /** Baseline values by name: `rows shop.orders`, `database shop` (bytes), `keys db0`, `figure newest-order`. */
   readonly figures: Readonly<Record<string, number>>;
   /** Prefixes of figures that this run could not count. Their absence is inconclusive, not a loss. */
   readonly uncounted?: readonly string[];
 }
 
-/** A check and the place where it runs, as the plan shows it. */
+/** A check and the pod in which it runs, as shown in the plan. */
 export interface LocatedCheck {
-  /** Of the inventory's entry; for a database that was merely recognised its kind and claim: `postgresql data-db-0`. */
+  /** The name in the inventory, or the kind and PVC of a detected database: `postgresql data-db-0`. */
   readonly name: string;
-  /** Whether the inventory names it: then its options are taken from there as it runs. */
+  /** Whether the inventory declares the check. Its options are then read from the inventory at run time. */
   readonly declared: boolean;
   readonly kind: CheckKind;
   readonly namespace: string;
-  /** Null: there is none, and `because` says why. */
+  /** Null if no pod was found; `because` has the reason. */
   readonly pod: string | null;
   readonly container: string | null;
-  /** Of a probe: the container's port. */
+  /** The container port, for a probe. */
   readonly port: number | null;
   /** PVCs that the check vouches for: those with a database's files, or all of the pod's for other kinds. */
   readonly claims: readonly string[];
   readonly because: string | null;
-  /** How much smaller than in the baseline a figure may be. */
+  /** How far a figure may fall below its baseline. */
   readonly tolerancePercent: number;
-}
-
-export interface LocateChecksInput {
-  readonly cluster: string;
-  /** Null: every namespace. */
-  readonly namespaces: readonly string[] | null;
-  /** Names of checks of the inventory; null: all of them, and the databases that are recognised. */
-  readonly checks: readonly string[] | null;
 }
 
 export interface LocatedChecks {
   readonly checks: readonly LocatedCheck[];
-  /** Claims whose pods run nothing that can be asked, with the reason; at most 50. */
+  /** PVCs that no check covers, with the reason. At most 50. */
   readonly unchecked: readonly { readonly claim: string; readonly why: string }[];
 }
 
-export interface RunCheckInput {
-  readonly cluster: string;
-  /** With it a check that a dead worker began is found again. */
-  readonly recoveryId: string;
-  readonly check: LocatedCheck;
-  /** Seconds for the server to come up and for the check itself; then what is known by then is the answer. */
-  readonly limitSeconds: number;
-}
-
-/** The figures of one check. */
 export interface CheckFigures {
   readonly namespace: string;
   /** The check's name. */
@@ -97,29 +83,10 @@ export interface CheckFigures {
   readonly recordedAt?: string;
 }
 
-interface BaselinePlace {
-  readonly cluster: string;
-  readonly region: string;
-  readonly bucket: string;
-}
-
-export interface SaveBaselineInput extends BaselinePlace {
-  readonly recoveryId: string;
-  readonly checks: readonly CheckFigures[];
-}
-
-export interface FindBaselineInput extends BaselinePlace {
-  /** Whose figures are wanted: each is taken from the newest baseline that has it, since one may be of a single namespace. */
-  readonly checks: readonly Pick<CheckFigures, 'namespace' | 'name'>[];
-  /** ISO 8601: the newest one that was recorded before; null: the newest. */
-  readonly before: string | null;
-}
-
-/** What was counted, check by check. */
 export interface Baseline {
-  /** Of the newest that it was taken from. */
+  /** The newest baseline that contributed figures. */
   readonly uri: string;
-  /** ISO 8601: of the same. */
+  /** ISO 8601: when that baseline was recorded. */
   readonly recordedAt: string;
   readonly checks: readonly CheckFigures[];
 }
@@ -130,7 +97,7 @@ export interface FoundBaseline {
   readonly skipped: readonly string[];
 }
 
-/** Names here are Temporal activity types. */
+/** The method names are Temporal activity types. */
 export interface DatabaseActivities {
   locateChecks(input: LocateChecksInput): Promise<LocatedChecks>;
   runCheck(input: RunCheckInput): Promise<CheckAnswer>;
@@ -154,9 +121,34 @@ const check = z.strictObject({
 const named = z.strictObject({ namespace: name, name: text });
 const figures = named.extend({ figures: z.record(text, z.number()) });
 
-export const databaseInputs = inputsOf<DatabaseActivities>()({
-  locateChecks: z.strictObject({ ...ofCluster, namespaces: z.array(name).nullable(), checks: texts.nullable() }),
-  runCheck: z.strictObject({ ...ofCluster, recoveryId, check, limitSeconds: seconds }),
+export const databaseInputs = {
+  locateChecks: z.strictObject({
+    ...ofCluster,
+    /** Null: all namespaces. */
+    namespaces: z.array(name).nullable(),
+    /** Names of inventory checks. Null: all of them, plus the detected databases. */
+    checks: texts.nullable(),
+  }),
+  runCheck: z.strictObject({
+    ...ofCluster,
+    /** Lets a retry find a check that a crashed worker started. */
+    recoveryId,
+    check,
+    /** Covers server startup and the check. At the limit, the partial result is returned. */
+    limitSeconds: seconds,
+  }),
   saveBaseline: z.strictObject({ ...ofCluster, ...store, recoveryId, checks: z.array(figures) }),
-  findBaseline: z.strictObject({ ...ofCluster, ...store, before: text.nullable(), checks: z.array(named) }),
-});
+  findBaseline: z.strictObject({
+    ...ofCluster,
+    ...store,
+    /** ISO 8601: only baselines recorded up to this time. Null: no limit. */
+    before: text.nullable(),
+    /** Each check comes from the newest baseline that has it, because a baseline may cover one namespace only. */
+    checks: z.array(named),
+  }),
+};
+
+export type LocateChecksInput = Input<typeof databaseInputs.locateChecks>;
+export type RunCheckInput = Input<typeof databaseInputs.runCheck>;
+export type SaveBaselineInput = Input<typeof databaseInputs.saveBaseline>;
+export type FindBaselineInput = Input<typeof databaseInputs.findBaseline>;

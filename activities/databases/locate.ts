@@ -1,4 +1,4 @@
-/** Which checks there are for what runs in a cluster, and where each of them would run. */
+/** Finds the checks that apply to a cluster, and the pod in which each runs. */
 
 import { posix } from 'node:path';
 import type { ConsistencyCheck } from '../../config/schema.ts';
@@ -12,7 +12,7 @@ import { detectDatabase } from '../kubernetes/workloads/database-detection.ts';
 import { isReady } from '../kubernetes/workloads/workload-status.ts';
 import type { LocateChecksInput, LocatedCheck, LocatedChecks } from './contract.ts';
 
-/** More databases than that are named, and not asked. */
+/** Further databases are listed as unchecked. */
 const mostChecks = 50;
 const mostUnchecked = 50;
 
@@ -39,7 +39,7 @@ export async function locate(
   return assign(wanted, pods, services, checks === null);
 }
 
-/** Pure. `recognised`: databases that no check of the inventory covers get one of their own. */
+/** With `recognised`, adds a check for each detected database that no inventory check covers. */
 export function assign(
   declared: readonly ConsistencyCheck[],
   pods: readonly Pod[],
@@ -105,7 +105,7 @@ const placeOf = (pod: Pod) => ({
   because: isReady(pod) ? null : `pod ${pod.metadata.name} is not ready yet`,
 });
 
-/** A database that nobody has named, on its first claim; one without a claim has nothing that could be recovered. */
+/** The check for a detected database, named after its first PVC. A database without a PVC has no data to recover. */
 function ofDatabase(pod: Pod): LocatedCheck | null {
   const { name, labels = {}, annotations = {} } = pod.metadata;
   const found = detectDatabase({ pod: { name, labels, annotations, containers: pod.spec.containers ?? [] } });
@@ -155,7 +155,7 @@ function toleranceOf(check: ConsistencyCheck): number {
   return 'tolerancePercent' in check ? check.tolerancePercent : 0;
 }
 
-/** A ready pod behind the Service, and the port of its container that the Service leads to. */
+/** Resolves the Service to a ready pod and its container port. */
 function ofService(check: ServiceCheck, service: Service | null, pods: readonly Pod[]): LocatedCheck {
   const { name, kind, namespace } = check;
   const none = (because: string): LocatedCheck => {

@@ -3,7 +3,7 @@ import type { CheckAnswer } from './contract.ts';
 
 const must = { decides: true } as const;
 
-/** Judges what `scripts/mongodb.sh` printed. Indexes are not read: only `validate` does that, and it writes. Pure. */
+/** Evaluates the output of `scripts/mongodb.sh`. Indexes are not read: only `validate` reads them, and it writes. */
 export function judgeMongodb(lines: AnswerLines): CheckAnswer {
   const server = lines.first('server');
   const complete = lines.first('read') !== undefined && lines.first('shell-status')?.[0] === '0';

@@ -13,7 +13,7 @@ import type { CheckAnswer, CheckFinding } from './contract.ts';
 
 const must = { decides: true } as const;
 
-/** Judges what `scripts/mysql.sh` printed for a MariaDB or MySQL. Pure; what is missing is `unknown`, never success. */
+/** Evaluates the output of `scripts/mysql.sh` for MariaDB or MySQL. Missing output is `unknown`, never success. */
 export function judgeMysql(lines: AnswerLines): CheckAnswer {
   const server = lines.first('server');
   const missing = lines.first('missing');
@@ -59,7 +59,7 @@ function only(one: CheckFinding): CheckAnswer {
   return { server: 'MySQL', findings: [one], figures: {} };
 }
 
-/** CHECK TABLE answers a table with one row or more: the last one must say OK, and none may say `error`. */
+/** CHECK TABLE returns one or more rows per table. The last must be OK, and none may be an error. */
 function tables(lines: AnswerLines): CheckFinding {
   const [status, asked = '', good = '', last = ''] = lines.first('check') ?? [];
   const answers = new Map<string, string[]>();

@@ -11,7 +11,7 @@ import {
 } from './answer-lines.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 
-/** Exit codes of pg_isready; everything else is no answer. */
+/** Exit codes of pg_isready. */
 const readiness: Readonly<Record<string, string>> = {
   '0': 'accepts connections',
   '1': 'rejects connections, as while starting up',
@@ -33,7 +33,7 @@ const unreadCauses: Readonly<Record<string, string>> = {
   '42501': 'permission denied',
 };
 
-/** Judges what `scripts/postgresql.sh` printed. Pure; what is missing is `unknown`, never success. */
+/** Evaluates the output of `scripts/postgresql.sh`. Missing output is `unknown`, never success. */
 export function judgePostgresql(lines: AnswerLines): CheckAnswer {
   const [ready] = lines.first('ready') ?? [];
   const server = lines.first('server');
@@ -85,7 +85,7 @@ function only(one: CheckFinding): CheckAnswer {
   return { server: 'PostgreSQL', findings: [one], figures: {} };
 }
 
-/** A standby is in recovery for all its life; any other server only until it has replayed its log. */
+/** A standby is always in recovery. Any other server is in recovery only until it has replayed its WAL. */
 function role(recovering: boolean, standby: boolean, receiver: string): CheckFinding {
   if (!recovering) return finding('role', 'proved', 'out of recovery, takes writes', must);
   if (!standby)
@@ -138,7 +138,7 @@ function countRows(lines: AnswerLines): Required<Pick<CheckAnswer, 'figures' | '
   return { figures, uncounted: uncounted.map((name) => `rows ${name}`) };
 }
 
-/** Every heap and TOAST page of every database was read, or the table is named. */
+/** Passes if every heap and TOAST page of every database was read. Otherwise names the affected tables. */
 function tables(lines: AnswerLines): readonly CheckFinding[] {
   const databases = lines.all('listed').map(([name = '']) => name);
   const rows = lines.all('rows');
@@ -192,7 +192,7 @@ function pages(lines: AnswerLines, checksums: string): readonly CheckFinding[] {
   const checked = runs.filter(([, code]) => code === '0').map(([name]) => name);
   const corrupt = runs.filter(([, code]) => code === '2').map(([name]) => `database ${name}`);
   return [
-    // Off is a property of the cluster, no damage: damage would just stay unseen.
+    // Disabled checksums are a setting, not a failure, although corruption can then go undetected.
     checksums !== 'on'
       ? finding('checksums', 'not-available', `data_checksums ${checksums}`)
       : judged(

@@ -1,4 +1,4 @@
-/** Checks of a Service from outside its pods: a real connection to one of its ready pods, by way of the API server. */
+/** Probes a Service by connecting to one of its ready pods through the API server. */
 import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
@@ -13,11 +13,11 @@ type HttpCheck = Extract<ConsistencyCheck, { kind: 'http' }>;
 type TcpCheck = Extract<ConsistencyCheck, { kind: 'tcp' }>;
 
 const must = { decides: true } as const;
-/** Pages of applications are smaller; a marker beyond it is not found. */
+/** Expected text beyond this size is not found. */
 const mostBytes = 1024 * 1024;
-/** One attempt; a slow page is asked for again. */
+/** Timeout of one attempt. */
 const attemptMs = 10_000;
-/** For the rest of a reply that has begun. */
+/** Wait for the rest of a partial reply. */
 const restMs = 2_000;
 const dayMs = 86_400_000;
 
@@ -26,7 +26,7 @@ export interface ProbeQuestion {
   readonly options: HttpCheck | TcpCheck;
 }
 
-/** Asks once. No connection, or one that brings nothing, is `unknown`; whoever waits asks again. */
+/** Makes one attempt. A failed connection or an empty reply is `unknown`, and the caller retries. */
 export async function probe(
   cluster: KubernetesPort,
   question: ProbeQuestion,
@@ -100,7 +100,7 @@ function exchange(connection: Duplex, host: string, path: string): Promise<{ sta
   });
 }
 
-/** Who signed it is the clients' matter: inside a cluster it is mostly an authority of its own. */
+/** Does not verify the issuer, which inside a cluster is usually a private CA. */
 function handshake(connection: Duplex, servername: string): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     const socket = connectTls({ socket: connection, servername, rejectUnauthorized: false });
@@ -115,7 +115,7 @@ function certificate(socket: TLSSocket): CheckFinding {
   return finding('certificate', days >= 0 ? 'proved' : 'disproved', `its certificate ends in ${days} days`, must);
 }
 
-/** A connection that is open proves nothing: through the API server it is so before anybody listens. The reply does. */
+/** Requires a reply: a connection through the API server opens even if nothing listens on the port. */
 function askTcp(connection: Duplex, { send, expectReply }: TcpCheck): Promise<readonly CheckFinding[]> {
   return new Promise((resolve, reject) => {
     let reply = '';
@@ -126,7 +126,7 @@ function askTcp(connection: Duplex, { send, expectReply }: TcpCheck): Promise<re
     };
     connection.on('data', (chunk: Buffer) => {
       reply += chunk.toString();
-      // What another service says is whole within a moment; it may keep the connection open for long.
+      // A different service may reply and then keep the connection open, so do not wait for its end.
       setTimeout(() => resolve(answer()), restMs).unref();
       if (reply.includes(expectReply) || reply.length > mostBytes) resolve(answer());
     });

@@ -3,7 +3,7 @@ import type { CheckAnswer, CheckFinding } from './contract.ts';
 
 const must = { decides: true } as const;
 
-/** Judges what `scripts/redis.sh` printed for a Redis or Valkey. Pure. An empty one is not proved: whether it should be, nothing says. */
+/** Evaluates the output of `scripts/redis.sh` for Redis or Valkey. An empty database is inconclusive. */
 export function judgeRedis(lines: AnswerLines): CheckAnswer {
   const told = (field: string): string | undefined => lines.first(field)?.[0];
   const valkey = told('valkey_version');

@@ -35,14 +35,14 @@ const engineOf: Readonly<Record<DatabaseKind, keyof typeof engines>> = {
 
 export interface PodQuestion {
   readonly check: LocatedCheck & { readonly pod: string };
-  /** The inventory's entry; null for a database that was recognised. */
+  /** The inventory entry. Null for a detected database. */
   readonly options: ConsistencyCheck | null;
   readonly recoveryId: string;
-  /** Which time this is asked. */
+  /** The attempt number. */
   readonly round: number;
 }
 
-/** Asks once, and judges what came back. */
+/** Runs the check once and evaluates its output. */
 export async function runInPod(
   cluster: KubernetesPort,
   { check, options, recoveryId, round }: PodQuestion,
@@ -86,7 +86,7 @@ function argumentsOf(
 
 const must = { decides: true } as const;
 
-/** A command of the inventory: exit 0 proves its claim. Lines `name=number` of its output are figures; nothing else of it is kept. */
+/** A command check passes with exit code 0. Output lines `name=number` become figures; other output is discarded. */
 export function judgeCommand(answer: DetachedAnswer): CheckAnswer {
   const server = 'command';
   if (answer.kind === 'unknown')
@@ -100,7 +100,7 @@ export function judgeCommand(answer: DetachedAnswer): CheckAnswer {
   );
   const told = Object.entries(figures).map(([name, value]) => `${name} ${value}`);
   const detail = `exit ${answer.exitCode}${told.length === 0 ? '' : `; ${named(told)}`}`;
-  // 126 and 127 are the shell's own: the program was not run.
+  // The shell returns 126 or 127 if it could not run the program.
   const ran = answer.exitCode !== 126 && answer.exitCode !== 127;
   const outcome = answer.exitCode === 0 ? 'proved' : ran ? 'disproved' : 'unknown';
   return {

@@ -21,9 +21,9 @@ import type { CheckDataInput, CheckedData } from './contract.ts';
 export interface DrillDependencies {
   readonly databases: DatabaseDependencies;
   readonly volumes: Ec2Regions;
-  /** What must be out of reach from a drill of that source, and how it is tried in that drill cluster. */
+  /** The endpoints that a drill of this source must not reach, and the probe image for this drill cluster. */
   readonly probing: (source: string, cluster: string) => ProbeSettings;
-  /** Whether the inventory marks the cluster as one that drills may break on purpose. */
+  /** Whether the inventory allows fault injection in the cluster. */
   readonly mayBreak: (cluster: string) => boolean;
   readonly machines: AutoScalingRegions;
   readonly pace?: ActivityRuntime;
@@ -39,27 +39,27 @@ export function createDrillActivities({
 }: DrillDependencies): DrillActivities {
   const open = (name: string) => databases.clusters.cluster(name);
   return {
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     surveyDrillGround: async (input) => ({
       ...(await surveyGround(open(input.source), open(input.cluster), input, pace.signal())),
       mayBreak: mayBreak(input.cluster),
     }),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     findEarlierDrills: (input) => findEarlier(databases, input, pace.signal()),
 
     /**
-     * Safe to retry: a namespace with the mark of this drill, and its policy, are its own work.
-     * @throws RekindleError `drill-namespace-taken`
+     * Safe to retry: reuses the namespaces and policies of this drill. @throws RekindleError `drill-namespace-taken`
      */
     isolateNamespaces: (input) => isolate(open(input.source), open(input.cluster), input, pace.signal()),
 
-    /** Safe to retry: its pod is found again by its name, and goes with its namespace. */
+    /** Safe to retry: the probe pod has a fixed name, and is deleted with its namespace. */
     probeProduction: (input) =>
       probeProduction(open(input.source), open(input.cluster), input, probing(input.source, input.cluster), pace),
 
     /**
-     * Safe to retry: what is stopped or gone is passed over. Whatever the input says, it asks the worker's own inventory whether it may.
+     * Safe to retry: skips resources that are already stopped or deleted. Permission comes from the worker's
+     * inventory, never from the input.
      * @throws RekindleError `drill-cluster-unmarked`
      */
     async breakDrillCluster(input) {
@@ -68,27 +68,24 @@ export function createDrillActivities({
       return breakCluster(open(input.cluster), cloud, input, pace);
     },
 
-    /** Safe to retry: what runs already is left as it is. */
+    /** Idempotent. */
     resumeReplacement: ({ region, groups }) => resumeReplacement(machines.region(region), groups),
 
-    /** Safe to retry: reads only, and finds a check again that a dead worker began. */
+    /** Read-only. A retry attaches to a check that is still running. */
     checkDrillData: (input) => checkData({ ...databases, pace }, input),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     findDrillRemains: (input) => {
       const backups = databases.regions.region(input.store.region);
       return findRemains(open(input.cluster), volumes.region(input.region), backups, input, pace.signal());
     },
 
-    /**
-     * Safe to retry: what is gone is passed over.
-     * @throws RekindleError `not-yet` for what is still there at the limit
-     */
+    /** Idempotent. @throws RekindleError `not-yet` if resources still exist at the limit */
     removeDrillRemains: (input) => removeRemains(open(input.cluster), input, pace),
   };
 }
 
-/** The checks that the inventory names for the source, asked of what came back in the drill cluster. */
+/** Runs the source's inventory checks against the restored data in the drill cluster. */
 async function checkData(
   databases: DatabaseDependencies,
   { source, cluster, namespaces, recoveryId, limitSeconds }: CheckDataInput,

@@ -11,7 +11,7 @@ import { poll } from '../runtime/polling.ts';
 import type { BreakInput } from './contract.ts';
 import { workerOf } from './survey-ground.ts';
 
-/** Until a namespace with its volumes is gone, or a volume that was in use. */
+/** Timeout for deleting a namespace with its volumes, or an attached volume. */
 const goneSeconds = 240;
 
 export interface Cloud {
@@ -19,14 +19,14 @@ export interface Cloud {
   readonly volumes: Ec2Region;
 }
 
-/** The process of Auto Scaling that ends dead instances and launches others. */
+/** The Auto Scaling process that replaces unhealthy instances. */
 const replacement = ['ReplaceUnhealthy'];
 
 export function unmarked(cluster: string): RekindleError {
   return new RekindleError('drill-cluster-unmarked', `the inventory does not say \`drill: true\` of ${cluster}`);
 }
 
-/** As somebody would do it by hand, or a zone by going dark: instances stop without a word, volumes and namespaces are deleted. */
+/** Simulates an operator error or a zone outage: force-stops instances and deletes volumes and namespaces. */
 export async function breakCluster(
   drill: KubernetesPort,
   { machines, volumes }: Cloud,
@@ -62,8 +62,8 @@ export async function resumeReplacement(machines: AutoScalingRegion, groups: rea
 }
 
 /**
- * By the nodes of the drill cluster, whoever named the instances. A machine whose node is gone may be one that an earlier attempt has stopped: it is
- * passed over unless it may be running. Groups are those of the machines.
+ * Requires that each instance is a node of the drill cluster and that each group owns one of them. An instance without
+ * a Node is tolerated unless it may be running, because an earlier attempt may have stopped it.
  */
 async function requireOwnMachines(
   drill: KubernetesPort,
@@ -85,7 +85,10 @@ async function requireOwnMachines(
   if (group !== undefined) throw notOfDrill(`Auto Scaling group ${group}`);
 }
 
-/** By the claims: their namespaces carry the mark of the drill. The PersistentVolume of a volume that is gone stays, so that a repeat agrees. */
+/**
+ * Requires that each volume backs a PVC in a namespace of this drill. The PV outlives its EBS volume, so a retry
+ * passes too.
+ */
 async function requireOwnVolumes(
   drill: KubernetesPort,
   volumeIds: readonly string[],
@@ -106,7 +109,7 @@ function notOfDrill(what: string): RekindleError {
   return new RekindleError('drill-namespace-taken', `${what} is not of this drill: it is left as it is`);
 }
 
-/** EC2 deletes no volume that is attached. */
+/** Detaches first: EC2 does not delete an attached volume. */
 async function loseVolume(ec2: Ec2Region, volumeId: string, pace: ActivityRuntime): Promise<void> {
   await poll(pace, goneSeconds, 'not-yet', async () => {
     const seen = await ec2.volume(volumeId, pace.signal());

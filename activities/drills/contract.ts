@@ -1,8 +1,11 @@
+/**
+ * Activities for recovery drills in a separate cluster. They isolate the drill's namespaces, inject faults, check the
+ * restored data and delete what the drill created.
+ */
 import { z } from 'zod';
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
-import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { CheckAnswer, LocatedCheck } from '../databases/contract.ts';
-import { inputsOf } from '../runtime/checked-inputs.ts';
+import type { Input } from '../runtime/checked-inputs.ts';
 import {
   autoScalingGroup,
   awsId,
@@ -18,34 +21,24 @@ import {
   text,
   workflowId,
 } from '../runtime/input-fields.ts';
-import type { BackupStore } from '../velero/api/contract.ts';
 
-/** From the namespace in the source to that in the drill cluster. */
+/** Maps source namespaces to drill namespaces. */
 export type NamesInDrill = Readonly<Record<string, string>>;
 
-export interface SurveyGroundInput {
-  readonly source: string;
-  readonly cluster: string;
-  /** Names that are wanted in the drill cluster. */
-  readonly namespaces: readonly string[];
-  /** Of the drill that asks: others of the same two clusters may have left something. */
-  readonly workflowId: string;
-}
-
-/** Whether the drill cluster is one of its own, and what is in it that concerns a drill. */
+/** Whether the drill cluster is separate from the source, and what it contains that affects a drill. */
 export interface DrillGround {
-  /** Both are known by the same uid of their `kube-system`. */
+  /** Both clusters have the same `kube-system` UID. */
   readonly sameCluster: boolean;
   /** Machines that are nodes of both, at most 20. */
   readonly sharedNodes: readonly string[];
   readonly nodes: { readonly source: number; readonly drill: number };
-  /** Namespaces of the drill cluster, by what is wanted of them: those names that are taken. */
+  /** The requested namespace names that already exist in the drill cluster. */
   readonly taken: readonly string[];
-  /** What drills left that ended without cleaning up, such as one whose workflow was terminated. */
+  /** Resources of drills that ended without cleanup, for example because the workflow was terminated. */
   readonly leftovers: readonly Leftover[];
-  /** Whether the inventory lets drills break the cluster on purpose. */
+  /** Whether the inventory allows fault injection in the cluster. */
   readonly mayBreak: boolean;
-  /** Nodes of the drill cluster that carry no control plane, with the instances behind them, at most 500. */
+  /** Worker nodes of the drill cluster and their instances, at most 500. */
   readonly workers: readonly WorkerNode[];
 }
 
@@ -55,36 +48,10 @@ export interface WorkerNode {
   readonly zone: string;
 }
 
-export interface BreakInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly region: string;
-  /** Instances that are stopped, hard. */
-  readonly instanceIds: readonly string[];
-  /** Auto Scaling groups that would replace them: that is suspended first. */
-  readonly groups: readonly string[];
-  /** Namespaces of this drill that are deleted. */
-  readonly namespaces: readonly string[];
-  /** EBS volumes behind claims of this drill: torn from their instances, and deleted. */
-  readonly volumeIds: readonly string[];
-}
-
-export interface ResumeReplacementInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly region: string;
-  readonly groups: readonly string[];
-}
-
 export interface Leftover {
   readonly recoveryId: string;
   readonly workflowId: string;
   readonly namespaces: readonly string[];
-}
-
-export interface FindEarlierInput {
-  readonly source: string;
-  readonly cluster: string;
-  readonly region: string;
-  readonly bucket: string;
 }
 
 export interface EarlierDrills {
@@ -94,26 +61,10 @@ export interface EarlierDrills {
   readonly skipped: readonly string[];
 }
 
-export interface IsolateInput extends RecoveryIdentity {
-  readonly source: string;
-  readonly cluster: string;
-  readonly namespaces: NamesInDrill;
-}
-
-export interface ProbeInput extends RecoveryIdentity {
-  readonly source: string;
-  readonly cluster: string;
-  /** Of the drill cluster. */
-  readonly namespace: string;
-  /** `probe`: a pod for this question alone; `restored`: one that came back from the backup. */
-  readonly from: 'probe' | 'restored';
-  readonly limitSeconds: number;
-}
-
 export interface ProbeAnswer {
-  /** `pod drill-production/db-0`; null: there was none to ask from. */
+  /** For example `pod drill-production/db-0`. Null if no pod could run the probe. */
   readonly from: string | null;
-  /** Whether the pod could open a connection that it may open: without it, nothing that failed says anything. */
+  /** The result for an allowed endpoint. Unless it is open, closed endpoints do not demonstrate isolation. */
   readonly control: 'open' | 'closed' | 'unknown';
   readonly endpoints: readonly {
     readonly endpoint: string;
@@ -121,67 +72,40 @@ export interface ProbeAnswer {
   }[];
 }
 
-export interface CheckDataInput {
-  readonly source: string;
-  readonly cluster: string;
-  readonly namespaces: NamesInDrill;
-  readonly recoveryId: string;
-  readonly limitSeconds: number;
-}
-
-/** A check of the source's inventory, as it answered in the drill; the check names the namespace of the source. */
+/** The result of a source check in the drill. `check.namespace` is the source namespace. */
 export interface CheckedData {
   readonly check: LocatedCheck;
   readonly answer: CheckAnswer;
-}
-
-export interface RemainsInput {
-  readonly cluster: string;
-  readonly region: string;
-  readonly veleroNamespace: string;
-  /** The drill whose remains are looked for. */
-  readonly recoveryId: string;
-  /** Volumes of EC2 that were seen before, and must be gone. */
-  readonly volumeIds: readonly string[];
-  /** Where the Velero of the source keeps its backups: nothing of a drill may be there. */
-  readonly store: BackupStore;
 }
 
 export interface DrillVolume {
   readonly name: string;
   readonly uid: string;
   readonly driver: string | null;
-  /** Of EC2; null for another driver. */
+  /** The EBS volume id. Null for other drivers. */
   readonly volumeId: string | null;
-  /** In a namespace of the drill; null where none is bound to it. */
+  /** The bound PVC in a drill namespace, if any. */
   readonly claim: { readonly namespace: string; readonly name: string } | null;
 }
 
-/** Everything that a drill has made and that is still there. */
+/** The resources that a drill created and that still exist. */
 export interface DrillRemains {
   readonly namespaces: readonly { readonly name: string; readonly uid: string }[];
   readonly volumes: readonly DrillVolume[];
-  /** Definitions of custom kinds that came along. */
+  /** Restored CustomResourceDefinitions. */
   readonly definitions: readonly { readonly name: string; readonly uid: string }[];
   /** The placeholder IngressClass, if the drill created it and nothing else uses it. */
   readonly ingressClasses?: readonly { readonly name: string; readonly uid: string }[];
   readonly restores: readonly string[];
   readonly locations: readonly string[];
   readonly configMaps: readonly string[];
-  /** Those of `volumeIds` that EC2 still has. */
+  /** The `volumeIds` that still exist in EC2. */
   readonly ec2Volumes: readonly string[];
-  /** Keys in the bucket of the source's backups, at most 20. */
+  /** Keys in the source's backup bucket, at most 20. */
   readonly bucketObjects: readonly string[];
 }
 
-export interface RemoveRemainsInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly veleroNamespace: string;
-  readonly remains: DrillRemains;
-  readonly limitSeconds: number;
-}
-
-/** Names here are Temporal activity types. */
+/** The method names are Temporal activity types. */
 export interface DrillActivities {
   surveyDrillGround(input: SurveyGroundInput): Promise<DrillGround>;
   findEarlierDrills(input: FindEarlierInput): Promise<EarlierDrills>;
@@ -217,14 +141,22 @@ const remains = z.object({
   bucketObjects: z.array(text),
 });
 
-export const drillInputs = inputsOf<DrillActivities>()({
-  surveyDrillGround: z.strictObject({ ...between, namespaces: z.array(name), workflowId }),
+export const drillInputs = {
+  surveyDrillGround: z.strictObject({
+    ...between,
+    /** Namespaces to create in the drill cluster. */
+    namespaces: z.array(name),
+    /** Identifies earlier drills between the same two clusters, which may have left resources behind. */
+    workflowId,
+  }),
   findEarlierDrills: z.strictObject({ ...between, ...store }),
   isolateNamespaces: z.strictObject({ ...between, ...identity, namespaces: namesInDrill }),
   probeProduction: z.strictObject({
     ...between,
     ...identity,
+    /** In the drill cluster. */
     namespace: name,
+    /** `probe`: a dedicated pod. `restored`: a pod restored from the backup. */
     from: z.enum(['probe', 'restored']),
     limitSeconds: seconds,
   }),
@@ -232,9 +164,13 @@ export const drillInputs = inputsOf<DrillActivities>()({
     ...ofCluster,
     ...identity,
     region,
+    /** Instances to force-stop. */
     instanceIds: z.array(awsId),
+    /** Their Auto Scaling groups, in which replacement is suspended first. */
     groups: z.array(autoScalingGroup),
+    /** Drill namespaces to delete. */
     namespaces: z.array(name),
+    /** EBS volumes of the drill's PVCs to force-detach and delete. */
     volumeIds: z.array(awsId),
   }),
   resumeReplacement: z.strictObject({ ...ofCluster, ...identity, region, groups: z.array(autoScalingGroup) }),
@@ -244,7 +180,9 @@ export const drillInputs = inputsOf<DrillActivities>()({
     region,
     veleroNamespace: name,
     recoveryId,
+    /** EBS volumes found earlier, which must no longer exist. */
     volumeIds: z.array(awsId),
+    /** The source's Velero bucket, which must contain nothing from the drill. */
     store: z.object(backupStore),
   }),
   removeDrillRemains: z.strictObject({
@@ -254,4 +192,14 @@ export const drillInputs = inputsOf<DrillActivities>()({
     remains,
     limitSeconds: seconds,
   }),
-});
+};
+
+export type SurveyGroundInput = Input<typeof drillInputs.surveyDrillGround>;
+export type BreakInput = Input<typeof drillInputs.breakDrillCluster>;
+export type ResumeReplacementInput = Input<typeof drillInputs.resumeReplacement>;
+export type FindEarlierInput = Input<typeof drillInputs.findEarlierDrills>;
+export type IsolateInput = Input<typeof drillInputs.isolateNamespaces>;
+export type ProbeInput = Input<typeof drillInputs.probeProduction>;
+export type CheckDataInput = Input<typeof drillInputs.checkDrillData>;
+export type RemainsInput = Input<typeof drillInputs.findDrillRemains>;
+export type RemoveRemainsInput = Input<typeof drillInputs.removeDrillRemains>;

@@ -1,4 +1,4 @@
-/** Earlier drills by their stored reports, `reports/recovery-drill/<source>/<drill cluster>.../<recovery>/report.json`. */
+/** Reads earlier drills from `reports/recovery-drill/<source>/<drill cluster>.../<recovery>/report.json`. */
 
 import { z } from 'zod';
 import type { KeyRing } from '../../config/keys/key-ring.ts';
@@ -11,7 +11,7 @@ import type { EarlierDrills, FindEarlierInput } from './contract.ts';
 
 /** Five years of quarterly drills. */
 const mostDrills = 20;
-/** Refused ones and those of other clusters lie among them; whoever may write to the bucket must not make us read without end. */
+/** Allows for refused drills and other clusters, and bounds the reads that a writer to the bucket can cause. */
 const mostRead = 100;
 const mostBytes = 16 * 1024 * 1024;
 
@@ -33,11 +33,11 @@ const report = z.object({
 
 export interface ReportStore {
   readonly regions: S3Regions;
-  /** Keys of the codec; null: there are none, and a forged report cannot be recognised. */
+  /** Codec keys. Without them, a forged report cannot be detected. */
   readonly keys: () => KeyRing | null;
 }
 
-/** The newest of the same two clusters. A dry run is none. */
+/** The newest drills between the same two clusters, excluding dry runs. */
 export async function findEarlier(
   { regions, keys }: ReportStore,
   { source, cluster, region, bucket }: FindEarlierInput,
@@ -71,7 +71,7 @@ export async function findEarlier(
   return { drills, skipped: skipped.slice(0, mostDrills) };
 }
 
-/** A text says why it cannot be used. Pure. */
+/** Returns the reason as a string if the report cannot be used. */
 export function readDrill(
   ring: KeyRing | null,
   text: string,
@@ -81,7 +81,7 @@ export function readDrill(
   const value = objectOf(text);
   if (value === null) return because;
   const parsed = report.safeParse(value);
-  // One that was refused before it knew its clusters has nothing to compare.
+  // A drill that was refused before it identified its clusters has nothing to compare.
   if (!parsed.success) return { cluster: '', drill: null };
   const { drill, recoveryId, startedAt, dryRun, result } = parsed.data;
   const { cluster, recoveryTimeSeconds, recoveryPointSeconds, phases, problems } = drill;

@@ -21,8 +21,9 @@ export interface ApiAddress {
 }
 
 /**
- * The namespaces of the drill, each with a policy that lets nothing out but to the others, to DNS and to the API server of the drill cluster.
- * @throws RekindleError `drill-namespace-taken` for a namespace that something else has made
+ * Creates the drill namespaces. A NetworkPolicy in each allows egress only to the other drill namespaces, DNS and the
+ * drill cluster's API server.
+ * @throws RekindleError `drill-namespace-taken` if a namespace exists that this drill did not create
  */
 export async function isolate(
   source: KubernetesPort,
@@ -64,7 +65,7 @@ async function createOnce(drill: KubernetesPort, namespace: KubernetesObject, re
   }
 }
 
-/** Such as those that decide which pods are admitted; the cluster writes its own name of the namespace. */
+/** The labels to copy, such as those for Pod Security admission. Kubernetes sets the name label itself. */
 function labelsOf(namespace: KubernetesObject | null): Readonly<Record<string, string>> {
   const { 'kubernetes.io/metadata.name': _name, ...labels } = namespace?.metadata.labels ?? {};
   return labels;
@@ -75,7 +76,10 @@ interface EndpointSlice extends KubernetesObject {
   readonly ports?: readonly { readonly port?: number }[];
 }
 
-/** By its own endpoints, which is what a policy sees behind the Service, and as this side reaches it where that is an address. */
+/**
+ * The API server's endpoints, which a NetworkPolicy sees behind the Service, plus the kubeconfig host if it is an IP
+ * address.
+ */
 export async function apiAddresses(drill: KubernetesPort, signal: AbortSignal): Promise<readonly ApiAddress[]> {
   const slices = await drill.list<EndpointSlice>(
     drillKinds.endpointSlice,
@@ -92,7 +96,6 @@ export async function apiAddresses(drill: KubernetesPort, signal: AbortSignal): 
   return isIP(address) === 0 ? behind : [...behind, { address, port: Number(port || 443) }];
 }
 
-/** Pure. */
 export function policyOf(recoveryId: string, own: readonly ApiAddress[]): Readonly<Record<string, unknown>> {
   const ofDrill = { namespaceSelector: { matchLabels: { [drillLabel]: recoveryId } } };
   const dns = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } } };

@@ -12,30 +12,30 @@ import { apiAddresses, probePod } from './isolate.ts';
 
 const script = readFileSync(new URL('./scripts/reach.sh', import.meta.url), 'utf8');
 
-/** Each endpoint is given three seconds. */
+/** The script's timeout of three seconds, plus a margin. */
 const secondsPerEndpoint = 4;
 const pauseMs = 1_000;
-/** After this time a network that keeps to policies has learnt those of a new pod. */
+/** A CNI that enforces NetworkPolicies has applied them to a new pod within this time. */
 const learningMs = 15_000;
-/** Of a restored namespace: images without a shell cannot be asked from. */
+/** Restored pods to try, because an image without a shell cannot run the probe. */
 const mostPods = 5;
 
-/** With the credentials of the machine a pod could act on AWS as the node does. */
+/** With the instance's credentials, a pod would have the node's AWS permissions. */
 const instanceMetadata = '169.254.169.254:80';
 
-/** Small, on every architecture, and with what a probe needs. */
+/** Small, multi-architecture, and includes a shell and `nc`. */
 export const defaultProbeImage = 'docker.io/library/busybox:1.37';
 
 export interface ProbeSettings {
-  /** `host:port`, beside the API server of the source. */
+  /** `host:port` endpoints to probe in addition to the source's API server. */
   readonly endpoints: readonly string[];
   /** Has a shell and `nc`. */
   readonly image: string;
 }
 
 /**
- * Tries to reach production from a pod of the drill. A network takes a while to know the policies of a new pod, so what is open is tried again
- * before it counts; what cannot be tried is, until the limit.
+ * Tries to reach production from a drill pod. Open endpoints are retried while the CNI applies the policies to a new
+ * pod. Inconclusive probes are retried until the limit.
  */
 export async function probeProduction(
   source: KubernetesPort,
@@ -70,7 +70,6 @@ function endpointOf(server: string): string {
 
 type Answer = { readonly pod: string; readonly lines: ReadonlyMap<string, string> } | null;
 
-/** Pure. */
 export function judged(answer: Answer, uncontrolled: boolean, asked: readonly string[]): ProbeAnswer {
   const outcomeOf = (code: string | undefined) => (code === '0' ? 'open' : code === '1' ? 'closed' : 'unknown');
   const lines = [...(answer?.lines ?? [])];
@@ -130,7 +129,7 @@ async function restoredPods(
     .slice(0, mostPods);
 }
 
-/** Goes with its namespace. */
+/** Creates the probe pod, which is deleted with its namespace. */
 async function ownPod(
   drill: KubernetesPort,
   { namespace, recoveryId, workflowId }: ProbeInput,
@@ -154,7 +153,7 @@ async function ownPod(
   return [probePod];
 }
 
-/** As narrow as the strictest of the Pod Security Standards wants it. */
+/** Meets the `restricted` Pod Security Standard. */
 function podSpec(image: string): Readonly<Record<string, unknown>> {
   return {
     automountServiceAccountToken: false,

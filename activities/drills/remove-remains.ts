@@ -18,7 +18,7 @@ import type { DrillRemains, DrillVolume, RemainsInput, RemoveRemainsInput } from
 import { probePod } from './isolate.ts';
 
 const provisionedBy = 'pv.kubernetes.io/provisioned-by';
-/** Those that recreate pods; what they own goes with them. */
+/** Controllers that recreate pods. Deleting them cascades to the objects they own. */
 const workloads = [
   kinds.cronJob,
   kinds.job,
@@ -28,13 +28,14 @@ const workloads = [
   kinds.replicaSet,
   kinds.replicationController,
 ] as const;
-/** A volume whose pod and claim go at once is detached up to a minute later; a pod that does not end must not keep the rest. */
+/** Deleting a pod and its PVC together delays the detach by up to a minute. A stuck pod must not block the cleanup. */
 const podsSeconds = 90;
 
 /**
- * Takes away what was found, in the order in which nothing is left behind: the pods, so that volumes are detached; the namespaces, whose claims
- * free the volumes; the volumes by their own driver. Each object by its uid: one of the same name that somebody has made meanwhile stays.
- * @throws RekindleError `not-yet` for what is still there at the limit
+ * Deletes the drill's resources in dependency order: pods (which detaches the volumes), then namespaces and their
+ * PVCs, after which the CSI driver deletes the volumes. A UID precondition protects any object recreated under the
+ * same name.
+ * @throws RekindleError `not-yet` if resources still exist at the limit
  */
 export async function removeRemains(
   drill: KubernetesPort,
@@ -57,7 +58,7 @@ export async function removeRemains(
   return `${namespaces.length} namespaces, ${volumes.length} volumes, ${restores.length} Restores and ${locations.length} locations are taken away`;
 }
 
-/** Its driver deletes the volume with the object, also where the backup had it keep its volume. */
+/** Sets the reclaim policy to Delete, even if the backup had Retain, so that the driver deletes the volume. */
 async function releaseVolume(
   drill: KubernetesPort,
   { name, uid, driver }: DrillVolume,
@@ -70,7 +71,7 @@ async function releaseVolume(
 
 async function endPods(drill: KubernetesPort, { remains }: RemoveRemainsInput, pace: ActivityRuntime): Promise<void> {
   for (const { name: namespace, uid } of remains.namespaces) {
-    // One that somebody else has recreated meanwhile is not ours.
+    // Skip a namespace that was recreated under the same name.
     const there = await drill.read(kinds.namespace, { name: namespace }, pace.signal());
     if (there === null || there.metadata.uid !== uid) continue;
     for (const kind of workloads) {
@@ -119,7 +120,9 @@ async function leftOf(drill: KubernetesPort, { remains }: RemoveRemainsInput, pa
   return left.length === 0 ? { done: true } : { missing: `still there: ${left.slice(0, 10).join(', ')}` };
 }
 
-/** With the Backups that were known from it; the bucket is not touched. One that a recovery has begun to read from meanwhile stays. */
+/**
+ * Deletes the BackupStorageLocation and its Backup objects, unless a recovery now uses it. The bucket is not changed.
+ */
 async function forgetLocation(
   drill: KubernetesPort,
   { veleroNamespace: namespace }: RemoveRemainsInput,
@@ -142,7 +145,7 @@ async function removeOwn(drill: KubernetesPort, kind: Kind, name: string, uid: s
   await unlessGone(() => drill.remove(kind, { name }, { uid }));
 }
 
-/** `conflict`: another object has taken the name. */
+/** `conflict` means that another object now has the name. */
 async function unlessGone(change: () => Promise<unknown>): Promise<void> {
   try {
     await change();
@@ -155,7 +158,7 @@ const restoreLabel = 'velero.io/restore-name';
 const mostNamed = 20;
 const goneStates: readonly string[] = ['deleting', 'deleted'];
 
-/** Everything that carries the mark of the drill, or belongs to a namespace that does. What anybody else made is never among it. */
+/** Finds the resources annotated with this drill's id or owned by one of its namespaces, and no others. */
 export async function findRemains(
   drill: KubernetesPort,
   ec2: Ec2Region,
@@ -189,7 +192,8 @@ export async function findRemains(
     locations: locations.filter((one) => ours(one) && !isShared(one)).map(({ metadata }) => metadata.name),
     configMaps: configMaps.filter(ours).map(({ metadata }) => metadata.name),
     ec2Volumes: await stillThere(ec2, volumeIds, signal),
-    // Velero stores the results of a restore beside its backup, whatever the location says, unless its credentials cannot.
+    // Velero writes restore results next to the backup whatever the location's access mode, if its credentials allow
+    // it.
     bucketObjects: (await backups.list(store.bucket, `${folderOf(store, 'restores')}rekindle-${recoveryId}`, signal))
       .map(({ key }) => key)
       .slice(0, mostNamed),

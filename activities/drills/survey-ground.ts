@@ -12,7 +12,7 @@ interface NodeObject extends KubernetesObject {
   readonly status?: { readonly nodeInfo?: { readonly machineID?: string; readonly systemUUID?: string } };
 }
 
-/** Asks both clusters who they are: names, contexts and addresses may differ and still lead to the same one. */
+/** Compares the identities of both clusters: different names, contexts and addresses can lead to the same cluster. */
 export async function surveyGround(
   source: KubernetesPort,
   drill: KubernetesPort,
@@ -29,7 +29,7 @@ export async function surveyGround(
   ]);
   const machines = new Set(ownNodes.flatMap(machineOf));
   return {
-    // Two that do not say who they are cannot be told apart.
+    // Without a UID, assume that they are the same cluster.
     sameCluster: ownUid === null || otherUid === null || ownUid === otherUid,
     sharedNodes: otherNodes
       .filter((node) => machineOf(node).some((machine) => machines.has(machine)))
@@ -42,12 +42,12 @@ export async function surveyGround(
   };
 }
 
-/** How many nodes say on which machine they are: only those can be told apart. */
+/** Counts the nodes that report a machine id. Only those can be compared. */
 function comparable(nodes: readonly NodeObject[]): number {
   return nodes.filter((node) => machineOf(node).length > 0).length;
 }
 
-/** Ids that belong to one machine alone, whatever its node is called. */
+/** Ids that identify a machine regardless of its node name. */
 function machineOf({ spec, status }: NodeObject): string[] {
   const { machineID, systemUUID } = status?.nodeInfo ?? {};
   return [spec?.providerID, machineID, systemUUID].filter((id) => id !== undefined && id !== '') as string[];
@@ -55,7 +55,7 @@ function machineOf({ spec, status }: NodeObject): string[] {
 
 const controlPlane = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
 
-/** `aws:///us-east-1a/i-0123`: nodes of EC2 alone. */
+/** Only EC2 nodes, with a provider id like `aws:///us-east-1a/i-0123`. */
 export function workerOf(node: NodeObject): WorkerNode[] {
   const { name, labels = {} } = node.metadata;
   const [, zone, instanceId] = /^aws:\/\/\/([a-z0-9-]+)\/(i-[0-9a-f]+)$/.exec(node.spec?.providerID ?? '') ?? [];
@@ -69,7 +69,7 @@ function ofTwoClusters(workflowId: string): string {
   return workflowId.replace(/-\d{4}-\d\d-\d\dT[\d:.]+Z$/, '');
 }
 
-/** Of drills between the same two clusters, of which the lease lets one run at a time. Pure. */
+/** Leftovers of drills between the same two clusters. The lease allows only one such drill at a time. */
 export function leftoversOf(namespaces: readonly KubernetesObject[], asking: string): readonly Leftover[] {
   const found = new Map<string, { workflowId: string; namespaces: string[] }>();
   for (const namespace of namespaces) {

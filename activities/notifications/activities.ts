@@ -12,7 +12,10 @@ export interface NotificationDependencies {
   readonly pace?: ActivityRuntime;
 }
 
-/** The body is not what the receiver takes, and the next attempt has the same. Whatever else it says may change: secrets are renewed. */
+/**
+ * The receiver rejects the body, so a retry cannot succeed. Other statuses can change, for example after a secret is
+ * rotated.
+ */
 const forGood: readonly number[] = [400, 413, 422];
 
 export function createNotificationActivities({

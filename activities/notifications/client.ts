@@ -3,14 +3,14 @@ import { isOutgoing } from '../../lib/outgoing-address.ts';
 import { confirmAttempt } from '../runtime/attempt-fence.ts';
 import { type Letter, MailRefused, type MailServer, type Outbox } from './port.ts';
 
-/** Shorter than an attempt of the activity, so that the reason is ours and not that Temporal gave up; longer than a slow receiver takes. */
+/** Below the activity's timeout, so that the error states the cause, but long enough for a slow receiver. */
 const limitMs = 50_000;
 const connectMs = 10_000;
 
 /** Over HTTP and SMTP. */
 export const outbox: Outbox = {
   async post({ url, headers, body }, signal) {
-    // It may come from a secret, which no schema has seen.
+    // The URL may come from a secret, which no schema validates.
     if (!isOutgoing(url)) throw new Error('its address is not one that may be called');
     await confirmAttempt();
     try {
@@ -18,7 +18,7 @@ export const outbox: Outbox = {
         method: 'POST',
         headers: { 'content-type': 'application/json', 'user-agent': 'rekindle', ...headers },
         body,
-        // Elsewhere nobody has the secrets that are in the request.
+        // Following a redirect would send the request's secrets to another host.
         redirect: 'manual',
         signal: AbortSignal.any([signal, AbortSignal.timeout(limitMs)]),
       });
@@ -77,7 +77,7 @@ function message({ from, to, subject, text, messageId, thread }: Letter) {
   };
 }
 
-/** The code alone: messages of `fetch` and of mail servers quote what they were given. */
+/** Uses only the error code: messages from `fetch` and mail servers can quote secrets. */
 function reasonOf(error: unknown): string {
   const { name, code, cause } = error as Error & { readonly code?: unknown };
   if (name === 'TimeoutError') return `no answer within ${limitMs / 1000} s`;

@@ -3,7 +3,7 @@ import { isOfCluster, type Notice } from '../../contracts/notifications/contract
 import { shownLine } from '../../lib/shown-text.ts';
 import type { Letter } from './port.ts';
 
-/** A notice as it is written down: on one line each, and with the address of the page where it can be answered, if there is one. */
+/** A notice as single-line strings, with the link to its console page if there is a console. */
 export interface Written {
   readonly title: string;
   readonly lines: readonly string[];
@@ -24,7 +24,6 @@ export function cut(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-/** Pure. */
 export function letterOf(from: string, to: readonly string[], notice: Notice, { title, lines, link }: Written): Letter {
   const domain = from.slice(from.lastIndexOf('@') + 1);
   const { id, urgent, recovery } = notice;
@@ -40,10 +39,10 @@ export function letterOf(from: string, to: readonly string[], notice: Notice, { 
   };
 }
 
-/** Longer texts are cut by some of the receivers in the middle of a line. */
+/** Some receivers truncate longer messages mid-line. */
 const longest = 3_500;
 
-/** Text alone: blocks are known to Slack, and to nobody who is compatible with it. Pure. */
+/** Plain text only: Slack-compatible receivers do not support Block Kit. */
 export function slackMessage({ urgent }: Notice, { title, lines, link }: Written): object {
   const text = cut(
     [`${urgent ? ':rotating_light: ' : ''}*${escaped(title)}*`, ...lines.map(escaped)].join('\n'),
@@ -52,12 +51,12 @@ export function slackMessage({ urgent }: Notice, { title, lines, link }: Written
   return { text: link === null ? text : `${text}\n<${link}|Open the recovery>` };
 }
 
-/** Whoever writes the name of an object must neither call a whole channel nor disguise a link. */
+/** Prevents object names from injecting channel mentions or disguised links. */
 function escaped(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
-/** Fewer characters can be guessed from a signature. */
+/** A shorter secret could be brute-forced from a signature. */
 const shortestSecret = 20;
 
 export interface SignedBody {
@@ -66,10 +65,8 @@ export interface SignedBody {
 }
 
 /**
- * The notice as Standard Webhooks (standardwebhooks.com) has it: receivers check `webhook-signature` with a library, refuse what is old by
- * `webhook-timestamp`, and know a repeat by `webhook-id`. Pure.
- *
- * @param now - of this attempt, milliseconds since the epoch
+ * Signs the notice according to Standard Webhooks (standardwebhooks.com). Receivers verify `webhook-signature`, reject
+ * an old `webhook-timestamp` and deduplicate by `webhook-id`. `now` is the time of this attempt in epoch milliseconds.
  */
 export function signedNotice(secret: string, notice: Notice, { link }: Written, now: number): SignedBody {
   const { kind, at, ...data } = notice;

@@ -1,8 +1,8 @@
-/** How notices leave the worker. Neither method quotes an address, a header or a body in what it throws: they hold secrets. */
+/** Sends notices. Errors never quote a URL, header or body, because those contain secrets. */
 export interface Outbox {
-  /** Posts a body; the status is the receiver's answer, whatever it is. Throws an Error where there is none. */
+  /** Returns the HTTP status, whatever it is. Throws if there is no response. */
   post(request: HttpRequest, signal: AbortSignal): Promise<number>;
-  /** Hands a letter to a mail server. Throws a MailRefused for what it answered, another Error where it did not. */
+  /** Throws MailRefused for a permanent rejection, and another Error otherwise. */
   mail(server: MailServer, letter: Letter, signal: AbortSignal): Promise<void>;
 }
 
@@ -26,11 +26,11 @@ export interface Letter {
   readonly text: string;
   /** Without angle brackets; the same in every attempt. */
   readonly messageId: string;
-  /** The first letter about the same recovery: mail programs show them together. */
+  /** Message id that groups the emails about one recovery into a thread. */
   readonly thread: string;
 }
 
-/** The answer of a mail server that will be the same next time: an address that it does not know, a letter that it does not take. */
+/** A permanent rejection by a mail server, such as an unknown recipient. */
 export class MailRefused extends Error {
   override readonly name = 'MailRefused';
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hostInputSchemas } from '../../activities/etcd/agent/input-schema.ts';
+import { hostInputSchemas } from '../../activities/etcd/agent/host/contract.ts';
 import { damaged, judgeEach } from './hostile-values.ts';
 
 const recoveryId = '0f8fad5b-d9cb-469f-a165-70867728950e';

@@ -1,10 +1,10 @@
 # Runs a check inside a container so that it outlives the connection that started it. Invariants:
-# 1. A check is started once for each id: the directory of that name is made by whoever starts it, and the next one finds it.
-# 2. An answer is complete only with its last line, `end` and the exit status. A check that ended without it is `lost`.
-# 3. Whoever can read the answer can read the database already: the files are for this user alone.
+# 1. A check starts once per id: the first caller creates the directory of that name, and later callers attach to it.
+# 2. Output is complete only with its last line, `end` and the exit status. A check that ended without it is `lost`.
+# 3. The files are readable only by this user, who can already read the database.
 #
-# Arguments: id, seconds to wait for the answer now, the script, its arguments.
-# Answers `running`, `lost`, or `done` and then the check's output.
+# Arguments: id, seconds to wait in this call, the script, its arguments.
+# Prints `running`, `lost`, or `done` and then the check's output.
 id=$1 wait=$2 script=$3
 shift 3
 umask 077
@@ -14,7 +14,7 @@ for base in "${TMPDIR:-/tmp}" /tmp /dev/shm /var/tmp /run; do
   base=
 done
 if [ -z "$base" ]; then
-  # A container without any place to write: this connection is the only one that can bring the answer.
+  # The container has no writable directory, so the result can only arrive over this connection.
   echo done
   sh -c "$script" rekindle-check "$@" </dev/null 2>/dev/null
   echo "end $?"
@@ -39,7 +39,7 @@ while [ ! -e "$home/ended" ]; do
   if [ -s "$home/pid" ]; then
     kill -0 "$(cat "$home/pid")" 2>/dev/null || gone=yes
   elif [ "$waited" -ge 5 ]; then
-    # Whoever made the directory ended before it had begun the check.
+    # The process that created the directory died before it started the check.
     gone=yes
   fi
   if [ -n "$gone" ] && [ ! -e "$home/ended" ]; then
@@ -51,7 +51,7 @@ while [ ! -e "$home/ended" ]; do
     echo running
     exit 0
   fi
-  # Not every `sleep` knows parts of a second.
+  # Not every `sleep` supports fractions of a second.
   if sleep "$pause" 2>/dev/null; then
     case $pause in 0.1) pause=0.4 ;; 0.4) pause=1 ;; *) waited=$((waited + 1)) ;; esac
   else

@@ -60,7 +60,7 @@ user_tables="$own and table_schema not in ('mysql', 'sys')"
 ask -e "select 'table', $called, coalesce(engine, '') from information_schema.tables where $user_tables"
 tell user-tables-status "$?"
 
-# What says no more than `status OK` is counted; every other row of an answer is told.
+# Rows with `status OK` are only counted. All other rows are printed.
 {
   limit=until_deadline
   printf '%s\n' "$statements" | ask

@@ -27,7 +27,7 @@ case ${REDIS_TLS_ENABLED:-${VALKEY_TLS_ENABLED:-}} in
     ;;
 esac
 
-# INFO without a section: those that name persistence, replication and the key spaces are all in it.
+# The default INFO output includes the persistence, replication and keyspace sections.
 answer=$("$client" -p "$port" "$@" INFO 2>&1 | tr -d '\r')
 printf '%s\n' "$answer" | while IFS=: read -r field value; do
   case $field in

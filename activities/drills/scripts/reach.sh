@@ -1,4 +1,4 @@
-# Runs inside a container. Tries to open a connection to each `host:port` and prints it with 0 (open), 1 (closed) or 9 (cannot be tried).
+# Runs inside a container. Tries to open a connection to each `host:port` and prints it with 0 (open), 1 (closed) or 9 (cannot be tested).
 # Nothing is sent.
 for endpoint in "$@"; do
   host=${endpoint%:*} port=${endpoint##*:}

@@ -1,3 +1,7 @@
+/**
+ * The agent that runs on each control-plane host. It controls static pods (`host/`), etcd's files (`data/`) and etcd's
+ * membership (`members/`) for etcd-backup and etcd-restore.
+ */
 import type { AgentSettings, OwnPlaces } from '../../../config/agent.ts';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
@@ -14,11 +18,11 @@ import { endSurvivor, readSurvivingData, startSurvivor } from './data/survivor.t
 import { takeSnapshot } from './data/take-snapshot.ts';
 import { waitApiServerReady } from './host/back-off.ts';
 import type { HostActivities } from './host/contract.ts';
+import { hostInputSchemas } from './host/contract.ts';
 import type { Host } from './host/host.ts';
 import { joinExistingCluster } from './host/join-manifest.ts';
 import { proveStopped, startPods, stopPods } from './host/pods.ts';
 import { releaseHold, renewHold } from './host/restore-hold.ts';
-import { hostInputSchemas } from './input-schema.ts';
 import { measureDisk } from './members/etcd-disk.ts';
 import { disarmCorrupt, waitEtcdHealthy } from './members/etcd-health.ts';
 import { etcdClusterFacts } from './members/etcd-members.ts';
@@ -30,14 +34,14 @@ export interface HostDependencies {
   readonly environment: Readonly<Record<string, string>>;
   readonly stores: S3Regions;
   readonly sealing: KeyRing | null;
-  /** By the agent's own inventory. */
+  /** From the agent's own inventory. */
   readonly places: OwnPlaces;
   readonly pace?: ActivityRuntime;
 }
 
 /**
- * All that an agent can be asked to do, each behind its schema: `input-schema.ts` decides what a caller may say. It takes no command, no
- * path and no argument of a program.
+ * The agent's activities, each validated by its schema in `host/contract.ts`. None accepts a command, a path or a
+ * program argument.
  */
 export function createHostActivities({
   settings,
@@ -50,7 +54,7 @@ export function createHostActivities({
   const host: Host = { settings, environment, keys: sealing };
   const { host: name } = settings;
   clearScratch(host);
-  // A repeat may come while the try before it is still ending: what changes the host happens one at a time.
+  // A retry can arrive while the previous attempt is still ending, so changes to the host are serialised.
   // Work that changes a file after an `await` must call `confirmAttempt` again.
   let last: Promise<unknown> = Promise.resolve();
   const alone = <T>(work: () => Promise<T> | T): Promise<T> => {
@@ -68,84 +72,87 @@ export function createHostActivities({
     return mine.catch((error: unknown) => Promise.reject(translateFileError(name, error)));
   };
   const activities: HostActivities = {
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     readHostFacts: async () => readHostFacts(host, pace.signal()),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     readEtcdCluster: async ({ endpoints }) => etcdClusterFacts(host, endpoints, pace.signal()),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     measureEtcdDisk: async (input) => measureDisk(host, input, pace),
 
-    /** Safe to retry: works in the scratch folder and empties it. @throws RekindleError `snapshot-tampered`, `snapshot-broken` */
+    /**
+     * Safe to retry: writes only to the scratch directory. @throws RekindleError `snapshot-tampered`,
+     * `snapshot-broken`
+     */
     checkEtcdSnapshot: async (input) => checkSnapshot(host, stores.region(input.region), input, pace.signal()),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     readSurvivingData: async () => readSurvivingData(host),
 
-    /** Safe to retry: the manifest shows whether the copy is made. @throws RekindleError `not-proved-stopped` */
+    /** Safe to retry: the manifest shows whether the copy exists. @throws RekindleError `not-proved-stopped` */
     startSurvivor: ({ recoveryId }) => alone(() => startSurvivor(host, recoveryId, pace)),
 
-    /** Safe to retry: the manifest shows whether it was ended. */
+    /** Safe to retry: the manifest shows whether the survivor was stopped. */
     endSurvivor: ({ recoveryId }) => alone(() => endSurvivor(host, recoveryId, pace)),
 
-    /** Safe to retry: works in the scratch folder and empties it. No value of an object is in the answer. */
+    /** Safe to retry: writes only to the scratch directory. The result contains no object values. */
     readEtcdRewind: async (input) => readRewind(host, stores.region(input.snapshot.region), input, pace),
 
-    /** Safe to retry: a snapshot of this recovery whose record is in the bucket is not taken twice. */
+    /** Safe to retry: takes no second snapshot if this recovery's record is in the bucket. */
     takeEtcdSnapshot: async (input) =>
       takeSnapshot(host, stores.region(input.region), { ...input, kmsDemanded: places.kmsDemanded }, pace),
 
-    /** Safe to retry: the key is the recovery's, and is written only where nothing is. */
+    /** Safe to retry: the key is unique to the recovery and is never overwritten. */
     saveHostFiles: async (input) => saveHostFiles(host, stores.region(input.region), sealing, input),
 
     /** Safe to retry: data that was prepared from the same snapshot, token and bump is kept; anything else is recreated. */
     prepareEtcdData: (input) => alone(() => prepareData(host, stores.region(input.snapshot.region), input, pace)),
 
-    /** Safe to retry: takes away only what this recovery prepared and nobody used. */
+    /** Safe to retry: deletes only unused data that this recovery prepared. */
     dropPreparedData: ({ recoveryId }) => alone(() => dropPreparedData(host, recoveryId)),
 
-    /** Safe to retry: a manifest that is parked stays so. @throws RekindleError `static-pod-running` at the limit */
+    /** Idempotent. @throws RekindleError `static-pod-running` at the limit */
     stopStaticPods: (input) => alone(() => stopPods(host, input, pace)),
 
-    /** Safe to retry: reads only. @throws RekindleError `not-proved-stopped` */
+    /** Read-only. @throws RekindleError `not-proved-stopped` */
     proveStopped: async ({ pods }) => proveStopped(host, pods, pace),
 
-    /** Safe to retry: the folders show how far it got. @throws RekindleError `not-proved-stopped` */
+    /** Safe to retry: resumes from the state of the directories. @throws RekindleError `not-proved-stopped` */
     swapEtcdData: ({ recoveryId }) => alone(() => swapData(host, recoveryId, pace)),
 
-    /** Safe to retry: the folders show how far it got. @throws RekindleError `not-proved-stopped` */
+    /** Safe to retry: resumes from the state of the directories. @throws RekindleError `not-proved-stopped` */
     putBackEtcdData: ({ recoveryId }) => alone(() => putBackData(host, recoveryId, pace)),
 
-    /** Safe to retry: the folders show whether the data was moved. @throws RekindleError `not-proved-stopped` */
+    /** Safe to retry: resumes from the state of the directories. @throws RekindleError `not-proved-stopped` */
     setAsideEtcdData: ({ recoveryId }) => alone(() => setAsideData(host, recoveryId, pace)),
 
-    /** Safe to retry: a member that is not in the list is removed. @throws RekindleError `quorum-at-risk` */
+    /** Safe to retry: an unlisted member counts as removed. @throws RekindleError `quorum-at-risk` */
     removeEtcdMember: (input) => alone(() => removeMember(host, input, pace)),
 
-    /** Safe to retry: a member of that peer URL is the one that was added before. */
+    /** Safe to retry: reuses a member with the same peer URL. */
     addEtcdLearner: (input) => alone(() => addLearner(host, input, pace)),
 
-    /** Safe to retry: the manifest is recreated from the one that was kept. */
+    /** Safe to retry: rebuilds the manifest from the saved original. */
     joinEtcdCluster: (input) => alone(() => joinExistingCluster(host, input)),
 
-    /** Safe to retry: a voter is promoted. @throws RekindleError `learner-not-in-sync` at the limit */
+    /** Safe to retry: a voter counts as promoted. @throws RekindleError `learner-not-in-sync` at the limit */
     promoteEtcdLearner: (input) => alone(() => promoteLearner(host, input, pace)),
 
-    /** Safe to retry: without an alarm there is nothing to clear. @throws RekindleError `other-etcd-alarm` */
+    /** Idempotent. @throws RekindleError `other-etcd-alarm` */
     disarmCorruptAlarm: (input) => alone(() => disarmCorrupt(host, input, pace)),
 
-    /** Safe to retry: a manifest that is in place stays so. @throws RekindleError `static-pod-not-started` at the limit */
+    /** Idempotent. @throws RekindleError `static-pod-not-started` at the limit */
     startStaticPods: ({ pods, limitSeconds, untilListening }) =>
       alone(async () => `${name}: ${await startPods(host, pods, limitSeconds, untilListening, pace)}`),
 
-    /** Safe to retry: an alarm that was cleared is not found again. @throws RekindleError `etcd-not-healthy` at the limit */
+    /** Idempotent. @throws RekindleError `etcd-not-healthy` at the limit */
     waitEtcdHealthy: async (input) => waitEtcdHealthy(host, input, pace),
 
-    /** Safe to retry: reads only. @throws RekindleError `static-pod-not-started` at the limit */
+    /** Read-only. @throws RekindleError `static-pod-not-started` at the limit */
     waitApiServerReady: async ({ limitSeconds }) => waitApiServerReady(host, limitSeconds, pace),
 
-    /** Safe to retry: a hold that was released stays released. */
+    /** Idempotent. */
     releaseAgent: async () => {
       await confirmAttempt();
       releaseHold(settings);

@@ -32,14 +32,13 @@ export interface EtcdDependencies {
   readonly clusters: KubernetesClusters;
   readonly volumes: Ec2Regions;
   readonly machines: AutoScalingRegions;
-  /** Keys of the codec, by which records of ours are known; null: there are none. */
+  /** Codec keys that authenticate snapshot records. Null if none are configured. */
   readonly keys?: () => KeyRing | null;
   readonly pace?: ActivityRuntime;
 }
 
 const listedAtMost = 50;
 
-/** What of etcd's backup and restore is done away from the hosts. */
 export function createEtcdActivities({
   inventory,
   stores,
@@ -50,7 +49,7 @@ export function createEtcdActivities({
   pace = activityRuntime,
 }: EtcdDependencies): EtcdActivities {
   return {
-    /** Safe to retry: reads only what the worker holds in memory. */
+    /** Read-only. */
     async readControlPlane({ cluster: name }) {
       const cluster = ownValue(inventory.clusters, name);
       if (cluster === undefined) throw new RekindleError('unknown-cluster', `cluster ${name} is not in the inventory`);
@@ -69,10 +68,10 @@ export function createEtcdActivities({
       };
     },
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     listEtcdSnapshots: async (input) => listSnapshots(stores.region(input.region), keys(), input, pace.signal()),
 
-    /** Safe to retry: the token of an attempt is written once; a repeat reads it. It never leaves the bucket through here. */
+    /** Safe to retry: the token is written once per attempt. The result contains only its key and digest. */
     async makeRestoreToken({ region, bucket, cluster, recoveryId, attempt }) {
       const store = stores.region(region);
       const tokenKey = `etcd/${cluster}/restores/${recoveryId}/token-${attempt}`;
@@ -90,7 +89,7 @@ export function createEtcdActivities({
       return { tokenKey, tokenDigest: createHash('sha256').update(token).digest('hex').slice(0, 16) };
     },
 
-    /** Safe to retry: what is gone is not listed again. A locked version stays below its delete marker. */
+    /** Idempotent. A locked object version remains behind its delete marker. */
     async pruneEtcdSnapshots({ region, bucket, cluster, keepCount, keepDays }) {
       const store = stores.region(region);
       const listed = await store.list(bucket, snapshotPrefix(cluster), pace.signal());
@@ -103,7 +102,7 @@ export function createEtcdActivities({
           unsupported.push(record.message);
           continue;
         }
-        // The record first: a snapshot without one is not taken for whole.
+        // Delete the record first: a snapshot without a record counts as incomplete.
         await store.remove(bucket, recordKey(key));
         await store.remove(bucket, key);
         removed.push(key);
@@ -111,19 +110,19 @@ export function createEtcdActivities({
       return { removed, kept: stored.length - removed.length, ...(unsupported.length > 0 && { unsupported }) };
     },
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     readHostMachines: ({ region, instanceIds }) => machines.region(region).machines(instanceIds, pace.signal()),
 
-    /** Safe to retry: an instance that is stopped, or on its way, is not stopped again. @throws RekindleError `not-fenced` at the limit */
+    /** Idempotent. @throws RekindleError `not-fenced` at the limit */
     fenceHosts: (input) => fenceHosts(machines.region(input.region), input, pace),
 
-    /** Safe to retry: reads only. @throws RekindleError `not-fenced` */
+    /** Read-only. @throws RekindleError `not-fenced` */
     proveFenced: (input) => proveFenced(machines.region(input.region), input, pace),
 
-    /** Safe to retry: starts only what bears this recovery's mark and is stopped. */
+    /** Safe to retry: starts only stopped instances that have this recovery's tag. */
     unfenceHosts: (input) => unfenceHosts(machines.region(input.region), input, pace),
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     readCloudRewind: async (input) =>
       cloudRewind(
         {
@@ -136,7 +135,7 @@ export function createEtcdActivities({
         input,
       ),
 
-    /** Safe to retry: its canary is named after the recovery, found again and removed. */
+    /** Safe to retry: the canary is named after the recovery, so a retry finds and deletes it. */
     checkClusterApi: async (input) => checkClusterApi(clusters.cluster(input.cluster), input, pace.signal()),
 
     /** Safe to retry: a probe pod is named after the recovery and its node, so a retry finds it. */
@@ -190,13 +189,13 @@ export async function listSnapshots(
   return { records, unusable, ...(unreadable.length > 0 && { unreadable }) };
 }
 
-/** More runs than a week has of a daily schedule: the gap of a weekend is among them. */
+/** Covers more than a week of a daily schedule, and therefore a weekend gap. */
 const runsSeen = 10;
 const seconds: Readonly<Record<string, number>> = { m: 60, h: 3_600, d: 86_400 };
 
 /**
- * The longest time between two starts of a schedule, seconds; null where there is no schedule, or none that can be read. Pure; `now` in
- * milliseconds since the epoch.
+ * The longest interval between two runs of a schedule, in seconds. Null if it is missing or invalid. `now` is in epoch
+ * milliseconds.
  */
 export function longestInterval(schedule: Pick<Schedule, 'cron' | 'every'> | undefined, now: number): number | null {
   const { cron, every } = schedule ?? {};
@@ -216,9 +215,9 @@ export function longestInterval(schedule: Pick<Schedule, 'cron' | 'every'> | und
 const dayMs = 24 * 60 * 60 * 1000;
 
 /**
- * Keys of the snapshots that are no longer kept: older than `keepDays` and not among the `keepCount` newest; the newest always stays.
- * One without a record, which a kill left between the upload and its record, never counts as kept, and goes when it is older than
- * `keepDays` and a day, since a younger one's record may still come. What is not named as we name snapshots is left alone.
+ * Keys of the snapshots that are older than `keepDays` and not among the newest `keepCount`. The newest is always
+ * kept, and so are objects with foreign names. A snapshot without a record (an interrupted upload) does not count
+ * towards `keepCount`, and is kept for at least a day, because its record may still arrive.
  */
 export function keysToPrune(
   stored: readonly StoredSnapshot[],

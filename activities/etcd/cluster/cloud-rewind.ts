@@ -1,7 +1,6 @@
 /**
- * What EC2 and Auto Scaling have that a return to a snapshot leaves without an object, and which objects come back with nothing behind
- * them. Reads only. Objects that were made since the snapshot are asked for their volumes and instances while the API answers; where
- * it does not, volumes are found by the tag that the CSI driver gives them, and instances are not reported.
+ * Finds the EBS volumes and instances that a restore orphans, and the restored objects whose AWS resources no longer
+ * exist. Read-only. If the Kubernetes API is down, volumes are found by their CSI tag, and instances are not reported.
  */
 
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
@@ -31,7 +30,7 @@ interface NodeObject extends KubernetesObject {
   readonly spec?: { readonly providerID?: string };
 }
 
-/** One sentence each. */
+/** Returns one sentence per finding. */
 export async function cloudRewind(around: Surroundings, input: CloudRewindInput): Promise<readonly string[]> {
   const nodes = await answered(() => around.kubernetes.list<NodeObject>(kinds.node, {}, around.signal));
   const volumes = nodes === null ? null : await listVolumes(around);
@@ -82,7 +81,7 @@ async function taggedVolumes({ ec2, signal }: Surroundings, name: string): Promi
   return (await ec2.volumesTagged({ CSIVolumeName: name }, signal)).map(({ volumeId }) => volumeId);
 }
 
-/** Members of the groups whose Node is not in the snapshot, or that have none at all. */
+/** Auto Scaling instances that have no Node, or whose Node is not in the snapshot. */
 async function unknownInstances(
   { autoScaling, groups, signal }: Surroundings,
   { lostNodes }: CloudRewindInput,

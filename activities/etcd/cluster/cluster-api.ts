@@ -14,13 +14,13 @@ const tokenReview: Kind = {
   plural: 'tokenreviews',
   namespaced: false,
 };
-/** For the event to come; a busy API server takes a second or two. */
+/** Wait for the watch event. A busy API server takes a second or two. */
 const watchSeconds = 8;
 
 /**
- * What the API shows after a restore: something can be written, watched and read back, every kind can be listed, every Secret decrypted,
- * tokens that Secrets hold since before are accepted, and a watcher with an earlier revision is told to list again. No value
- * of a Secret leaves this function.
+ * Checks the Kubernetes API after a restore: writes, watches and reads work, every kind can be listed, every Secret
+ * can be decrypted, old service account tokens are accepted, and stale watches expire. No Secret value leaves this
+ * function.
  */
 export async function checkClusterApi(
   port: KubernetesPort,
@@ -36,7 +36,7 @@ export async function checkClusterApi(
   ]);
 }
 
-/** What was seen; nothing where there was nothing to look at, which proves nothing. */
+/** The evidence, or `nothing` if there was nothing to check, which is inconclusive. */
 type Seen = string | { readonly nothing: string };
 
 async function finding(target: string, source: string, look: () => Promise<Seen>): Promise<ApiFinding> {
@@ -55,13 +55,13 @@ async function canary(port: KubernetesPort, input: CheckApiInput, signal?: Abort
   const ref = { namespace: 'kube-system', name: `rekindle-canary-${input.recoveryId}` };
   const annotations = { [marks.recovery]: input.recoveryId, [marks.workflow]: input.workflowId };
   const wanted = { metadata: { ...ref, annotations }, data: { recovery: input.recoveryId } } as KubernetesObject;
-  // A repeat after a kill finds the earlier one.
+  // Delete the canary of an interrupted attempt.
   await port.remove(kinds.configMap, ref);
   const made = await port.create(kinds.configMap, wanted);
   const resourceVersion = made.metadata.resourceVersion ?? '';
   const until = `MODIFIED ${ref.namespace}/${ref.name}`;
   const watching = port.watch(kinds.configMap, { ...ref, resourceVersion, seconds: watchSeconds, until }, signal);
-  // Its failure is thrown where it is awaited below; before that nobody else hears it, and it would end the whole worker.
+  // The rejection is handled where it is awaited below. Until then, an unhandled rejection would crash the worker.
   watching.catch(() => {});
   await port.patch(kinds.configMap, ref, { metadata: { labels: { 'rekindle.io/canary': 'changed' } } });
   const read = await port.read<KubernetesObject>(kinds.configMap, ref, signal);
@@ -76,7 +76,7 @@ async function canary(port: KubernetesPort, input: CheckApiInput, signal?: Abort
   return `written at resourceVersion ${made.metadata.resourceVersion}, seen by a watcher, read back, removed`;
 }
 
-/** Tokens without an end that Secrets hold: they were signed before the failure. */
+/** Reviews the non-expiring tokens in Secrets, which were signed before the failure. */
 async function oldTokens(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
   const selection = { fieldSelector: 'type=kubernetes.io/service-account-token' };
   const secrets = await port.list<KubernetesObject>(secret, selection, signal);

@@ -1,7 +1,11 @@
+/**
+ * The etcd backup and restore activities that run on a worker instead of a control-plane host. They manage snapshots
+ * in S3, fence hosts in EC2 and check the Kubernetes API after a restore.
+ */
 import { z } from 'zod';
 import type { UnreadableBackup } from '../../../contracts/etcd-snapshots.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   awsId,
   count,
@@ -15,7 +19,7 @@ import {
   texts,
 } from '../../runtime/input-fields.ts';
 
-/** What is stored beside each snapshot, `<key>.json`; written last, so that its presence means that the snapshot is whole. */
+/** Stored next to each snapshot as `<key>.json`. It is written last, so it marks the snapshot as complete. */
 export interface SnapshotRecord {
   readonly version: 1;
   readonly cluster: string;
@@ -27,7 +31,7 @@ export interface SnapshotRecord {
   readonly bytes: number;
   /** Hex SHA-256 of the object's bytes. */
   readonly sha256: string;
-  /** True when etcdutl restored these bytes, on trial, before they were stored. Absent in records of earlier versions. */
+  /** True if the snapshot passed a test restore before its upload. Absent in records of earlier releases. */
   readonly tried?: boolean;
   /** As `etcdutl snapshot status` reports them. */
   readonly revision: number;
@@ -39,33 +43,26 @@ export interface SnapshotRecord {
   readonly members: readonly { readonly name: string; readonly peerUrl: string }[];
   /** Identities of the keys that encrypt Secrets at rest, see `encryption-keys.ts`; empty: nothing is encrypted. */
   readonly encryptionKeys: readonly string[];
-  /** Hex SHA-256 of the public service-account key, so that tokens that were signed then are accepted after a restore. */
+  /** Hex SHA-256 of the service account public key. Shows whether old tokens stay valid after a restore. */
   readonly serviceAccountKey: string | null;
-  /** Nothing proves that an agent of ours wrote the record. Never stored: found when it is read. */
+  /** Set on read if the record has no verifiable HMAC. Never stored. */
   readonly unsigned?: true;
 }
 
-/** A cluster's control plane as the inventory has it. */
+/** A cluster's control plane in the inventory. */
 export interface ControlPlane {
   readonly kind: 'self-managed' | 'eks';
   readonly region: string;
   /** Null when the inventory names no bucket for etcd. */
   readonly bucket: string | null;
-  /** Those of every cluster of the inventory: a snapshot is read from no other. Absent in answers of earlier versions. */
+  /** The etcd buckets of all clusters. Snapshots are read only from these. Absent in results of earlier releases. */
   readonly snapshotBuckets?: readonly string[];
   readonly hosts: readonly string[];
-  /** EC2 instances by host, as far as the inventory names them. */
+  /** EC2 instance ids by host, where the inventory sets them. */
   readonly instances: Readonly<Record<string, string>>;
-  /** Namespaces that come back first, by priority. */
   readonly criticalNamespaces: readonly { readonly name: string; readonly priority: number }[];
   /** Longest time between two scheduled snapshots; null without a schedule. Absent in answers of earlier versions. */
   readonly snapshotIntervalSeconds?: number | null;
-}
-
-export interface SnapshotsOfCluster {
-  readonly region: string;
-  readonly bucket: string;
-  readonly cluster: string;
 }
 
 export interface ListedSnapshots {
@@ -84,46 +81,19 @@ export interface PrunedSnapshots {
   readonly unsupported?: readonly string[];
 }
 
-export interface MakeTokenInput extends SnapshotsOfCluster {
-  readonly recoveryId: string;
-  readonly attempt: number;
-}
-
 export interface MadeToken {
   readonly tokenKey: string;
-  /** Names the token without revealing it. */
+  /** Identifies the token without revealing it. */
   readonly tokenDigest: string;
-}
-
-export interface PruneInput extends SnapshotsOfCluster {
-  /** So many of the newest are kept, whatever their age. */
-  readonly keepCount: number;
-  /** Younger ones are kept, however many there are. */
-  readonly keepDays: number;
 }
 
 export interface ApiFinding {
   /** One of `apiFindingIds`. */
   readonly target: string;
-  /** `unknown`: there was nothing that could be asked. */
+  /** `unknown`: there was nothing to check. */
   readonly outcome: 'proved' | 'disproved' | 'unknown';
   readonly detail: string;
   readonly source: string;
-}
-
-export interface CheckApiInput {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  /** A revision from which no watch may go on; null: none was rewound. */
-  readonly staleRevision: number | null;
-}
-
-export interface ProbeKubeletsInput {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  readonly limitSeconds: number;
 }
 
 /** A count of nodes, and the names of the first ones. */
@@ -141,49 +111,20 @@ export interface ProbedKubelets {
   readonly notReady: NodeNames;
 }
 
-/** Names of objects that a return to a snapshot takes away or brings back. */
-export interface CloudRewindInput {
-  readonly cluster: string;
-  readonly region: string;
-  readonly lostVolumes: readonly string[];
-  readonly returningVolumes: readonly string[];
-  readonly lostNodes: readonly string[];
-  readonly returningNodes: readonly string[];
-}
-
-/** A control-plane host that does not answer, and its instance. */
-export interface HostMachine {
-  readonly host: string;
-  readonly instanceId: string;
-}
-
-export interface FenceInput {
-  readonly region: string;
-  readonly machines: readonly HostMachine[];
-  /** Ids of those that were off when the plan was made, so that nobody was asked whether they may be stopped. */
-  readonly offBefore?: readonly string[];
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  readonly limitSeconds: number;
-}
-
-/** Names here are Temporal activity types. */
+/** The method names are Temporal activity types. */
 export interface EtcdActivities {
-  readControlPlane(input: { readonly cluster: string }): Promise<ControlPlane>;
+  readControlPlane(input: Input<typeof etcdInputs.readControlPlane>): Promise<ControlPlane>;
   listEtcdSnapshots(input: SnapshotsOfCluster): Promise<ListedSnapshots>;
   makeRestoreToken(input: MakeTokenInput): Promise<MadeToken>;
   pruneEtcdSnapshots(input: PruneInput): Promise<PrunedSnapshots>;
-  readHostMachines(input: {
-    readonly region: string;
-    readonly instanceIds: readonly string[];
-  }): Promise<readonly Machine[]>;
+  readHostMachines(input: Input<typeof etcdInputs.readHostMachines>): Promise<readonly Machine[]>;
   fenceHosts(input: FenceInput): Promise<string>;
-  proveFenced(input: Pick<FenceInput, 'region' | 'machines'>): Promise<string>;
+  proveFenced(input: Input<typeof etcdInputs.proveFenced>): Promise<string>;
   unfenceHosts(input: FenceInput): Promise<string>;
   readCloudRewind(input: CloudRewindInput): Promise<readonly string[]>;
   checkClusterApi(input: CheckApiInput): Promise<readonly ApiFinding[]>;
   probeKubelets(input: ProbeKubeletsInput): Promise<ProbedKubelets>;
-  deleteKubeletProbes(input: { readonly cluster: string }): Promise<number>;
+  deleteKubeletProbes(input: Input<typeof etcdInputs.deleteKubeletProbes>): Promise<number>;
 }
 
 const snapshots = { ...ofCluster, ...store } as const;
@@ -192,15 +133,22 @@ const fence = z.strictObject({
   region,
   ...identity,
   machines,
+  /** Instances that were already stopped at planning time. No operator approved stopping these. */
   offBefore: z.exactOptional(z.array(awsId)),
   limitSeconds: seconds,
 });
 
-export const etcdInputs = inputsOf<EtcdActivities>()({
+export const etcdInputs = {
   readControlPlane: z.strictObject(ofCluster),
   listEtcdSnapshots: z.strictObject(snapshots),
   makeRestoreToken: z.strictObject({ ...snapshots, recoveryId, attempt: count.max(9_999) }),
-  pruneEtcdSnapshots: z.strictObject({ ...snapshots, keepCount: count, keepDays: count }),
+  pruneEtcdSnapshots: z.strictObject({
+    ...snapshots,
+    /** Number of newest snapshots to keep regardless of age. */
+    keepCount: count,
+    /** Younger snapshots are kept regardless of their number. */
+    keepDays: count,
+  }),
   readHostMachines: z.strictObject({ region, instanceIds: z.array(awsId) }),
   fenceHosts: fence,
   proveFenced: z.strictObject({ region, machines }),
@@ -213,7 +161,20 @@ export const etcdInputs = inputsOf<EtcdActivities>()({
     lostNodes: texts,
     returningNodes: texts,
   }),
-  checkClusterApi: z.strictObject({ ...ofCluster, ...identity, staleRevision: count.nullable() }),
+  checkClusterApi: z.strictObject({
+    ...ofCluster,
+    ...identity,
+    /** A watch from this revision must expire. Null: etcd was not rolled back. */
+    staleRevision: count.nullable(),
+  }),
   probeKubelets: z.strictObject({ ...ofCluster, ...identity, limitSeconds: seconds }),
   deleteKubeletProbes: z.strictObject(ofCluster),
-});
+};
+
+export type SnapshotsOfCluster = Input<typeof etcdInputs.listEtcdSnapshots>;
+export type MakeTokenInput = Input<typeof etcdInputs.makeRestoreToken>;
+export type PruneInput = Input<typeof etcdInputs.pruneEtcdSnapshots>;
+export type CheckApiInput = Input<typeof etcdInputs.checkClusterApi>;
+export type ProbeKubeletsInput = Input<typeof etcdInputs.probeKubelets>;
+export type CloudRewindInput = Input<typeof etcdInputs.readCloudRewind>;
+export type FenceInput = Input<typeof etcdInputs.fenceHosts>;

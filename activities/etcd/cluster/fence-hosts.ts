@@ -1,6 +1,6 @@
 /**
- * Control-plane hosts that do not answer are stopped in EC2: only its word `stopped` proves that nothing runs there. A host that was
- * fenced bears the recovery's mark. It is never started again by a recovery that succeeded: its etcd would come back with old data.
+ * Fences unreachable control-plane hosts by stopping their EC2 instances and tagging them with the recovery id. A
+ * successful recovery never restarts them, because their etcd would return with old data.
  */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type AutoScalingRegion, fenceTag, isProvedDead } from '../../aws/autoscaling/port.ts';
@@ -8,7 +8,7 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { FenceInput } from './contract.ts';
 
-/** After so long an instance is stopped hard: a system that hangs never ends by itself. */
+/** Force-stop after this time: a hung system never shuts down by itself. */
 const patienceSeconds = 60;
 
 export async function fenceHosts(
@@ -33,7 +33,7 @@ export async function fenceHosts(
     );
   }
   if (running.length > 0) {
-    // Only what this recovery stops bears its mark: the undo starts what is marked, and an earlier fence is another's to lift.
+    // Tag only the instances that this recovery stops. Its rollback must not lift an earlier recovery's fence.
     await region.tagMachines(idsOf(running), { [fenceTag]: recoveryId });
     await region.stopMachines(idsOf(running), false);
   }
@@ -50,7 +50,7 @@ export async function fenceHosts(
   });
 }
 
-/** Throws `not-fenced` unless EC2 says of every instance, at this moment, that it does not run. */
+/** Throws `not-fenced` unless EC2 currently reports every instance as not running. */
 export async function proveFenced(
   region: AutoScalingRegion,
   { machines }: Pick<FenceInput, 'machines'>,
@@ -65,7 +65,7 @@ export async function proveFenced(
   return told(machines);
 }
 
-/** Back to where it was before the fence, for a recovery that changed nothing else. */
+/** Restarts the instances that this recovery fenced. Only for a rollback. */
 export async function unfenceHosts(
   region: AutoScalingRegion,
   { machines, recoveryId, limitSeconds }: FenceInput,

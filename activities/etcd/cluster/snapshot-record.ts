@@ -10,27 +10,26 @@ import type { SnapshotRecord } from './contract.ts';
 
 export { snapshotPrefix };
 
-/** Sorts by time; the recovery's id keeps two that were taken in one second apart. */
+/** Keys sort by time. The recovery id distinguishes snapshots taken in the same second. */
 export function snapshotObjectKey(cluster: string, takenAt: string, recoveryId: string): string {
   return `${snapshotPrefix(cluster)}${takenAt.replace(/\.\d+Z$/, 'Z').replaceAll(':', '-')}${keyEnding(recoveryId)}`;
 }
 
-/** By the end of the id, which is random. Temporal's run ids are UUIDv7: their first eight digits are the same for 65 seconds. */
+/** Uses the random end of the id. Run ids are UUIDv7, whose first eight digits change only every 65 seconds. */
 export function keyEnding(recoveryId: string): string {
   return `-${recoveryId.slice(-8)}.db`;
 }
 
-/** When a snapshot was taken, by its key, milliseconds since the epoch; null when the key is none of ours. */
+/** The time in a snapshot's key, in epoch milliseconds. Null for a foreign key. */
 export function takenAtOf(key: string): number | null {
   const [, day, time] = /\/(\d{4}-\d{2}-\d{2})T(\d{2}-\d{2}-\d{2})Z-[^/]+\.db$/.exec(key) ?? [];
   const takenAt = Date.parse(`${day}T${time?.replaceAll('-', ':')}Z`);
   return Number.isNaN(takenAt) ? null : takenAt;
 }
 
-/** A snapshot as the listing of the bucket shows it. */
 export interface StoredSnapshot {
   readonly key: string;
-  /** Whether its record is there: without it the snapshot is not taken for whole. */
+  /** Whether the record exists. Without it, the snapshot counts as incomplete. */
   readonly recorded: boolean;
 }
 
@@ -43,11 +42,11 @@ export function recordKey(key: string): string {
   return `${key}.json`;
 }
 
-/** More than the largest record has: 50 members with their addresses. */
+/** Above the size of a record with 50 members. */
 const longestRecord = 100_000;
 const count = z.int().min(0);
 
-/** What is stored comes from whoever may write to the bucket. */
+/** Records are untrusted: anyone with write access to the bucket can create them. */
 const recordSchema = z.object({
   version: z.literal(1).default(1),
   cluster: z.string().max(63),
@@ -75,7 +74,7 @@ const recordSchema = z.object({
   serviceAccountKey: sha256.nullable(),
 });
 
-/** Throws `format-unsupported` for a newer record, and with what is wrong when the text is no record. */
+/** Throws `format-unsupported` for a newer format, and a validation error for an invalid record. */
 export function parseSnapshotRecord(text: string, location = 'the record'): SnapshotRecord {
   const value: unknown = JSON.parse(text);
   checkFormat('etcd-snapshot-record', location, value);
@@ -84,12 +83,14 @@ export function parseSnapshotRecord(text: string, location = 'the record'): Snap
   return { ...record, ...(tried !== undefined && { tried }) };
 }
 
-/** The record as it is stored, with its code; whoever may write to the bucket can write records as well. */
+/** Serialises the record with an HMAC. */
 export function storedRecord(keys: KeyRing | null, record: SnapshotRecord): string {
   return `${JSON.stringify(signedRecord(keys, recordKey(record.key), record), null, 2)}\n`;
 }
 
-/** The record that lies beside `key`. Throws like `parseSnapshotRecord`, and `snapshot-tampered` when it was changed or moved. */
+/**
+ * Parses and authenticates the record of the snapshot `key`. Throws `snapshot-tampered` if it was modified or moved.
+ */
 export function readStoredRecord(keys: KeyRing | null, key: string, text: string, bucket?: string): SnapshotRecord {
   const record = parseSnapshotRecord(text, bucket === undefined ? recordKey(key) : s3Uri(bucket, recordKey(key)));
   const authenticity = authenticityOf(keys, recordKey(key), JSON.parse(text));
@@ -99,16 +100,13 @@ export function readStoredRecord(keys: KeyRing | null, key: string, text: string
   return authenticity === 'authentic' ? record : { ...record, unsigned: true };
 }
 
-/** Whether the record is that of the object beside which it lies: of this cluster, this key, and the time in the key. Pure. */
+/** Whether the record matches the cluster, the key and the time in the key. */
 export function isRecordOf(record: SnapshotRecord, key: string, cluster: string): boolean {
   const second = Math.floor(Date.parse(record.takenAt) / 1000) * 1000;
   return record.key === key && record.cluster === cluster && (takenAtOf(key) ?? second) === second;
 }
 
-/**
- * Parses JSON whose whole numbers may exceed 2^53: etcd's ids are uint64. Those become strings, digit for digit;
- * everything else, a large revision included, is as by JSON.parse.
- */
+/** Like JSON.parse, but returns integers above 2^53 as exact strings, because etcd's ids are uint64. */
 export function parseExactJson(text: string): unknown {
   const guarded = text.replace(/"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g, (token) =>
     /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token,
@@ -116,7 +114,7 @@ export function parseExactJson(text: string): unknown {
   return JSON.parse(guarded);
 }
 
-/** An id of etcd as text in decimal digits, whichever way it was parsed. */
+/** An etcd id as a decimal string. */
 export function idText(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '0';
 }

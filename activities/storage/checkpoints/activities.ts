@@ -29,9 +29,8 @@ export function createCheckpointActivities(dependencies: CheckpointDependencies)
   };
 }
 
-// The checkpoints of one cluster. Each object is sealed for its own key: what a run takes over, it carries out.
-//   checkpoints/<cluster>/<installation>/latest/<digest of the workflow id>.json
-//   checkpoints/<cluster>/<installation>/plans/<recovery>.json
+// Checkpoints are encrypted and bound to their S3 key, because a run executes the plan that it takes over. Keys under
+// `checkpoints/<cluster>/<installation>/`: `latest/<digest of the workflow id>.json` and `plans/<recovery>.json`.
 
 export interface CheckpointDependencies {
   readonly regions: S3Regions;
@@ -84,7 +83,7 @@ export class CheckpointFolder {
     this.#pace = pace;
   }
 
-  /** Of one workflow id, or of the whole cluster. */
+  /** The lost runs of one workflow id, or of the whole cluster. */
   async lostRuns(workflowId?: string): Promise<FoundCheckpoint[]> {
     const prefix = workflowId === undefined ? `${this.#prefix}/latest/` : this.#latestKey(workflowId);
     const listed = await this.#store.list(this.#bucket, prefix, this.#pace.signal());
@@ -121,7 +120,9 @@ export class CheckpointFolder {
     return 'saved';
   }
 
-  /** The runs that the stored checkpoint supersedes. An unreadable checkpoint may supersede the caller, so it is not taken for none. */
+  /**
+   * The runs that the stored checkpoint supersedes. Throws if it is unreadable, because it may supersede the caller.
+   */
   async #readSuperseded(key: string, discards: string | undefined): Promise<string[]> {
     const text = await this.#textIfListed(key);
     if (text === null) return [];
@@ -145,7 +146,7 @@ export class CheckpointFolder {
       const checkpoint = this.#open(key, text, checkpointSchema);
       if (checkpoint === null) return unreadable(this.#describeUnreadable(key));
       const { workflowId, recoveryId, savedAt, position } = checkpoint;
-      // By the sealed time too: an old version that is put back is new to the bucket.
+      // Also check the encrypted timestamp: an old version that is uploaded again looks new to S3.
       if (position === null || !this.#isRecent(savedAt) || (await this.#known({ workflowId, recoveryId }))) return null;
       const planKey = this.#planKey(recoveryId);
       const basis = this.#open(planKey, await this.#textIfListed(planKey), jsonObjectText);

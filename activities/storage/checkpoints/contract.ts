@@ -1,27 +1,11 @@
+/**
+ * Stores the progress of recoveries in S3, so that a new run can take over after Temporal is lost. Each workflow id
+ * has one checkpoint, in its cluster's artefact bucket.
+ */
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import { ofCluster, recoveryId, store, workflowId } from '../../runtime/input-fields.ts';
-
-/** One checkpoint is kept for each workflow id, in the artefact bucket of its cluster. */
-export interface CheckpointPlace {
-  readonly region: string;
-  readonly bucket: string;
-  readonly cluster: string;
-  readonly workflowId: string;
-}
-
-/** `basis` and `position` are JSON that only the lifecycle reads (`workflows/engine/checkpoints/checkpoints.ts`). */
-export interface SaveCheckpointInput extends CheckpointPlace, RecoveryIdentity {
-  /** What stays the same throughout a run, and may be large: sent with its first checkpoint only. */
-  readonly basis?: string;
-  /** How far the run has come; null once there is nothing left to take over. */
-  readonly position: string | null;
-  /** The lost run whose checkpoint this one replaces. Should it come back, it is stopped at its next checkpoint. */
-  readonly supersedes?: string;
-  /** The id of an unreadable checkpoint that an operator has discarded. No other unreadable checkpoint is overwritten. */
-  readonly discards?: string;
-}
 
 /** A run that had not ended at its last checkpoint, and that this Temporal does not know. */
 export interface LostRun extends RecoveryIdentity {
@@ -45,7 +29,7 @@ export interface UnreadableCheckpoint {
 export type FoundCheckpoint = LostRun | UnreadableCheckpoint;
 
 export interface CheckpointActivities {
-  /** Null when there is nothing to take over. Safe to retry: reads only. */
+  /** Read-only. Null if there is nothing to take over. */
   findLostRun(place: CheckpointPlace): Promise<FoundCheckpoint | null>;
   /**
    * Writes nothing for a run that was superseded. Safe to retry: the same position goes to the same key.
@@ -56,14 +40,21 @@ export interface CheckpointActivities {
 
 const place = { ...store, ...ofCluster, workflowId } as const;
 
-export const checkpointInputs = inputsOf<CheckpointActivities>()({
+export const checkpointInputs = {
   findLostRun: z.strictObject(place),
   saveCheckpoint: z.strictObject({
     ...place,
     recoveryId,
+    /** JSON that is constant during a run and may be large. Sent with the first checkpoint only. */
     basis: z.exactOptional(z.string()),
+    /** JSON with the progress of the run. Null when nothing is left to take over. */
     position: z.string().nullable(),
+    /** The lost run that this run replaces. If that run returns, it stops at its next checkpoint. */
     supersedes: z.exactOptional(recoveryId),
+    /** Id of an unreadable checkpoint that an operator discarded. No other unreadable checkpoint is overwritten. */
     discards: z.exactOptional(z.string().max(64)),
   }),
-});
+};
+
+export type CheckpointPlace = Input<typeof checkpointInputs.findLostRun>;
+export type SaveCheckpointInput = Input<typeof checkpointInputs.saveCheckpoint>;

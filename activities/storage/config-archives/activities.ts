@@ -14,7 +14,7 @@ export function createConfigurationActivities({
 }: Omit<ConfigDependencies, 'pace'> & Partial<Pick<ConfigDependencies, 'pace'>>): ConfigurationActivities {
   const deps: ConfigDependencies = { ...rest, pace };
   return {
-    /** Safe to retry: reads only what the worker holds. */
+    /** Read-only. */
     async readConfigSettings({ cluster }) {
       return {
         recipients: deps.recipients(cluster),
@@ -23,7 +23,7 @@ export function createConfigurationActivities({
       };
     },
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     async surveyConfig(input) {
       const { counts, skipped } = await collectConfiguration(deps.clusters.cluster(input.cluster), pace.signal());
       const { records, distrusted, unsupported } = await readRecords(deps, input);
@@ -37,21 +37,24 @@ export function createConfigurationActivities({
     },
 
     /**
-     * Safe to retry: looks for the record of this recovery first. An archive without a record, as a killed worker may leave, is none.
+     * Safe to retry: reuses this recovery's record. An archive without a record, left by a killed worker, is ignored.
      * @throws RekindleError `precondition-unmet` without a codec key
      */
     saveConfig: (input) => saveConfig(deps, input),
 
-    /** Safe to retry: reads only. @throws RekindleError `definitions-damaged` when it cannot be opened */
+    /** Read-only. @throws RekindleError `definitions-damaged` if the archive cannot be decrypted */
     checkConfigArchive: (input) => checkArchive(deps, input),
 
-    /** Safe to retry: what is gone is not listed again. */
+    /** Idempotent. */
     pruneConfigArchives: (input) => pruneArchives(deps, input),
 
-    /** Safe to retry: every object is asked as a dry run. @throws RekindleError `precondition-unmet` without an identity, `artefact-forged` */
+    /** A server-side dry run. @throws RekindleError `precondition-unmet` without an identity, `artefact-forged` */
     planConfigRestore: (input) => restoreConfig(deps, input, { rehearse: true }),
 
-    /** Safe to retry: what is as it was saved is not written again. @throws RekindleError `artefact-changed` since the plan */
+    /**
+     * Safe to retry: skips unchanged objects. @throws RekindleError `artefact-changed` if the archive changed after
+     * planning
+     */
     applyConfig: (input) => restoreConfig(deps, input, { rehearse: false }),
   };
 }

@@ -29,7 +29,7 @@ export function archiveSummary({ record, authenticity }: JudgedRecord): ArchiveS
   return { key, takenAt, digest, keyId, bytes, counts, skipped, authenticity };
 }
 
-/** Collects, encrypts and stores; the record last, so that its presence means that both are there. */
+/** Collects, encrypts and uploads the configuration. The record is written last and marks the archive as complete. */
 export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInput): Promise<SavedConfig> {
   const { cluster, region, bucket, recoveryId, part } = input;
   const keys = deps.keys();
@@ -38,7 +38,7 @@ export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInpu
       advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
     });
   const { records } = await readRecords(deps, input);
-  // An unsigned one may be anybody's, planted so that nothing is saved.
+  // An unsigned record could have been planted to suppress the backup.
   const own = records.find(
     ({ record, authenticity }) =>
       authenticity === 'authentic' && record.recoveryId === recoveryId && record.part === part,
@@ -85,7 +85,7 @@ export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInpu
   return savedOf({ record, authenticity: 'authentic' });
 }
 
-/** The objects of today, digested as the earlier record has its own. */
+/** Digests the current objects with the key and version of an earlier record. */
 function entriesAs({ keyId, version }: ConfigRecord, objects: readonly ConfigObject[], keys: KeyRing) {
   const key = keys.get(keyId);
   if (key === null)
@@ -105,7 +105,7 @@ function savedOf(judged: JudgedRecord): SavedConfig {
   return { ...archiveSummary(judged), diff: diff === null ? null : summaryOf(diff) };
 }
 
-/** Whether what is stored is what was recorded, and opens to the recorded content. */
+/** Checks the stored bytes and the decrypted content against the record. */
 export async function checkArchive(
   deps: ConfigDependencies,
   input: ConfigPlace & { readonly archive: string },
@@ -128,7 +128,10 @@ export async function checkArchive(
   return { stored: same, content, detail: `${facts}; opened: ${opened.objects.length} objects` };
 }
 
-/** Removes what is older than the newest `keepCount` authentic archives: planted ones push out none of ours. Keeps newer formats. */
+/**
+ * Deletes archives older than the newest `keepCount` authentic ones, so planted archives cannot displace real ones.
+ * Keeps newer formats.
+ */
 export async function pruneArchives(deps: ConfigDependencies, input: ConfigPlace): Promise<string> {
   const store = deps.stores.region(input.region);
   const keepCount = deps.keepCount(input.cluster);
@@ -153,7 +156,7 @@ export async function pruneArchives(deps: ConfigDependencies, input: ConfigPlace
       // An oversized object is no archive of any release, and expires like a damaged one.
       if (!isExpired || !(error instanceof RekindleError) || error.code !== 'object-too-large') throw error;
     }
-    // The record first: an archive without one is not taken for whole.
+    // Delete the record first: an archive without a record counts as incomplete.
     await store.remove(input.bucket, archive + recordSuffix);
     await store.remove(input.bucket, archive);
     removed += 1;

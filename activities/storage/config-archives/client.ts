@@ -1,7 +1,6 @@
 import { armor, Decrypter, Encrypter } from 'age-encryption';
 import type { AgeFiles } from './port.ts';
 
-/** By the reference implementation in TypeScript. */
 export const ageFiles: AgeFiles = {
   async encrypt(text, recipients) {
     const encrypter = new Encrypter();

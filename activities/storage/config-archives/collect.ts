@@ -10,7 +10,7 @@ export interface Collected {
   readonly skipped: readonly string[];
 }
 
-/** The configuration of a cluster as it is now. Kinds that are not served are named, not failed. */
+/** Reads the cluster's current configuration. Kinds that the cluster does not serve are reported as skipped. */
 export async function collectConfiguration(cluster: KubernetesPort, signal: AbortSignal): Promise<Collected> {
   const limited = pLimit(4);
   const found = await Promise.all(
@@ -27,7 +27,7 @@ export async function collectConfiguration(cluster: KubernetesPort, signal: Abor
 }
 
 async function listOf(cluster: KubernetesPort, { kind, namespace }: ConfigurationKind, signal: AbortSignal) {
-  // Kinds of one namespace are of the core API, and the right to ask for them everywhere is nobody's need.
+  // Single-namespace kinds are core kinds. Skipping the check avoids needing cluster-wide permissions for them.
   if (namespace === null && !(await cluster.serves(kind, signal))) return null;
   const found = await cluster.list(kind, namespace === null ? {} : { namespace }, signal);
   return found
@@ -35,11 +35,11 @@ async function listOf(cluster: KubernetesPort, { kind, namespace }: Configuratio
     .map((object) => configObject({ ...object, apiVersion: kind.apiVersion, kind: kind.kind }));
 }
 
-/** One kind of a cluster's configuration, and where it is looked for; null: everywhere. */
+/** A kind to back up. A null `namespace` means all namespaces. */
 export interface ConfigurationKind {
   readonly kind: Kind;
   readonly namespace: string | null;
-  /** As it is called in reports; two groups have a NetworkPolicy. */
+  /** The name in reports. NetworkPolicy exists in two groups. */
   readonly label: string;
 }
 
@@ -78,7 +78,7 @@ export const configurationKinds: readonly ConfigurationKind[] = [
 const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
 const tokenTypes = new Set(['kubernetes.io/service-account-token', 'bootstrap.kubernetes.io/token']);
 
-/** Whether an object is configuration: not a lock, not a token that the cluster makes for itself. Pure. */
+/** False for leader-election locks and cluster-generated tokens. */
 export function isConfiguration({ metadata, type }: KubernetesObject): boolean {
   return metadata.annotations?.[leaderAnnotation] === undefined && !tokenTypes.has(String(type ?? ''));
 }

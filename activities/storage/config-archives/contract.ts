@@ -1,25 +1,22 @@
+/**
+ * Backs up and restores cluster configuration: RBAC, network policies, and the ConfigMaps and Secrets of kube-system.
+ * Archives are age-encrypted YAML in S3, each with a signed record.
+ */
 import { z } from 'zod';
 import type { UnreadableBackup } from '../../../contracts/etcd-snapshots.ts';
-import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import { identity, objectKey, ofCluster, store, text, texts } from '../../runtime/input-fields.ts';
 
-/** What the inventory says of the configuration backup of a cluster. */
+/** A cluster's `configBackup` settings in the inventory. */
 export interface ConfigBackupSettings {
   /** age recipients; empty: none is configured. */
   readonly recipients: readonly string[];
-  /** Whether the worker has an identity file, so that it can open an archive itself. */
+  /** Whether the worker has an identity file to decrypt archives. */
   readonly canOpen: boolean;
   readonly keepCount: number;
 }
 
-export interface ConfigPlace extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly region: string;
-  readonly bucket: string;
-}
-
-/** Objects that differ between two backups, by `Role production/reader`; of a Secret also which keys, never a value. */
+/** Ids of the objects that differ between two backups. Includes the changed keys of a Secret, never its values. */
 export interface ConfigDiff {
   readonly added: readonly string[];
   readonly removed: readonly string[];
@@ -38,7 +35,7 @@ export interface DiffSummary {
 export interface ArchiveSummary {
   readonly key: string;
   readonly takenAt: string;
-  /** HMAC-SHA256 of the plain text with the codec key `keyId`, hex: equal for equal content, and it reveals nothing about it. */
+  /** Hex HMAC-SHA256 of the plaintext with the codec key `keyId`. Detects changes without revealing the content. */
   readonly digest: string;
   readonly keyId: string;
   readonly bytes: number;
@@ -55,36 +52,23 @@ export interface SurveyedConfig {
   readonly skipped: readonly string[];
   /** Newest first, at most 20. */
   readonly archives: readonly ArchiveSummary[];
-  /** Keys of those that were changed, or made for another place; they are not used. */
+  /** Keys of archives that were modified or moved. They are not used. */
   readonly distrusted: readonly string[];
   /** Archives whose record a newer release wrote, newest first. Absent when there are none. */
   readonly unsupported?: readonly UnreadableBackup[];
 }
 
-export interface SaveConfigInput extends ConfigPlace {
-  /** Tells the archives of one run apart. */
-  readonly part: 'backup' | 'before-restore';
-}
-
 export interface SavedConfig extends ArchiveSummary {
-  /** Against the archive before this one; null for the first. */
+  /** Compared with the previous archive. Null for the first. */
   readonly diff: DiffSummary | null;
 }
 
 export interface CheckedArchive {
-  /** The stored bytes are those of the record. */
+  /** Whether the stored bytes match the record. */
   readonly stored: boolean;
-  /** The plain text is that of the record; null where the worker has no identity to open it. */
+  /** Whether the plaintext matches the record. Null if the worker cannot decrypt it. */
   readonly content: boolean | null;
   readonly detail: string;
-}
-
-export interface ConfigRestoreInput extends ConfigPlace {
-  readonly archive: string;
-  /** `ClusterRoleBinding`; null: all kinds of the archive. */
-  readonly kinds: readonly string[] | null;
-  /** `content` of the plan that was approved; null while it is made. */
-  readonly approved: string | null;
 }
 
 export interface ConfigRestorePlan {
@@ -100,7 +84,7 @@ export interface ConfigRestorePlan {
   readonly samples: readonly string[];
   /** At most 20, with the reason. */
   readonly refused: readonly string[];
-  /** Over all lines; equal plans have the same. */
+  /** Digest of all planned changes. */
   readonly sha256: string;
   /** Hex SHA-256 of the archive as it is stored: part of the plan, and compared when the archive is applied. */
   readonly content: string;
@@ -109,24 +93,39 @@ export interface ConfigRestorePlan {
 }
 
 export interface ConfigurationActivities {
-  readConfigSettings(input: { readonly cluster: string }): Promise<ConfigBackupSettings>;
+  readConfigSettings(input: Input<typeof configurationInputs.readConfigSettings>): Promise<ConfigBackupSettings>;
   surveyConfig(input: ConfigPlace): Promise<SurveyedConfig>;
   saveConfig(input: SaveConfigInput): Promise<SavedConfig>;
-  checkConfigArchive(input: ConfigPlace & { readonly archive: string }): Promise<CheckedArchive>;
+  checkConfigArchive(input: Input<typeof configurationInputs.checkConfigArchive>): Promise<CheckedArchive>;
   pruneConfigArchives(input: ConfigPlace): Promise<string>;
   planConfigRestore(input: ConfigRestoreInput): Promise<ConfigRestorePlan>;
   applyConfig(input: ConfigRestoreInput): Promise<ConfigRestorePlan>;
 }
 
 const place = { ...ofCluster, ...store, ...identity } as const;
-const restore = z.strictObject({ ...place, archive: objectKey, kinds: texts.nullable(), approved: text.nullable() });
+const restore = z.strictObject({
+  ...place,
+  archive: objectKey,
+  /** Such as `ClusterRoleBinding`. Null: all kinds in the archive. */
+  kinds: texts.nullable(),
+  /** `content` of the approved plan. Null during planning. */
+  approved: text.nullable(),
+});
 
-export const configurationInputs = inputsOf<ConfigurationActivities>()({
+export const configurationInputs = {
   readConfigSettings: z.strictObject(ofCluster),
   surveyConfig: z.strictObject(place),
-  saveConfig: z.strictObject({ ...place, part: z.enum(['backup', 'before-restore']) }),
+  saveConfig: z.strictObject({
+    ...place,
+    /** Distinguishes the archives of one run. */
+    part: z.enum(['backup', 'before-restore']),
+  }),
   checkConfigArchive: z.strictObject({ ...place, archive: objectKey }),
   pruneConfigArchives: z.strictObject(place),
   planConfigRestore: restore,
   applyConfig: restore,
-});
+};
+
+export type ConfigPlace = Input<typeof configurationInputs.surveyConfig>;
+export type SaveConfigInput = Input<typeof configurationInputs.saveConfig>;
+export type ConfigRestoreInput = Input<typeof configurationInputs.applyConfig>;

@@ -2,11 +2,11 @@ import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import type { KubernetesClusters } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-/** Encryption that anybody can open with the standard `age` tool and the right identity. */
+/** Encryption that is compatible with the standard `age` tool. */
 export interface AgeFiles {
-  /** Armored: text of ASCII characters. */
+  /** Returns ASCII armor. */
   encrypt(text: string, recipients: readonly string[]): Promise<string>;
-  /** Rejects when no identity fits. */
+  /** Rejects if no identity matches. */
   decrypt(armored: string, identities: readonly string[]): Promise<string>;
 }
 
@@ -19,7 +19,7 @@ export interface ConfigDependencies {
   /** Identities that open the cluster's archives; null: the worker has none. */
   readonly identities: (cluster: string) => readonly string[] | null;
   readonly keepCount: (cluster: string) => number;
-  /** Keys of the codec, from which those of records and digests are derived; null: there are none. */
+  /** Codec keys, from which the keys for records and digests are derived. Null if none are configured. */
   readonly keys: () => KeyRing | null;
   readonly pace: ActivityRuntime;
 }

@@ -18,10 +18,12 @@ interface Line {
 const atOnce = 8;
 const mostSamples = 50;
 const mostRefused = 20;
-/** Codes of an object that cannot be written; every other error ends the whole restore. */
+/** Errors that affect only one object. Any other error fails the restore. */
 const refusals: readonly string[] = ['rejected-by-api', 'not-found', 'forbidden', 'admission-refused'];
 
-/** What a server-side apply of the archive would do, or does. The API server itself is asked for every object, first as a dry run. */
+/**
+ * Applies the archive by server-side apply, with a dry run of each object first. With `rehearse`, only the dry runs.
+ */
 export async function restoreConfig(
   deps: ConfigDependencies,
   input: ConfigRestoreInput,
@@ -64,7 +66,7 @@ async function applyOne(
   if (entry === null || (entry.namespace === null && !(await cluster.serves(entry.kind, signal))))
     return { outcome: 'refused', text: `${id}: the cluster does not serve its kind` };
   const { kind } = entry;
-  // An archive holds these kinds of one namespace only; whatever else it has of them was put there by somebody.
+  // A genuine archive has these kinds in one namespace only, so any others were planted.
   if (entry.namespace !== null && object.metadata.namespace !== entry.namespace)
     return { outcome: 'refused', text: `${id}: ${kind.kind}s are restored in ${entry.namespace} alone` };
   if (!isConfiguration(object)) return { outcome: 'refused', text: `${id}: a token or lock, which no archive holds` };

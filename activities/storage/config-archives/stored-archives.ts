@@ -12,7 +12,7 @@ import { type ConfigObject, parseArchiveText } from './clean-yaml.ts';
 import type { ConfigDiff, ConfigPlace, DiffSummary } from './contract.ts';
 import type { ConfigDependencies } from './port.ts';
 
-/** `config/<cluster>/<time>-<run>-<part>.yaml.age`, and its record beside it. The order of the keys is that of the times. */
+/** Archives are `config/<cluster>/<time>-<run>-<part>.yaml.age`, each next to its record. Keys sort by time. */
 export function configPrefix(cluster: string): string {
   return `config/${encodeURIComponent(cluster)}/`;
 }
@@ -34,13 +34,13 @@ export interface JudgedRecord {
 export interface StoredRecords {
   /** Newest first, at most 20. */
   readonly records: readonly JudgedRecord[];
-  /** Archives whose record is broken, was changed, or was made for another place: none of them is used. */
+  /** Archives whose record is invalid, modified or moved. They are not used. */
   readonly distrusted: readonly string[];
   /** Archives whose record a newer release wrote, newest first. */
   readonly unsupported: readonly UnreadableBackup[];
 }
 
-/** Keys of the cluster's archives that have a record, newest first. Names that are not ours are nobody's archives. */
+/** Keys of the cluster's archives that have a record, newest first. Ignores objects with foreign names. */
 export async function archiveKeys(
   { stores, pace }: StoreDependencies,
   { cluster, region, bucket }: BucketPlace,
@@ -83,7 +83,7 @@ export async function readArchive(
   return stored?.body ?? null;
 }
 
-/** Null: there is none. @throws RekindleError `format-unsupported` */
+/** Null if the record does not exist. @throws RekindleError `format-unsupported` */
 export async function readRecord(
   { stores, keys, pace }: StoreDependencies,
   { cluster, region, bucket }: BucketPlace,
@@ -106,10 +106,10 @@ export interface OpenedArchive {
 }
 
 /**
- * The plain objects of an archive. Whoever knows the public recipients can encrypt an archive: what says that it is ours is its record.
- *
- * @param approved digest of the stored bytes that a plan was made from; null while there is no plan
- * @throws RekindleError `format-unsupported`, `artefact-forged`, `artefact-changed`, `not-found`, `definitions-damaged`
+ * Decrypts an archive. Anyone who knows the public recipients can create one, so only the record authenticates it.
+ * @param approved - digest of the stored bytes in the approved plan; null during planning
+ * @throws RekindleError `format-unsupported`, `artefact-forged`, `artefact-changed`, `not-found`,
+ * `definitions-damaged`
  */
 export async function openArchive(
   deps: ConfigDependencies,
@@ -150,7 +150,7 @@ export async function openArchive(
     const text = await deps.age.decrypt(stored, identities);
     return { text, objects: await parseArchiveText(text), sha256, authenticity: judged?.authenticity ?? 'unsigned' };
   } catch (cause) {
-    // The tool's own words could quote what it read.
+    // The library's error message could quote the content.
     throw new RekindleError(
       'definitions-damaged',
       `${uri} cannot be opened with the identity of cluster ${cluster}: ${cause instanceof Error ? cause.name : 'unknown reason'}`,
@@ -190,7 +190,7 @@ const recordSchema = z.strictObject({
   mac: z.strictObject({ keyId: z.string(), value: z.string() }).optional(),
 });
 
-/** What lies beside an archive. Its digests are keyed: without the codec key nothing can be guessed from them. */
+/** Stored next to an archive. Its digests are HMACs, so they reveal nothing without the codec key. */
 export type ConfigRecord = z.infer<typeof recordSchema>;
 export type Entries = ConfigRecord['entries'];
 
@@ -206,7 +206,7 @@ export function parseRecord(text: string, location = 'the record'): ConfigRecord
   }
 }
 
-/** A keyed digest, as records of that version have it. */
+/** The HMAC that records of this version use. */
 export function digestOf(key: MasterKey, version: ConfigRecord['version'], text: string): string {
   if (version === 2) return macFor(key, 'digest', 'config-backup', text);
   return createHmac('sha256', key.bytes).update(`rekindle config-backup\n${text}`, 'utf8').digest('hex');
@@ -229,7 +229,6 @@ export function entriesOf(
   );
 }
 
-/** Pure. */
 export function diffOf(before: Entries, after: Entries): ConfigDiff {
   const ids = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   const added: string[] = [];

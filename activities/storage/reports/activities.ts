@@ -32,9 +32,9 @@ export type { S3Activities } from './contract.ts';
 
 export interface S3Dependencies {
   readonly regions: S3Regions;
-  /** Keys of the codec, by which what is saved can be distinguished from what others put there; null: there are none. */
+  /** Codec keys that authenticate stored objects. Null if none are configured. */
   readonly keys?: () => KeyRing | null;
-  /** Signs reports; null: they have their code alone. */
+  /** Signs reports. Without it, they have only an HMAC. */
   readonly signingKey?: KeyObject | null;
   readonly pace?: ActivityRuntime;
 }
@@ -46,11 +46,11 @@ export function createS3Activities({
   pace = activityRuntime,
 }: S3Dependencies): S3Activities {
   return {
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     readBucketProtection: ({ region, bucket }) => regions.region(region).protection(bucket, pace.signal()),
 
     /**
-     * Safe to retry: the key is made from the recovery and the content, and is written only where nothing is.
+     * Safe to retry: the key derives from the recovery and the content, and is never overwritten.
      * @throws RekindleError `secret-refused` for a Secret
      */
     async saveDefinitions(input) {
@@ -87,13 +87,13 @@ export function createS3Activities({
     },
 
     /**
-     * Safe to retry: reads only. What is damaged, was changed, or belongs to another claim is left out by name: an older or a shorter save
-     * may be there, and a recovery can often do without any.
-     * @throws RekindleError `format-unsupported` when no save is usable and a newer release wrote one
+     * Read-only. Skips and reports saves that are damaged, modified or for another PVC: an older one may be usable,
+     * and a recovery often needs none.
+     * @throws RekindleError `format-unsupported` if no save is usable and a newer release wrote one
      */
     readDefinitions: async (input) => findDefinitions(regions, keys(), input, pace),
 
-    /** Safe to retry: the same report goes to the same two keys; the Markdown last, so that its presence means both are there. */
+    /** Idempotent. The Markdown is written last, so its presence means that both files exist. */
     async saveReport(input) {
       const bucket = regions.region(input.region);
       const names = reportKeys(input.prefix);
@@ -114,10 +114,13 @@ export function createS3Activities({
   };
 }
 
-/** More than a claim ever has; whoever may write to the bucket must not make us read without end. */
+/** Bounds the reads that anyone with write access to the bucket can cause. */
 const mostRead = 200;
 
-/** The newest that is ours and has all kinds that are looked for; then the newest that has them; then the newest. */
+/**
+ * Picks the newest save that is authentic and has all preferred kinds; else one with those kinds, an authentic one, or
+ * any.
+ */
 async function findDefinitions(
   regions: S3Regions,
   keys: KeyRing | null,

@@ -1,6 +1,10 @@
+/**
+ * Stores recovery reports, and the object definitions that a recovery saves before it changes them, in the artefact
+ * bucket. Both carry an HMAC if codec keys are configured.
+ */
 import { z } from 'zod';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   claimName,
   definition,
@@ -11,18 +15,6 @@ import {
   text,
   texts,
 } from '../../runtime/input-fields.ts';
-
-export interface SaveDefinitionsInput {
-  readonly region: string;
-  readonly bucket: string;
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  /** Claim that the definitions belong to; the index is kept by it, so that a claim that is deleted later can be found again. */
-  readonly claim: { readonly namespace: string; readonly name: string };
-  /** In the order in which they should be re-applied; each written as one YAML document. */
-  readonly objects: readonly KubernetesDefinition[];
-}
 
 export interface SavedDefinitions {
   readonly uri: string;
@@ -35,40 +27,17 @@ export interface SavedDefinitions {
   readonly recoveryId: string;
 }
 
-export interface ReadDefinitionsInput {
-  readonly region: string;
-  readonly bucket: string;
-  readonly cluster: string;
-  readonly claim: { readonly namespace: string; readonly name: string };
-  /** Those of one recovery; default: the newest for the claim, whichever recovery saved them. */
-  readonly recoveryId?: string | null;
-  /**
-   * Kinds that are looked for, e.g. `PersistentVolumeClaim`: the newest save that has them all is taken; where none has, the newest
-   * of all. A recovery that found the claim already gone saved a shorter list, which must not hide the whole one.
-   */
-  readonly preferKinds?: readonly string[];
-}
-
 export interface FoundDefinitions extends SavedDefinitions {
   readonly definitions: readonly KubernetesDefinition[];
-  /** `unsigned`: nothing proves that a recovery saved them; then a person must approve what is made of them. */
+  /** A plan that uses `unsigned` definitions requires approval. */
   readonly authenticity: 'authentic' | 'unsigned';
 }
 
-/** `found: null`: none was ever saved, or none can be used. */
+/** `found` is null if no usable save exists. */
 export interface ReadDefinitionsResult {
   /** Saved definitions that are damaged or were changed, each with its reason. */
   readonly skipped?: readonly string[];
   readonly found: FoundDefinitions | null;
-}
-
-export interface SaveReportInput {
-  readonly region: string;
-  readonly bucket: string;
-  /** Key prefix without a leading slash; one report a prefix. */
-  readonly prefix: string;
-  readonly json: string;
-  readonly markdown: string;
 }
 
 export interface SavedReport {
@@ -76,12 +45,11 @@ export interface SavedReport {
   readonly markdownUri: string;
 }
 
-/** Names here are Temporal activity types. */
+/** The method names are Temporal activity types. */
 export interface S3Activities {
-  readBucketProtection(input: {
-    readonly region: string;
-    readonly bucket: string;
-  }): Promise<{ readonly objectLock: boolean; readonly retentionDays?: number }>;
+  readBucketProtection(
+    input: Input<typeof s3Inputs.readBucketProtection>,
+  ): Promise<{ readonly objectLock: boolean; readonly retentionDays?: number }>;
   saveDefinitions(input: SaveDefinitionsInput): Promise<SavedDefinitions>;
   readDefinitions(input: ReadDefinitionsInput): Promise<ReadDefinitionsResult>;
   saveReport(input: SaveReportInput): Promise<SavedReport>;
@@ -89,13 +57,30 @@ export interface S3Activities {
 
 const ofClaim = { ...store, ...ofCluster, claim: claimName } as const;
 
-export const s3Inputs = inputsOf<S3Activities>()({
+export const s3Inputs = {
   readBucketProtection: z.strictObject(store),
-  saveDefinitions: z.strictObject({ ...ofClaim, ...identity, objects: z.array(definition<KubernetesDefinition>()) }),
+  saveDefinitions: z.strictObject({
+    ...ofClaim,
+    ...identity,
+    /** In apply order, one YAML document each. Indexed by PVC, so that they can be found after it is deleted. */
+    objects: z.array(definition<KubernetesDefinition>()),
+  }),
   readDefinitions: z.strictObject({
     ...ofClaim,
+    /** Default: the newest definitions of the PVC, from any recovery. */
     recoveryId: z.exactOptional(recoveryId.nullable()),
+    /** Prefer the newest save with all these kinds. A shorter save, made after the PVC was deleted, must not hide it. */
     preferKinds: z.exactOptional(texts),
   }),
-  saveReport: z.strictObject({ ...store, prefix: text, json: z.string(), markdown: z.string() }),
-});
+  saveReport: z.strictObject({
+    ...store,
+    /** Key prefix without a leading slash. One report per prefix. */
+    prefix: text,
+    json: z.string(),
+    markdown: z.string(),
+  }),
+};
+
+export type SaveDefinitionsInput = Input<typeof s3Inputs.saveDefinitions>;
+export type ReadDefinitionsInput = Input<typeof s3Inputs.readDefinitions>;
+export type SaveReportInput = Input<typeof s3Inputs.saveReport>;

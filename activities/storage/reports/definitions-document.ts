@@ -5,12 +5,11 @@ import { type Authenticity, authenticityOf, signedRecord } from '../../../config
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
 
-/** Longest list of one save; a claim has its volume, its workload and a handful of neighbours. */
+/** A save holds a PVC, its PV, its workload and a few related objects. */
 const mostObjects = 200;
 
 /**
- * Definitions as YAML documents, one after another, as `kubectl apply -f` reads them. The same objects give the same bytes.
- *
+ * Serialises definitions as multi-document YAML for `kubectl apply -f`. Equal objects give equal bytes.
  * @throws RekindleError `secret-refused` for a Secret, also inside a List
  */
 export function definitionsYaml(objects: readonly KubernetesDefinition[]): string {
@@ -60,7 +59,7 @@ function isDefinition(value: unknown): value is KubernetesDefinition {
 
 type Metadata = Readonly<Record<string, string>>;
 
-/** Metadata of an object with a code over them and the key; they must hold the digest of the body. S3 takes texts alone. */
+/** Adds an HMAC over the metadata and the S3 key. The metadata must include the body's digest. */
 export function signedMetadata(keys: KeyRing | null, key: string, metadata: Metadata): Metadata {
   const { mac } = signedRecord(keys, key, metadata);
   return mac === undefined ? metadata : { ...metadata, mac: `${encodeURIComponent(mac.keyId)} ${mac.value}` };

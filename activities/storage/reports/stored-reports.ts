@@ -55,7 +55,7 @@ export async function readReport(
   const { verdict } = judgeReport(keys, stored.body);
   if (verdict === 'altered') throw modified(uri);
   const unverified = verdict === 'ours' ? null : checkMetadata(keys, uri, key, stored, 'mac' in document);
-  // What a holder of the keys wrote opens as it is, even if today's schema is stricter.
+  // An authentic report opens unchanged, even if the current schema is stricter.
   const [issue] = verdict === 'ours' ? [] : (reportSchema.safeParse({ version: 1, ...document }).error?.issues ?? []);
   if (issue !== undefined) throw damaged(uri, `${issue.path.join('.')}: ${issue.message}`);
   const { mac: _mac, signature: _signature, ...report } = document as Report & { mac?: unknown; signature?: unknown };

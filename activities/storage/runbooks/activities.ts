@@ -1,4 +1,4 @@
-/** Runbooks in the bucket of artefacts: `reports/runbook/<cluster>/2026-01-01T051700.000Z.md`, and `.html` beside it. */
+/** Runbooks are stored in the artefact bucket as `reports/runbook/<cluster>/2026-01-01T051700.000Z.md` and `.html`. */
 
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import type { Inventory } from '../../../config/schema.ts';
@@ -17,7 +17,7 @@ import type { RunbookActivities } from './contract.ts';
 
 export interface RunbookDependencies {
   readonly inventory: Inventory;
-  /** Of the file as it is now. */
+  /** Digest of the current inventory file. */
   readonly inventorySha256: () => string;
   readonly regions: S3Regions;
   readonly keys: () => KeyRing | null;
@@ -38,7 +38,7 @@ export function createRunbookActivities({
     return { s3: regions.region(region), bucket: buckets.artefacts, folder: `reports/runbook/${cluster}/` };
   };
   return {
-    /** Safe to retry: the same texts go to the same two keys; the Markdown last, so that its presence means both are there. */
+    /** Idempotent. The Markdown is written last, so its presence means that both files exist. */
     async storeRunbook({ cluster, madeAt, inventorySha256, markdown, html }) {
       const { s3, bucket, folder } = placeOf(cluster);
       const put = (ending: string, type: string, body: string) => {
@@ -54,7 +54,7 @@ export function createRunbookActivities({
       await put('md', 'text/markdown', markdown);
     },
 
-    /** Safe to retry: reads only. */
+    /** Read-only. */
     async readRunbookStanding({ cluster }) {
       const { s3, bucket, folder } = placeOf(cluster);
       const command = `\`rekindle runbook --cluster ${cluster} --store\``;
@@ -91,7 +91,7 @@ export function createRunbookActivities({
   };
 }
 
-/** People run its commands as root, so where there are keys one without a code is not ours. */
+/** Operators run a runbook's commands as root, so an HMAC is required whenever codec keys are configured. */
 function isAsStored(keys: KeyRing | null, key: string, { body, metadata }: StoredObject): boolean {
   if (metadata.sha256 !== sha256Of(body)) return false;
   return keys === null || authenticityOfMetadata(keys, key, metadata) === 'authentic';

@@ -1,19 +1,23 @@
+/**
+ * Stores generated runbooks in the artefact bucket. Also reports whether the newest one is authentic and matches the
+ * current inventory.
+ */
 import { z } from 'zod';
-import type { RunbookFiles, RunbookStanding } from '../../../contracts/runbook.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { RunbookStanding } from '../../../contracts/runbook.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import { ofCluster } from '../../runtime/input-fields.ts';
 
-/** Names here are Temporal activity types. Region and bucket come from the worker's own inventory. */
+/** The method names are Temporal activity types. Region and bucket come from the worker's inventory. */
 export interface RunbookActivities {
-  /** `madeAt` in ISO 8601 names the files. */
-  storeRunbook(input: RunbookFiles & { readonly madeAt: string }): Promise<void>;
-  readRunbookStanding(input: { readonly cluster: string }): Promise<RunbookStanding>;
+  /** The files are named after `madeAt`. */
+  storeRunbook(input: Input<typeof runbookInputs.storeRunbook>): Promise<void>;
+  readRunbookStanding(input: Input<typeof runbookInputs.readRunbookStanding>): Promise<RunbookStanding>;
 }
 
-/** Both must fit into one message of Temporal, which takes 2 MiB. */
+/** Both documents must fit in one Temporal payload of 2 MiB. */
 const document = z.string().min(1).max(900_000);
 
-export const runbookInputs = inputsOf<RunbookActivities>()({
+export const runbookInputs = {
   storeRunbook: z.strictObject({
     ...ofCluster,
     inventorySha256: z.string().regex(/^[0-9a-f]{64}$/),
@@ -22,4 +26,4 @@ export const runbookInputs = inputsOf<RunbookActivities>()({
     html: document,
   }),
   readRunbookStanding: z.strictObject(ofCluster),
-});
+};

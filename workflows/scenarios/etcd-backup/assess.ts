@@ -6,7 +6,7 @@ import { seeHosts } from '../../shared/etcd/see-hosts.ts';
 import type { EtcdBackupInput } from './contract.ts';
 import type { BackupFacts } from './model.ts';
 
-/** The hosts, etcd as its members describe it, and the snapshots that there are. */
+/** Reads the hosts, the state of etcd and the existing snapshots. */
 export async function assess(
   { input: { cluster } }: Admitted<EtcdBackupInput>,
   context: ScenarioContext,
@@ -14,7 +14,7 @@ export async function assess(
   const controlPlane = await readControlPlane({ cluster });
   const { region, bucket } = controlPlane;
   if (controlPlane.kind === 'eks') return { controlPlane, hosts: [], etcd: null, snapshots: null };
-  // The snapshots first: a member that is asked afterwards cannot be behind one of them only because time went by.
+  // List the snapshots first. A member that is read afterwards cannot appear to be behind them through timing alone.
   const snapshots = bucket === null ? null : await listEtcdSnapshots({ region, bucket, cluster });
   const { hosts } = await seeHosts(cluster, controlPlane, false, context);
   const reached = hosts.flatMap(({ facts }) => (facts === null ? [] : [facts]));

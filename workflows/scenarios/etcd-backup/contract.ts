@@ -1,20 +1,23 @@
+/**
+ * The etcd-backup scenario takes a snapshot of a healthy etcd member and verifies it with a test restore. It stores
+ * the snapshot in S3 under Object Lock and deletes expired ones.
+ */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** A backup of a cluster's etcd, and how long it is kept. */
 export interface EtcdBackupInput extends RecoveryInput {
-  /** So many of the newest snapshots are kept, whatever their age; default 30. */
+  /** Number of newest snapshots to keep regardless of age. Default 30. */
   readonly keepCount?: number;
-  /** Snapshots younger than this are kept, however many there are; default 30. */
+  /** Younger snapshots are kept regardless of their number. Default 30. */
   readonly keepDays?: number;
-  /** Days for which the new snapshot cannot be deleted by anybody; default 7, 0 for none. The bucket needs object lock. */
+  /** Object Lock retention of the new snapshot. Default 7; 0 for none. */
   readonly lockDays?: number;
-  /** Takes the snapshot although the cluster is behind the newest one. */
+  /** Takes the snapshot even if the cluster's revision is below that of the newest snapshot. */
   readonly force?: boolean;
 }
 
 export const workflowType = 'etcdBackup';
 
-/** One backup of a cluster at a time: the id is the cluster. */
+/** One backup per cluster runs at a time. */
 export function workflowId({ cluster }: Pick<EtcdBackupInput, 'cluster'>): string {
   return `etcd-backup/${cluster}`;
 }

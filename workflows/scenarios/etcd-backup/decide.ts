@@ -10,7 +10,7 @@ import type { EtcdBackupInput } from './contract.ts';
 import type { BackupFacts, BackupWork } from './model.ts';
 import { restorable } from './restorable.ts';
 
-/** Which member is saved, or why none is. Pure. */
+/** Chooses the member to back up, or refuses. Pure. */
 export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts, now: number): Verdict<BackupWork> {
   const { cluster, force = false, lockDays = 7, keepCount = 30, keepDays = 30 } = input;
   const { controlPlane, etcd } = facts;
@@ -77,14 +77,13 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   });
 }
 
-/** By whom there is to ask. */
 function wayOut(hosts: readonly HostFacts[]): string {
   return hosts.length === 0
     ? 'Bring the agent of at least one control-plane host back (`systemctl status rekindle-agent` there), then start again.'
     : 'Run etcd-restore: it finds out whether members have to join again, only lack a leader, or need a snapshot. Then start the backup again.';
 }
 
-/** A good member that does not lead, so that the leader keeps its time; the leader where there is no other. */
+/** Prefers a healthy follower, to keep the load off the leader. */
 function chooseHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): HostFacts | null {
   const verdict = judgeEtcd(
     etcd,

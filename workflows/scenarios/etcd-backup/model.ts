@@ -2,7 +2,7 @@ import type { EtcdClusterFacts } from '../../../activities/etcd/agent/host/contr
 import type { ControlPlane, ListedSnapshots } from '../../../activities/etcd/cluster/contract.ts';
 import type { SeenHost } from '../../shared/etcd/seen-host.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface BackupFacts {
   readonly controlPlane: ControlPlane;
   readonly hosts: readonly SeenHost[];
@@ -10,7 +10,7 @@ export interface BackupFacts {
   readonly snapshots: ListedSnapshots | null;
 }
 
-/** All that the steps need; JSON. */
+/** The JSON input of the steps. */
 export interface BackupWork {
   readonly cluster: string;
   readonly region: string;
@@ -20,14 +20,14 @@ export interface BackupWork {
   readonly lockDays: number;
   readonly keepCount: number;
   readonly keepDays: number;
-  /** Keys in the newest snapshot of the same cluster; a new one with far fewer is a problem to report. */
+  /** Keys in the cluster's previous snapshot. A new one with far fewer fails verification. */
   readonly formerKeys: number | null;
 }
 
-/** What the steps learn. */
+/** Results that the steps record. */
 export interface BackupMemory {
   key: string | null;
-  /** Digest of what was stored. Absent in runs of earlier versions. */
+  /** Absent in runs of earlier releases. */
   sha256?: string;
   revision: number | null;
   totalKeys: number | null;

@@ -1,6 +1,6 @@
 /**
- * Whether a restore could work on the hosts of today. Pure. Each backup asks, while it is cheap to put right: on the day of a restore the
- * members are down, and what they say now cannot be asked any more.
+ * Checks during each backup that the hosts could run a restore. Problems are cheap to fix now, and the members cannot
+ * be queried once they are down.
  */
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
@@ -10,7 +10,7 @@ import type { SeenHost } from '../../shared/etcd/seen-host.ts';
 
 const beginning = 'a restore could work on ';
 
-/** One for each host of the inventory; `saved` is the one whose member is backed up. None of them keeps a backup from being taken. */
+/** One non-blocking precondition per inventory host. `saved` is the host that is backed up. */
 export function restorable(hosts: readonly SeenHost[], saved: HostFacts): readonly Precondition[] {
   return hosts.map((seen) => {
     const against = seen.facts === null ? [`its agent could not be asked (${seen.why})`] : reasons(seen.facts, saved);
@@ -29,7 +29,7 @@ export function restorable(hosts: readonly SeenHost[], saved: HostFacts): readon
 
 function reasons(facts: HostFacts, saved: HostFacts): readonly string[] {
   const { etcd, kubernetesVersion, encryptionKeys, serviceAccountKey } = facts;
-  // As a restore prepares its data: the download, the restored data and what etcd writes next.
+  // A restore needs space for the download, the restored data and etcd's next writes.
   const space = room(facts, (saved.etcd.status?.dbBytes ?? 0) * 3);
   const missing = saved.encryptionKeys.filter((key) => !encryptionKeys.includes(key));
   const pinned = 'is pinned by its digest alone: name the version beside it, which nobody can ask a stopped pod for';
@@ -49,7 +49,7 @@ function reasons(facts: HostFacts, saved: HostFacts): readonly string[] {
   ];
 }
 
-/** Those of a plan. */
+/** Whether a precondition of a plan comes from this module. */
 export function isOfRestore({ name }: Precondition): boolean {
   return name.startsWith(beginning);
 }

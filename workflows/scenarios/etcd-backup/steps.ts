@@ -4,7 +4,6 @@ import { onHost } from '../../shared/etcd/on-host.ts';
 import { preparing, pruneEtcdSnapshots } from '../../shared/etcd/proxies.ts';
 import type { BackupMemory, BackupWork } from './model.ts';
 
-/** A snapshot that was tried, and then the end of those that are no longer kept. */
 export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioContext): readonly Step[] {
   const { cluster, region, bucket, host, lockDays, keepCount, keepDays } = work;
   const { recoveryId, workflowId } = context;

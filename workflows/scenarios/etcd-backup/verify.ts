@@ -7,7 +7,6 @@ import { trying } from '../../shared/etcd/proxies.ts';
 import type { BackupMemory, BackupWork } from './model.ts';
 import { isOfRestore } from './restorable.ts';
 
-/** Each claim by calls of its own; a claim is proved only by a positive answer. */
 export function checks(
   work: BackupWork,
   memory: BackupMemory,
@@ -16,7 +15,7 @@ export function checks(
   return [readable(work, memory), hasContent(work, memory), canBeUsed(work, plan)];
 }
 
-/** A snapshot is of no use where the hosts cannot take it back; that is cheap to put right today. */
+/** A snapshot is useless if the hosts cannot restore it. */
 function canBeUsed({ cluster }: BackupWork, plan: ScenarioContext['plan']): Check {
   const about = { claim: 'ready', target: `the hosts of ${cluster} for a restore`, source: 'the agents' } as const;
   return {
@@ -25,7 +24,6 @@ function canBeUsed({ cluster }: BackupWork, plan: ScenarioContext['plan']): Chec
   };
 }
 
-/** Pure. */
 export function judgeRestorable(hosts: readonly Precondition[]): Judgement {
   if (hosts.length === 0) return { outcome: 'unknown', detail: 'no host was looked at' };
   const unmet = hosts.filter(({ met }) => !met);
@@ -37,7 +35,7 @@ export function judgeRestorable(hosts: readonly Precondition[]): Judgement {
   };
 }
 
-/** The stored object, downloaded again, can be restored. */
+/** Downloads the stored snapshot and test-restores it. */
 function readable({ cluster, region, bucket, host }: BackupWork, memory: BackupMemory): Check {
   const about = {
     claim: 'restored',
@@ -57,7 +55,7 @@ function readable({ cluster, region, bucket, host }: BackupWork, memory: BackupM
   };
 }
 
-/** What was tried is what was taken. Pure. */
+/** Passes if the checked snapshot is the one that this run took. */
 export function judgeStored(record: SnapshotRecord, { key, sha256, revision }: BackupMemory): Judgement {
   const detail = `sha256 ${record.sha256}, revision ${record.revision}, etcd ${record.etcdVersion}`;
   if (record.key === key && record.sha256 === (sha256 ?? record.sha256) && record.revision === revision) {
@@ -75,7 +73,7 @@ function hasContent({ cluster, formerKeys }: BackupWork, memory: BackupMemory): 
   return { ...about, run: async () => ({ ...about, ...judgeContent(memory.totalKeys, formerKeys) }) };
 }
 
-/** A cluster that lost half of its keys since the last snapshot is probably not what anybody wants to go back to. Pure. */
+/** Fails if the cluster has lost more than half of its keys since the previous snapshot. */
 export function judgeContent(totalKeys: number | null, formerKeys: number | null): Judgement {
   if (totalKeys === null) return { outcome: 'unknown', detail: 'nobody counted the keys' };
   const detail = `${totalKeys} keys${formerKeys === null ? ', and no snapshot before to compare with' : `, ${formerKeys} in the snapshot before`}`;

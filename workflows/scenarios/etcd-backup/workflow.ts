@@ -9,7 +9,6 @@ import type { BackupFacts, BackupMemory, BackupWork } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-/** A snapshot of a healthy member, tried by a restore, in a bucket where nobody can delete it for a while. */
 const scenario: Scenario<EtcdBackupInput, BackupFacts, BackupWork, BackupMemory> = {
   slug: 'etcd-backup',
   target: ({ cluster }) => `etcd of ${cluster}`,

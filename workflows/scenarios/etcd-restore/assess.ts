@@ -15,7 +15,7 @@ import { seeRewind, trySnapshot } from './restore-all/rewind.ts';
 import { reasonAgainstPlace } from './restore-all/snapshot-reasons.ts';
 import { seeBackups } from './velero/steps.ts';
 
-/** Reads everything that `decide` looks at; changes nothing. */
+/** Reads the facts for `decide`. Changes nothing. */
 export async function assess({ input }: Admitted<EtcdRestoreInput>, context: ScenarioContext): Promise<RestoreFacts> {
   const { cluster } = input;
   const controlPlane = await readControlPlane({ cluster });
@@ -38,7 +38,7 @@ export async function assess({ input }: Admitted<EtcdRestoreInput>, context: Sce
     return { ...nothing, hosts, backups: await seeBackups(input, controlPlane) };
   }
   const reached = hosts.flatMap(({ facts }) => (facts === null ? [] : [facts]));
-  // With these every question to etcd would run out of its time, and answer nothing.
+  // With invalid certificates, every query to etcd would time out.
   if (badCertificates(reached).length > 0) return { ...nothing, hosts, machines };
   const [snapshots, etcd, disks] = await Promise.all([
     bucket === null ? null : listEtcdSnapshots({ region, bucket, cluster }),
@@ -56,7 +56,7 @@ export async function assess({ input }: Admitted<EtcdRestoreInput>, context: Sce
     return { ...known, snapshot: { kind: 'bad', bucket, key, code: 'format-unsupported', message } };
   }
   const address = needed ? addressOf(wanted, bucket, newest) : null;
-  // Of a member that does not answer, its data shows whether it may only have to be started.
+  // If an unresponsive member's data is intact, it may only need a restart.
   const silent = etcd?.silent ?? [];
   const checkedBy = input.dryRun ? reached.slice(0, 1) : reached;
   const elsewhere = address === null ? null : reasonAgainstPlace(address, cluster, controlPlane);
@@ -74,7 +74,7 @@ export async function assess({ input }: Admitted<EtcdRestoreInput>, context: Sce
   return { ...known, snapshot, survivors, rewind };
 }
 
-/** How far the data of each host goes, by the host's own log. */
+/** The Raft position of each host's data, from its WAL. */
 async function seeSurvivors(cluster: string, hosts: readonly HostFacts[]): Promise<readonly SurvivingHost[]> {
   const found = await onEveryHost(hosts, async ({ host }) => ({
     host,
@@ -84,7 +84,7 @@ async function seeSurvivors(cluster: string, hosts: readonly HostFacts[]): Promi
 }
 
 function addressOf(wanted: string, bucket: string | null, newest: string | undefined): AskedSnapshot | null {
-  // The schema of the input lets no other text through.
+  // The input schema allows only `latest` or an S3 URL.
   if (wanted !== 'latest') return s3Location(wanted);
   return bucket === null || newest === undefined ? null : { bucket, key: newest };
 }

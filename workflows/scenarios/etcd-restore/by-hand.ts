@@ -29,7 +29,7 @@ function selfManaged({ name }: NamedCluster): Start[] {
   ];
 }
 
-/** Restores the critical namespaces; without any in the inventory it would be refused. */
+/** The Velero fallback needs critical namespaces in the inventory. */
 function onEks({ name, priorities }: NamedCluster): Start[] {
   if (priorities.length === 0) return [];
   return [

@@ -1,14 +1,18 @@
+/**
+ * The etcd-restore scenario repairs a cluster's etcd with the least destructive remedy. It replaces broken members
+ * while the quorum holds, restores all members from a snapshot otherwise, or restores the critical namespaces from
+ * Velero if etcd is unreachable.
+ */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** A cluster whose etcd is broken, and what it is to go back to. */
 export interface EtcdRestoreInput extends RecoveryInput {
-  /** `latest` (default), or `s3://bucket/key` of a snapshot that has its record beside it. */
+  /** `latest` (default), or the `s3://bucket/key` of a snapshot that has a record. */
   readonly snapshot?: string;
-  /** Goes back to the snapshot although etcd is healthy or only a minority of its members is broken. */
+  /** Restores the snapshot even if etcd has a quorum. */
   readonly force?: boolean;
-  /** Hosts whose agent does not answer are stopped in EC2 and left out of the restored cluster. Always asks for approval. */
+  /** Stops the EC2 instances of unreachable hosts and restores without them. Always requires approval. */
   readonly fence?: boolean;
-  /** What is done where etcd is out of reach: `velero` restores the critical namespaces; default `none`. */
+  /** With `velero`, restores the critical namespaces if etcd is unreachable. Default `none`. */
   readonly fallback?: 'velero' | 'none';
   /** The Velero backup of the fallback: `latest` (default) or a name. */
   readonly backup?: string;
@@ -16,7 +20,7 @@ export interface EtcdRestoreInput extends RecoveryInput {
 
 export const workflowType = 'etcdRestore';
 
-/** One restore of a cluster at a time: the id is the cluster. */
+/** One restore per cluster runs at a time. */
 export function workflowId({ cluster }: Pick<EtcdRestoreInput, 'cluster'>): string {
   return `etcd-restore/${cluster}`;
 }

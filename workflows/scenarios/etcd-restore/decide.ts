@@ -22,7 +22,7 @@ import { oldObjects } from './restore-all/draft.ts';
 import { type SilentHosts, silentHosts } from './silent-hosts.ts';
 import { viaVelero } from './velero/decide.ts';
 
-/** The smallest remedy that is right, and what it works on. Pure: equal facts give an equal plan. */
+/** Chooses the least destructive remedy. Pure: equal facts give an equal plan. */
 export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts, now: number): Verdict<RestoreWork> {
   const { input } = admitted;
   const verdict = chooseRemedy(admitted, facts, now);
@@ -103,13 +103,13 @@ function chooseRemedy(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts,
   return restoreAll(admitted, { state, hosts, silent, strangers, emptied }, facts, now);
 }
 
-/** Null when at least one host can be asked. */
+/** Null if at least one agent responds. */
 function reasonOutOfReach(cluster: string, { controlPlane, hosts }: RestoreFacts): string | null {
   if (controlPlane.kind === 'eks') return `the control plane of ${cluster} is EKS's own`;
   return hosts.every(({ facts }) => facts === null) ? `no agent of any control-plane host of ${cluster} answers` : null;
 }
 
-/** Whether the facts call for a snapshot at all: it is tried for minutes. Pure. */
+/** Whether a snapshot is needed. Testing one takes minutes. */
 export function needsSnapshot(input: EtcdRestoreInput, facts: RestoreFacts): boolean {
   const state = stateOf(facts);
   const { kind } = state;
@@ -136,7 +136,10 @@ function stillServes(facts: RestoreFacts): boolean {
   return judgeEtcd(facts.etcd, members, facts.hosts.length).kind !== 'lost';
 }
 
-/** Those on silent hosts are known by the name of their host, as kubeadm gives it, or else by their number. */
+/**
+ * Excludes members on fenced hosts. They are matched by host name, which kubeadm uses as member name, or else by
+ * count.
+ */
 function unaccounted(strangers: readonly Stranger[], { fenced }: SilentHosts): readonly Stranger[] {
   const others = strangers.filter(({ name }) => !fenced.some(({ host }) => host === name));
   const nameless = fenced.length - (strangers.length - others.length);

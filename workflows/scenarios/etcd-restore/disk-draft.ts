@@ -1,11 +1,9 @@
-/** What a plan says of the disks under etcd. Pure. */
-
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { type SeenDisk, slowDisks, toldDisks } from '../../shared/etcd/slow-disks.ts';
 
 /**
- * A precondition that blocks nothing, and no warning: whether a disk right at the limit counts as slow changes from look to look, so it
- * is not part of the plan hash. None where nothing could be measured.
+ * A non-blocking precondition on disk latency, or none if nothing was measured. It is not a warning and not part of
+ * the plan hash, because a borderline result varies between measurements.
  */
 export function fastDisks(seen: readonly SeenDisk[]): Precondition[] {
   const detail = toldDisks(seen);

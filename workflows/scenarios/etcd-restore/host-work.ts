@@ -8,15 +8,12 @@ import { awaiting, limits } from '../../shared/etcd/proxies.ts';
 import { seeEtcd } from '../../shared/etcd/see-hosts.ts';
 import type { BrokenHost, HostsWork, ReplaceWork, RestoreHost, SnapshotWork } from './model.ts';
 
-/** Those that talk to etcd or to what talks to it; stopped before etcd, started after it. */
+/** The direct and indirect clients of etcd. They stop before etcd and start after it. */
 export const clients = ['kube-controller-manager', 'kube-scheduler', 'kube-apiserver'] as const;
 const controllers = ['kube-controller-manager', 'kube-scheduler'] as const;
 type Pod = 'etcd' | (typeof clients)[number];
 
-/**
- * Steps on some of the hosts at once that more than one remedy takes. `suffix` keeps the ids of a plan apart when a step occurs once a
- * host.
- */
+/** Host steps that the remedies share. `suffix` keeps step ids unique when a step runs once per host. */
 export function hostWork(
   { cluster, region, artefactBucket }: HostsWork,
   hosts: readonly RestoreHost[],
@@ -121,10 +118,10 @@ export function hostWork(
   return { target, each, agent, stop, start, saveFiles, stopClients, stopEtcd, startApiServers, startControllers };
 }
 
-// The last look at etcd before anything is stopped. Minutes or hours lie between the plan and this: snapshots are tried, people are asked,
-// a run is paused. What was broken may be well by then, and what held the quorum may not hold it any more.
-
-/** Fails as `etcd-changed` unless the quorum is still lost. Not asked where the restore was forced. */
+/**
+ * Rechecks etcd before anything is stopped, because hours can pass after planning. Fails with `etcd-changed` unless
+ * the quorum is still lost. Skipped for a forced restore.
+ */
 export async function requireStillLost({ cluster, hosts, fenced, forced }: SnapshotWork): Promise<void> {
   if (forced) return;
   const state = await judged(cluster, hosts, hosts.length + fenced.length);

@@ -1,6 +1,6 @@
 /**
- * What answers prove. Pure. A claim is proved only by a positive answer of everybody who was asked: nobody asked, an empty answer or a part
- * of one leave it unknown.
+ * Evaluates the results of the verification checks. A check passes only on a positive result from everything that was
+ * queried. A missing, empty or partial result is inconclusive.
  */
 
 import type { HealthyEtcd, HostFacts, Rewind } from '../../../activities/etcd/agent/host/contract.ts';
@@ -19,7 +19,7 @@ const unknown = (detail: string, next?: string): Judgement => ({
   ...(next !== undefined && { next }),
 });
 
-/** Voters, one leader, one cluster id, no alarm, equal hashes at one revision, and a revision that is high enough. */
+/** Requires all voters, one leader, one cluster id, no alarm, equal hashes at one revision, and `minimumRevision`. */
 export function judgeAgreement(answer: HealthyEtcd, hosts: readonly RestoreHost[], minimumRevision: number): Judgement {
   const { members, statuses, hashes, alarms, unanswered = [], hashRevision } = answer;
   const [status] = statuses;
@@ -51,7 +51,7 @@ export function judgeAgreement(answer: HealthyEtcd, hosts: readonly RestoreHost[
   return { outcome: 'proved', detail };
 }
 
-/** Data that was there when the plan was made lies beside the new; a host that had none has nothing to keep. */
+/** Each host that had data at planning time must still have it, moved aside. */
 export function judgeOldData(hosts: readonly RestoreHost[], { before }: Pick<RestoreMemory, 'before'>): Judgement {
   const each = hosts.map(({ host, hadData = true }): Judgement => {
     const path = before[host];
@@ -77,7 +77,7 @@ export function judgeApiServers(ready: readonly string[], hosts: readonly Restor
   return { outcome: 'proved', detail: told.join('; ') };
 }
 
-/** Tokens that were signed before the failure are accepted as long as the key is the same. `wanted`: that of the snapshot; null: not known. */
+/** Old service account tokens stay valid if the signing key is unchanged. `wanted` is the snapshot's key, if known. */
 export function judgeSigningKey(facts: readonly HostFacts[], wanted: string | null): Judgement {
   if (facts.length === 0 || wanted === null) return unknown('the service-account key of the snapshot is not known');
   const unread = facts.filter(({ serviceAccountKey }) => serviceAccountKey === null).map(({ host }) => host);
@@ -132,8 +132,8 @@ function listNodes({ count, names }: NodeNames): string {
 const namedAtMost = 30;
 
 /**
- * What there was in the end, from the old data of the hosts that could read theirs; `fenced` ones, which the operator gave up, cannot. A
- * write that was acknowledged is on a quorum: so many hosts must be read that none can be missing.
+ * Reports the final data loss from the old data of the hosts. Fenced hosts cannot be read. An acknowledged write is on
+ * a quorum of members, so enough hosts must be read to overlap every quorum.
  */
 export function judgeRewound(found: readonly (Rewind | null)[], fenced: number, losses: readonly string[]): Judgement {
   const members = found.length + fenced;
@@ -152,7 +152,7 @@ export function judgeRewound(found: readonly (Rewind | null)[], fenced: number, 
   return read.length === found.length ? { outcome: 'proved', detail: told } : unknown(told);
 }
 
-/** Proved if all are, disproved if one is. */
+/** Passes if all pass, and fails if any fails. */
 function altogether(each: readonly Judgement[]): Judgement {
   const outcomes = each.map(({ outcome }) => outcome);
   const detail = each.length === 0 ? 'nobody was asked' : each.map((one) => one.detail).join('; ');
@@ -161,8 +161,8 @@ function altogether(each: readonly Judgement[]): Judgement {
 }
 
 /**
- * The plan names what the rewind takes back as it was when the plan was made; until the API servers are stopped more is written. The old
- * data, which lies beside the new, shows exactly what there was in the end. None where the plan could name nothing.
+ * Checks what the restore actually reverted. Clients can write between planning and the stop of the API servers, and
+ * only the old data shows those writes. Omitted if the plan could not list the losses.
  */
 export function rewound(work: SnapshotWork, { recoveryId, plan }: ScenarioContext): readonly Check[] {
   const { cluster, region, hosts, fenced, snapshot: source } = work;

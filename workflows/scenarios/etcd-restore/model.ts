@@ -7,7 +7,7 @@ import type { RefusalCode } from '../../../errors/codes.ts';
 import type { SeenHost } from '../../shared/etcd/seen-host.ts';
 import type { SeenDisk } from '../../shared/etcd/slow-disks.ts';
 
-/** The chosen snapshot after a trial restore on a host, or the reason against it. */
+/** The chosen snapshot after its test restore, or the reason why it is unusable. */
 export type CheckedSnapshot = AskedSnapshot &
   (
     | {
@@ -18,16 +18,16 @@ export type CheckedSnapshot = AskedSnapshot &
     | { readonly kind: 'bad'; readonly code: RefusalCode; readonly message: string }
   );
 
-/** Where it was looked for, whatever its record says. */
+/** The requested location, which may differ from the one in the record. */
 export interface AskedSnapshot {
   readonly bucket: string;
   readonly key: string;
 }
 
-/** The objects of now against those of the snapshot, and what that leaves in the cloud. */
+/** What the restore reverts, and the effect on AWS resources. */
 export interface SeenRewind {
   readonly objects: Rewind;
-  /** One sentence each; null: the cloud was not asked. */
+  /** One sentence each. Null if AWS could not be queried. */
   readonly cloud: readonly string[] | null;
 }
 
@@ -36,31 +36,34 @@ export interface SurvivingHost extends SurvivingData {
   readonly host: string;
 }
 
-/** The critical namespaces of one priority, and the Velero backup from which they would come back. */
+/** The critical namespaces of one priority, and the Velero backup to restore them from. */
 export interface SeenBackup {
   readonly priority: number;
   readonly namespaces: readonly string[];
   readonly found: FoundBackup;
 }
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface RestoreFacts {
-  /** What EC2 says of the hosts that do not answer and whose instance the inventory names. */
+  /** The EC2 state of the unreachable hosts that have an instance id in the inventory. */
   readonly machines: readonly Machine[];
   readonly controlPlane: ControlPlane;
   readonly hosts: readonly SeenHost[];
-  /** Null when no host could be asked. */
+  /** Null if no agent responded. */
   readonly etcd: EtcdClusterFacts | null;
-  /** How fast the disks are of the members that run. */
+  /** Disk latency of the running members. */
   readonly disks: readonly SeenDisk[];
   readonly snapshots: ListedSnapshots | null;
-  /** Null when it never came to that. */
+  /** Null if no snapshot was checked. */
   readonly snapshot: CheckedSnapshot | null;
-  /** How far the data goes that etcd could open: of each host where a snapshot is called for, else of those whose member does not answer. */
+  /**
+   * Hosts with readable data. Covers all hosts if a snapshot is needed, and otherwise those with an unresponsive
+   * member.
+   */
   readonly survivors: readonly SurvivingHost[];
-  /** What the snapshot takes back; null where nobody knows what there is now. */
+  /** Null if the current objects cannot be read. */
   readonly rewind: SeenRewind | null;
-  /** By priority; empty unless etcd is out of reach and the fallback was asked for. */
+  /** By priority. Empty unless the Velero fallback applies. */
   readonly backups: readonly SeenBackup[];
 }
 
@@ -70,7 +73,7 @@ export interface RestoreHost {
   readonly member: string;
   readonly peerUrl: string;
   readonly clientUrl: string;
-  /** Whether data of a member was there when the plan was made. Absent in runs of earlier versions. */
+  /** Whether the host had etcd data at planning time. Absent in runs of earlier releases. */
   readonly hadData?: boolean;
   /** The member still runs, on a data directory that was deleted or moved. */
   readonly lostDataDirectory?: true;
@@ -86,17 +89,17 @@ interface CommonWork {
   readonly hosts: readonly RestoreHost[];
 }
 
-/** All members go back to one snapshot. */
+/** Restores all members from one snapshot. */
 export interface SnapshotWork extends CommonWork {
   readonly remedy: 'restore-all';
-  /** Null: it is taken from the survivor first. */
+  /** Null: a snapshot is first taken from the survivor. */
   readonly snapshot: SnapshotSource | null;
   readonly survivor: Survivor | null;
-  /** Hosts that do not answer: proved stopped by EC2, and no members of the restored cluster. */
+  /** Unreachable hosts. They are verified as stopped in EC2 and left out of the restored cluster. */
   readonly fenced: readonly FencedHost[];
-  /** Asked for whatever the state of etcd, or etcd serves without its data: then it is not looked at again before everything is stopped. */
+  /** Set by `force`, or if etcd restarted without data. Skips the recheck of the quorum before the stop. */
   readonly forced: boolean;
-  /** The fixed bump of runs that an earlier release began. Other runs use `RestoreMemory.revisions`. */
+  /** The fixed bump of runs that an earlier release began. Other runs use `RestoreStepState.revisions`. */
   readonly bumpRevision: number;
 }
 
@@ -106,58 +109,61 @@ export interface SnapshotSource {
   readonly sha256: string;
   readonly revision: number;
   readonly serviceAccountKey: string | null;
-  /** Of the whole record beside it, so that a plan is approved for this record and no other. Absent for the snapshot of a survivor. */
+  /** Digest of the whole record, which binds the approval to it. Absent for a survivor's snapshot. */
   readonly recordDigest?: string;
 }
 
-/** The host whose data goes furthest, where no snapshot serves. */
+/** The host with the highest commit index, used if no snapshot is usable. */
 export interface Survivor {
   readonly host: string;
   readonly commitIndex: number;
-  /** Bucket that takes the snapshot of it. */
+  /** The bucket for its snapshot. */
   readonly bucket: string;
 }
 
 export interface FencedHost {
   readonly host: string;
   readonly instanceId: string;
-  /** EC2 said that it does not run, so that nobody has to be asked. */
+  /** The instance was already stopped, so no approval is needed. */
   readonly off: boolean;
 }
 
-/** A minority rejoins, one after another; the others hold the quorum all the time. */
+/** Replaces broken members one at a time, while the others keep the quorum. */
 export interface ReplaceWork extends CommonWork {
   readonly remedy: 'replace-members';
   readonly clusterId: string;
   readonly broken: readonly BrokenHost[];
-  /** Whom else the alarm CORRUPT names although the data of another one differs: `0` for nobody. Absent in runs of earlier versions. */
+  /**
+   * Other member ids in CORRUPT alarms, although their data is intact (`0`: no member). Absent in runs of earlier
+   * releases.
+   */
   readonly alarmed?: readonly string[];
 }
 
 export interface BrokenHost extends RestoreHost {
-  /** Id under which the member is in the list; null: it is not in it. */
+  /** Null if it is not in the member list. */
   readonly memberId: string | null;
 }
 
-/** etcd is left alone: the critical namespaces come back from a Velero backup. */
+/** Leaves etcd unchanged and restores the critical namespaces from Velero. */
 export interface VeleroWork {
   readonly remedy: 'velero';
   readonly cluster: string;
   readonly waves: readonly VeleroWave[];
-  /** Critical namespaces that no backup holds. */
+  /** Critical namespaces that are in no backup. */
   readonly missing: readonly string[];
 }
 
 export interface VeleroWave {
   readonly id: string;
   readonly namespaces: readonly string[];
-  /** By name: a backup that is taken while the first kinds are back already must not be taken for the newest whole one. */
+  /** A fixed name, so that a backup taken of the half-restored cluster is not picked as the latest. */
   readonly backup: string;
   /** Null: all kinds. */
   readonly resources: readonly string[] | null;
 }
 
-/** All that the steps need; JSON, and stable while the plan waits for its approval. */
+/** The JSON input of the steps. It does not change while the plan awaits approval. */
 export type RestoreWork = SnapshotWork | ReplaceWork | VeleroWork;
 
 /** A remedy that works on the hosts. */
@@ -166,7 +172,7 @@ export type HostsWork = Exclude<RestoreWork, VeleroWork>;
 export interface EndedWave {
   readonly status: RecoveryResult['status'];
   readonly detail: string;
-  /** The backup holds nothing of what the wave asks for. */
+  /** The backup contains no object that the wave selects. */
   readonly nothing: boolean;
 }
 
@@ -177,14 +183,14 @@ export interface RestoreRevisions {
   readonly target: number;
 }
 
-/** What the steps learn. */
+/** Results that the steps record. */
 export interface RestoreMemory {
   /** Set before any data is prepared, so that every host gets the same bump. Absent in runs that an earlier release began. */
   revisions?: RestoreRevisions;
-  /** Where the token of this attempt lies, and its digest; the token itself is nowhere in a history. */
+  /** The S3 key and digest of this attempt's cluster token. The token itself never enters the history. */
   tokenKey: string | null;
   tokenDigest: string | null;
-  /** What was taken from the survivor. */
+  /** The snapshot taken from the survivor. */
   snapshot: SnapshotSource | null;
   /** Where each host keeps its old data. */
   before: Record<string, string | null>;
@@ -194,7 +200,7 @@ export interface RestoreMemory {
   waves: Record<string, EndedWave>;
 }
 
-/** What the members are made from. Throws while the snapshot of the survivor is still to be taken. */
+/** The snapshot to restore. Throws if the survivor's snapshot has not been taken yet. */
 export function sourceOf(work: SnapshotWork, memory: RestoreMemory): SnapshotSource {
   const source = work.snapshot ?? memory.snapshot;
   if (source === null) throw new Error('the survivor has given no snapshot yet');

@@ -1,4 +1,4 @@
-/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+/** Other scenarios may import only this module and the contract. */
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { EtcdRestoreInput } from './contract.ts';
@@ -9,7 +9,6 @@ import { checks } from './verify.ts';
 
 export type { RestoreFacts } from './model.ts';
 
-/** etcd of a cluster is whole again by the smallest remedy that is right, in order, with proof at each barrier. */
 export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestoreWork, RestoreMemory> = {
   slug: 'etcd-restore',
   checkpointed: true,
@@ -17,7 +16,8 @@ export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestoreWork, Res
   assess,
   decide,
   identify: identifyPlan,
-  // The whole cluster: whatever another recovery does to it would be rewound. A restore of namespaces claims them by itself.
+  // Locks the whole cluster, because the restore would revert any other recovery's changes. Velero child recoveries
+  // lock their own namespaces.
   scopes: ({ remedy }) => (remedy === 'velero' ? [] : ['']),
   memory: () => ({ tokenKey: null, tokenDigest: null, snapshot: null, before: {}, joined: {}, waves: {} }),
   steps,

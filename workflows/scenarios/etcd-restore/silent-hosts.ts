@@ -5,15 +5,15 @@ import type { EtcdRestoreInput } from './contract.ts';
 import type { FencedHost, RestoreFacts } from './model.ts';
 
 export interface SilentHosts {
-  /** All that do not answer, or answer that they cannot. */
+  /** Hosts whose agent does not respond or cannot read its host. */
   readonly fenced: readonly FencedHost[];
-  /** Those of them that EC2 does not say to be stopped. */
+  /** Those of them that EC2 does not report as stopped. */
   readonly running: readonly FencedHost[];
 }
 
 /**
- * A host that does not answer is no reason for a refusal when EC2 says that it is stopped, or when a fence was asked for and the
- * inventory names its instance.
+ * Refuses on an unreachable host, unless its instance is stopped, or `fence` is set and the inventory has its instance
+ * id.
  */
 export function silentHosts(
   { fence = false }: Pick<EtcdRestoreInput, 'fence'>,

@@ -4,7 +4,6 @@ import { replaceSteps } from './replace-members/steps.ts';
 import { restoreAllSteps } from './restore-all/steps.ts';
 import { veleroSteps } from './velero/steps.ts';
 
-/** The steps of the remedy that was chosen. */
 export function steps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
   switch (work.remedy) {
     case 'restore-all':

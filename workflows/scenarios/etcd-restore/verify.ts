@@ -36,7 +36,7 @@ import { replacedHealthy } from './replace-members/steps.ts';
 import { restoredHealthy } from './restore-all/steps.ts';
 import { veleroChecks } from './velero/steps.ts';
 
-/** Each claim by calls of its own; `judge-restored.ts` says what their answers prove. */
+/** The verification checks. `evaluate-checks.ts` evaluates their results. */
 export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
   if (work.remedy === 'velero') return veleroChecks(work, memory);
   const key = signingKey(work, memory);
@@ -52,8 +52,8 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
 }
 
 /**
- * What the inventory names of the data: its volumes were never lost, and what runs on them was restarted. As a part of the recovery of a
- * whole cluster it leaves that to the whole: nodes and volumes may still be lost.
+ * Runs the inventory's data checks. A child of a cluster recovery leaves them to its parent, because nodes and volumes
+ * may still be missing.
  */
 function namedData({ cluster }: HostsWork, { recoveryId, settings, isPart }: ScenarioContext): readonly Check[] {
   const { checkedNamespaces: namespaces = [], region, artefactBucket: bucket } = settings;
@@ -99,7 +99,7 @@ function apiServers({ cluster, hosts }: HostsWork): Check {
   };
 }
 
-/** Asked once, for whoever wants to know. */
+/** Memoised, because two checks use the result. */
 function signingKey(work: HostsWork, memory: RestoreMemory): () => Promise<Judgement> {
   const { cluster, hosts } = work;
   let asked: Promise<Judgement> | null = null;
@@ -128,8 +128,8 @@ const targets: Readonly<Record<keyof typeof apiFindingIds, string>> = {
 };
 
 /**
- * What the API shows: one call looks at several things; each is a claim of its own. Where no Secret holds a token from before, the
- * key that signed them shows whether they are accepted.
+ * One check per finding of a single API activity. If no Secret holds an old token, the signing key decides the token
+ * check.
  */
 function apiChecks(
   work: HostsWork,
@@ -145,7 +145,7 @@ function apiChecks(
     looked ??= checkClusterApi({ cluster, recoveryId, workflowId, staleRevision });
     return looked;
   };
-  // A member that rejoins rewinds nothing: no watcher and no token is from before anything.
+  // Replacing a member reverts nothing, so there are no stale tokens or watches to check.
   const rewound = remedy === 'restore-all' ? (['tokens', 'watchers'] as const) : [];
   return (['canary', 'kinds', 'secrets', ...rewound] as const).map((name): Check => {
     const about = { claim: 'consistent', target: targets[name] } as const;

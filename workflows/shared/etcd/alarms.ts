@@ -1,11 +1,8 @@
-/** What the alarms of etcd mean to a recovery. Pure. */
+/** Interprets etcd's alarms, and checks disk space. */
 import type { EtcdAlarm, EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 
-/**
- * Every alarm that etcd can raise (`AlarmType` of its API), and what a person does about one that no recovery takes away. A test holds the
- * list against the enumeration of the etcd that runs.
- */
+/** Advice for every `AlarmType` of etcd. A test compares the list with a running etcd. */
 export const knownAlarms = {
   NONE: 'It is no alarm.',
   NOSPACE:
@@ -16,16 +13,16 @@ export const knownAlarms = {
     '(`etcdctl alarm disarm`).',
 } as const;
 
-/** Of a member that etcd could not name. */
+/** The member id in an alarm that names no member. */
 const nobody = '0';
 
-/** Members that the alarm CORRUPT names. A list of the alarms is a proposal like a write: where none comes through, the members' own words are all there is. */
+/** Members named in a CORRUPT alarm. Also uses member statuses, because listing alarms needs a quorum. */
 export function corruptMembers(facts: EtcdClusterFacts | null): ReadonlySet<string> {
   const all = [...(facts?.alarms ?? []), ...toldAlarms(facts)];
   return new Set(all.filter(({ alarm }) => alarm === 'CORRUPT').map(({ memberId }) => memberId));
 }
 
-/** The alarms by the members' own words, each once. One that names nobody is listed without an id. */
+/** The distinct alarms in the members' status errors. */
 function toldAlarms(facts: EtcdClusterFacts | null): readonly EtcdAlarm[] {
   const errors = (facts?.statuses ?? []).flatMap((status) => status.errors);
   const told = errors.flatMap((error) => [...error.matchAll(/(?:memberID:(\d+) )?alarm:(\w+)/g)]);
@@ -34,8 +31,8 @@ function toldAlarms(facts: EtcdClusterFacts | null): readonly EtcdAlarm[] {
 }
 
 /**
- * Alarms whose cause no replacement of the broken members takes away. CORRUPT is theirs where it names one of them, or where the hashes
- * show who differs, whomever it names.
+ * Alarms that replacing the broken members would not resolve. A CORRUPT alarm is resolved if it names one of them, or
+ * if the hashes show which member has diverged.
  */
 export function otherAlarms(
   facts: EtcdClusterFacts | null,
@@ -47,7 +44,6 @@ export function otherAlarms(
   return raised.filter(({ memberId, alarm }) => alarm !== 'CORRUPT' || !(isFound || gone.has(memberId)));
 }
 
-/** As a person reads them. */
 export function namesOf(alarms: readonly EtcdAlarm[], facts: EtcdClusterFacts | null): string {
   return alarms
     .map(({ memberId, alarm }) => {
@@ -58,7 +54,7 @@ export function namesOf(alarms: readonly EtcdAlarm[], facts: EtcdClusterFacts | 
     .join(' and ');
 }
 
-/** What to do about alarms that no recovery takes away. */
+/** Advice for alarms that no recovery resolves. */
 export function adviceOn(alarms: readonly EtcdAlarm[]): string {
   const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
   const each = kinds.map((kind) =>
@@ -73,7 +69,7 @@ function isKnown(alarm: string): alarm is keyof typeof knownAlarms {
   return Object.hasOwn(knownAlarms, alarm);
 }
 
-/** Nothing begins that would fill the file system of etcd. */
+/** Blocks a recovery that would fill etcd's file system. */
 export function room({ host, etcd }: HostFacts, bytes: number): Precondition {
   const [free, needed] = [Math.floor(etcd.freeBytes / 2 ** 20), Math.ceil(bytes / 2 ** 20)];
   const met = etcd.freeBytes >= bytes;

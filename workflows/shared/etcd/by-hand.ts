@@ -3,23 +3,23 @@ import { markdown } from '../../../lib/shown-text.ts';
 import type { NamedCluster } from '../by-hand/procedure.ts';
 import { cell, type Step } from '../by-hand/procedure.ts';
 
-/** A control-plane host as commands name it. */
+/** A control-plane host in runbook commands. */
 export interface EtcdHost {
   readonly name: string;
-  /** One word for bash, as URLs and scp take it: the address, or the variable that the reader fills in where the inventory has none. */
+  /** One shell word for URLs and scp: the address, or a variable to fill in if the inventory has none. */
   readonly address: string;
-  /** The variable, where there is one. */
+  /** The name of that variable, if any. */
   readonly variable: string | null;
-  /** For people. */
+  /** The address for display. */
   readonly shown: string;
   readonly instanceId: string | null;
 }
 
-/** Where agents put manifests while their pods are stopped: they recognise there what was stopped by hand, too. */
+/** The agents' directory for the manifests of stopped pods, so that they also recognise a manual stop. */
 export const parked = '/etc/kubernetes/rekindle/parked';
 const manifests = '/etc/kubernetes/manifests';
 
-/** The hosts of a cluster that keeps its own etcd; none on EKS. */
+/** Empty on EKS. */
 export function etcdHosts({ facts }: NamedCluster): EtcdHost[] {
   if (facts.kind !== 'self-managed') return [];
   const { hosts } = facts.controlPlane;
@@ -33,7 +33,7 @@ export function etcdHosts({ facts }: NamedCluster): EtcdHost[] {
   });
 }
 
-/** Lines that the reader completes; empty where the inventory knows every address. */
+/** Variable assignments for the reader to complete. Empty if the inventory has every address. */
 export function missingAddresses(hosts: readonly EtcdHost[]): string {
   return hosts.flatMap(({ variable }) => (variable === null ? [] : [`${variable}=\n`])).join('');
 }
@@ -53,7 +53,7 @@ export function hostTable(hosts: readonly EtcdHost[]): string {
   return ['| host | address | EC2 instance |', '|---|---|---|', ...rows].join('\n');
 }
 
-/** etcdctl for all members, with the certificate that kubeadm keeps for health checks. */
+/** Queries all members with kubeadm's health-check certificate. */
 export function lookAtMembers(hosts: readonly EtcdHost[]): Step {
   return {
     what: 'Look at every member, from any control-plane host that runs, as root.',
@@ -77,7 +77,7 @@ function quorumOf({ length }: readonly EtcdHost[]): string {
         'restore from a snapshot. Never restore the cluster because of one member.';
 }
 
-/** Stops static pods and waits for the runtime's word that they are gone; an answer that fails is no such word. */
+/** Stops static pods and waits until the runtime confirms it. A failed query is no confirmation. */
 export function stopPods(names: readonly string[]): string {
   const files = names.map((name) => `${manifests}/${name}.yaml`).join(' ');
   return `mkdir -p ${parked} && mv -n ${files} ${parked}/

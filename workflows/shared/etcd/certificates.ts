@@ -1,22 +1,22 @@
-/** What the certificates of the control plane let happen. Pure. */
+/** Turns the agents' certificate facts into refusals, warnings and preconditions. */
 import type { CertificateFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 
-/** Reported before it is too late: kubeadm renews them with each upgrade, and an upgrade a year is what it counts on. */
+/** Warn this long before expiry. kubeadm renews certificates only during upgrades, and assumes one per year. */
 const soonDays = 30;
 
 interface OfHost extends CertificateFacts {
   readonly host: string;
 }
 
-/** Those with which nothing can be reached, one clause each; none where an older agent does not report them. */
+/** Unusable certificates, one clause each. Older agents report none. */
 export function badCertificates(hosts: readonly HostFacts[]): readonly string[] {
   return all(hosts).flatMap(({ host, file, problem }) => (problem === null ? [] : [`${file} of ${host} ${problem}`]));
 }
 
 /**
- * Those that do not have the name by which their host is reached, one clause each. It keeps members apart as a cut network does, but is no proof:
- * flags of etcd can have another name looked for.
+ * Certificates that do not cover their host's address, one clause each. This looks like a network partition, but is
+ * only a hint, because etcd flags can change the expected name.
  */
 export function misnamedCertificates(hosts: readonly HostFacts[]): readonly string[] {
   return all(hosts).flatMap(({ host, file, unnamed }) =>
@@ -24,14 +24,14 @@ export function misnamedCertificates(hosts: readonly HostFacts[]): readonly stri
   );
 }
 
-/** Those that run out within a month, one sentence each. */
+/** Certificates that expire within 30 days, one sentence each. */
 export function endingCertificates(hosts: readonly HostFacts[]): readonly string[] {
   return all(hosts)
     .filter(({ daysLeft, problem }) => problem === null && daysLeft !== null && daysLeft < soonDays)
     .map(({ host, file, expiresAt }) => `The certificate ${file} of ${host} runs out at ${expiresAt}.`);
 }
 
-/** That they last, and name their hosts. None where no certificates were reported. */
+/** Preconditions on expiry and host names. Empty if no certificates were reported. */
 export function soundCertificates(hosts: readonly HostFacts[]): Precondition[] {
   const misnamed = misnamedCertificates(hosts);
   const seen = all(hosts).length;

@@ -1,4 +1,4 @@
-/** What can be seen of the members, by the agents' words. Changes nothing. */
+/** Reads the state of etcd and its disks through the agents. */
 
 import { ApplicationFailure, sleep } from '@temporalio/workflow';
 import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
@@ -10,9 +10,8 @@ import { type AskingHost, seeEtcd } from './see-hosts.ts';
 import type { SeenDisk } from './slow-disks.ts';
 
 /**
- * What may be over in a moment is looked at again before anything follows from it: members without a leader or with another one than the
- * rest, as during an election, be they all or one; a hash or an answer that came too late; hashes that cannot be compared, because a
- * compaction reaches one member a moment after another.
+ * Reads etcd's state, and retries while it may be transient: a leader election, a late response, or hashes that cannot
+ * be compared because a compaction has not reached all members.
  */
 export async function seeSettledEtcd(cluster: string, hosts: readonly HostFacts[], known: number) {
   const members = hosts.map(({ etcd }) => etcd);
@@ -35,23 +34,23 @@ function asking({ host, etcd: { clientUrl } }: HostFacts): AskingHost {
   return { host, clientUrl };
 }
 
-/** Who is a member and under which id is never guessed: a cluster that has a leader and does not report it is for a person to look at. */
+/** Member ids are never guessed, so a cluster with a leader but no member list needs an operator. */
 function requireList(etcd: EtcdClusterFacts | null): void {
   const led = etcd?.statuses.some(({ leaderId }) => leaderId !== '0') ?? false;
   if (!led || !etcd?.unanswered?.includes('members')) return;
   throw ApplicationFailure.nonRetryable('etcd has a leader and does not list its members', 'etcd-not-healthy');
 }
 
-/** An election shows as no leader at all, as one member without it, or as two leaders, of which one is the last one's. Pure. */
+/** An election appears as no leader, as one member without a leader, or as an old and a new leader. */
 function mayPass(state: EtcdVerdict): boolean {
   if (state.kind === 'lost') return state.leaderless;
   return state.kind === 'minority-broken' && state.broken.some(({ late }) => late);
 }
 
-/** kubeadm's election time-out is a second, and a vote that splits is repeated. */
+/** kubeadm's election timeout is one second, and a split vote repeats the election. */
 const longestElection = { looks: 3, pauseMs: 3_000 } as const;
 
-/** How long members wait for their disks, asked of all hosts at once. */
+/** Measures disk latency on all hosts in parallel. */
 export async function seeDisks(cluster: string, hosts: readonly HostFacts[]): Promise<readonly SeenDisk[]> {
   return Promise.all(
     hosts.map(async ({ host }) => ({
@@ -61,5 +60,5 @@ export async function seeDisks(cluster: string, hosts: readonly HostFacts[]): Pr
   );
 }
 
-/** A cluster that is used syncs some times a second; one that syncs less is not kept from its recovery for long. */
+/** An active cluster syncs several times per second. The limit keeps an idle one from delaying the recovery. */
 const enoughToJudge = { enoughSyncs: 20, limitSeconds: 5 } as const;

@@ -1,18 +1,21 @@
+/**
+ * Logic that etcd-backup and etcd-restore share. It reads the control-plane hosts through their agents and evaluates
+ * members, alarms, certificates and disks.
+ */
 import type { EtcdClusterFacts, MemberStatus } from '../../../activities/etcd/agent/host/contract.ts';
 import { corruptMembers } from './alarms.ts';
 
-/** A member of the inventory's hosts that is not as it should be. */
 export interface BrokenMember {
   readonly name: string;
-  /** Id under which it is in the list of the members; null: it is not in it. */
+  /** Null if it is not in the member list. */
   readonly memberId: string | null;
-  /** It answers, and only lacks a leader, or has not reported a hash in time that can be compared: a slow disk can be all that is wrong. */
+  /** It responds, but has no leader or no comparable hash yet. A slow disk may be the only cause. */
   readonly late: boolean;
-  /** Its hash is another than that which a quorum of the voters has. */
+  /** Its hash differs from that of a quorum of voters. */
   readonly differs: boolean;
 }
 
-/** What the members' own words come to. Pure. */
+/** The state of etcd, derived from the members' statuses. */
 export type EtcdVerdict =
   | { readonly kind: 'healthy' }
   /** The others hold the quorum and agree. */
@@ -22,7 +25,7 @@ export type EtcdVerdict =
       readonly broken: readonly BrokenMember[];
       readonly detail: string;
     }
-  /** Some follow the leader of one cluster, some that of another one: what each holds is for a person to judge. */
+  /** Members follow the leaders of two different clusters. An operator must decide which one to keep. */
   | { readonly kind: 'two-clusters'; readonly detail: string }
   | {
       readonly kind: 'lost';
@@ -41,14 +44,14 @@ export interface ExpectedMember {
   readonly name: string;
   readonly peerUrl: string;
   readonly clientUrl: string;
-  /** It counts as broken although it answers. */
+  /** A quorum of members responds, with no sign of diverged data, but has no leader. */
   readonly lostDataDirectory?: boolean;
 }
 
 /**
- * A member is good when it answers, is a voter of the cluster that has a leader, complains of nothing, has no alarm CORRUPT, and has the
- * hash that most have of those that compacted as far as it did. The quorum is that of the voters which the cluster itself lists, whatever the inventory says. `hosts` counts also
- * those that could not be asked for their member.
+ * A member is healthy if it responds, is a voter of the cluster that has a leader, reports no error and no CORRUPT
+ * alarm, and has the majority hash. The quorum comes from etcd's member list, not from the inventory. `hosts` includes
+ * unreachable hosts.
  */
 export function judgeEtcd(
   facts: EtcdClusterFacts | null,
@@ -91,7 +94,6 @@ export function judgeEtcd(
   return { kind: 'minority-broken', clusterId, broken, detail };
 }
 
-/** Votes without which etcd accepts nothing. */
 export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
@@ -106,8 +108,7 @@ function sameData(facts: EtcdClusterFacts | null): boolean {
 }
 
 /**
- * Whether the hashes can be held against each other: a hash leaves out what was compacted, so those of members that have compacted up to
- * different revisions differ although the data is the same (etcd's own checks compare none of them either).
+ * Whether all members have compacted to the same revision. Otherwise their hashes differ even if their data is equal.
  */
 export function comparable(facts: EtcdClusterFacts | null): boolean {
   return new Set(facts?.hashes.map(({ compactRevision }) => compactRevision)).size <= 1;
@@ -118,8 +119,8 @@ function told({ endpoint, clusterId }: MemberStatus): string {
 }
 
 /**
- * What is wrong with each member, by its name. Where a quorum has the same hash, it says who differs: the leader of etcd 3.4 and 3.5 raised
- * the alarm CORRUPT for whoever differed from itself, also when its own data was the damaged one, or for nobody (etcd#14849).
+ * The problem of each member, by name. A quorum of equal hashes decides which member has diverged, because the leader
+ * of etcd 3.4 and 3.5 can raise CORRUPT for the wrong member or for none (etcd#14849).
  */
 function complaintsOf(
   facts: EtcdClusterFacts | null,
@@ -137,7 +138,7 @@ function complaintsOf(
   const hasDifferent = told.some(({ hash, compactRevision }) => compactRevision === compacted && hash !== common);
   const leader = mostCommon(statuses.map(({ leaderId }) => leaderId).filter((id) => id !== '0'));
   const corrupt = corruptMembers(facts);
-  // A cluster has members: an empty list is a question that failed.
+  // An empty member list means that the query failed.
   const isListRead = (facts?.members.length ?? 0) > 0;
   const late = (text: string): Complaint => ({ text, late: true });
   const broken = (text: string): Complaint => ({ text, late: false });
@@ -156,7 +157,7 @@ function complaintsOf(
     if (clusterId !== null && status.clusterId !== clusterId) return broken('has the data of another cluster');
     if (leader === null || status.leaderId !== leader) return late('has no leader');
     if (listed?.learner) return broken('is a learner');
-    // Every member reports an alarm; it counts against the one that it names.
+    // Every member reports every alarm. It counts only against the member that it names.
     const error = status.errors.find((text) => !text.includes('alarm:'));
     if (error !== undefined) return broken(error);
     if (common === null || own?.hash === common) return null;

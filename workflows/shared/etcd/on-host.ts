@@ -1,14 +1,14 @@
 import { type ActivityOptions, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type { HostActivities } from '../../../activities/etcd/agent/host/contract.ts';
 
-/** The activities of one host's agent: only that agent listens on the queue. */
+/** The activities of one host's agent, which is the only worker on that task queue. */
 export function onHost(cluster: string, host: string, options: ActivityOptions): HostActivities {
   return proxyActivities<HostActivities>({ ...options, taskQueue: `host/${cluster}/${host}` });
 }
 
 /**
- * Does it on every host at once and waits for all, also when one failed: a step that is repeated must not meet its own earlier try.
- * Throws the first failure.
+ * Runs `act` on all hosts in parallel and throws the first failure. Waits for all, so that a retried step cannot
+ * overlap its previous attempt.
  */
 export async function onEveryHost<Host, T>(
   hosts: readonly Host[],
@@ -21,7 +21,7 @@ export async function onEveryHost<Host, T>(
   });
 }
 
-/** For questions whose answer is welcome but not needed: null when there is none. */
+/** Runs an optional query. Null if it fails. */
 export async function orNull<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask();

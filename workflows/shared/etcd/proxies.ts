@@ -2,24 +2,24 @@ import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
 import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
-/** Limits of the waits, seconds, each with its reason. */
+/** Timeouts in seconds. */
 export const limits = {
-  /** An agent polls all the time: one that has not taken a task by then is unreachable. */
+  /** An agent polls continuously, so one that has not taken a task by then is unreachable. */
   agent: 20,
-  /** One that was there, or may come back: systemd starts it again within seconds, and on a busy host it is ready within the minute. */
+  /** For an agent that may be restarting. systemd restarts it within seconds, and a busy host needs up to a minute. */
   agentReturn: 60,
   /** Download and trial restore of a snapshot of several GiB. */
   snapshot: 1_800,
-  /** kubelet's sync and a grace period of 30 s, with room for a slow host. */
+  /** The kubelet's sync period and a grace period of 30 s, with a margin for a slow host. */
   stop: 180,
-  /** They keep nothing that must be written, and wait for answers of an etcd that is broken as long as they are let. */
+  /** etcd's clients have no state to flush, and would wait for a broken etcd for the whole grace period. */
   clientGrace: 1,
   start: 180,
-  /** etcd refuses a change of its members for some seconds after the last one. */
+  /** etcd rejects a membership change for several seconds after the previous one. */
   membership: 60,
-  /** EC2 ends an instance that hangs after some minutes, even with a forced stop. */
+  /** EC2 needs several minutes to stop a hung instance, even with force. */
   fence: 600,
-  /** Elections, and the first look at a large db file. */
+  /** Covers elections and opening a large db file. */
   etcd: 300,
   /** The API server waits for its caches. */
   apiServer: 180,
@@ -27,12 +27,12 @@ export const limits = {
   kubelets: 180,
 } as const;
 
-/** What a wait on a host may take beyond its limit: an agent that dies in it has to come back first. */
+/** Extra time for an agent to restart during a wait. */
 const margin = limits.agentReturn;
 
-/** A question to an agent. Nobody there is an answer too, so it is not asked for ever. */
+/** For a query to an agent. The timeout is short, because an unreachable agent is a valid result. */
 export const asking: ActivityOptions = askingFor(limits.agent);
-/** To one that has just answered, or is waited for. */
+/** For an agent that has just responded or is expected back. */
 export const askingAgain: ActivityOptions = askingFor(limits.agentReturn);
 
 function askingFor(seconds: number): ActivityOptions {

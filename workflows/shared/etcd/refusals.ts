@@ -1,4 +1,3 @@
-/** What speaks against working on the hosts, first thing first, each with what to do about it in that very state. Pure. */
 import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import { refuse } from '../../engine/scenario.ts';
@@ -8,11 +7,11 @@ export interface Refusal {
   readonly kind: 'refuse';
   readonly code: RefusalCode;
   readonly message: string;
-  /** What to do next by the facts; absent: what the code says fits every state that gives it. */
+  /** Advice for this specific state. Default: the advice of the code. */
   readonly next?: string;
 }
 
-/** What keeps a host from any work on its etcd, and what a person does about it. */
+/** A problem that prevents work on a host's etcd, and its fix. */
 export interface Unfit {
   readonly host: string;
   readonly found: string;
@@ -80,18 +79,15 @@ export function runsWithoutDataDirectory({ etcd }: HostFacts): boolean {
   return etcd.status !== null && etcd.dataDirectoryMissing === true;
 }
 
-/** A member that is on no host which could be asked. */
+/** A member that is on none of the reachable hosts. */
 export interface Stranger {
   readonly name: string;
   readonly peerUrl: string;
-  /** Null where only a manifest names it. */
+  /** Null if only a manifest lists it. */
   readonly memberId: string | null;
 }
 
-/**
- * By the list of the members, which knows those that came and went since; where nobody has it, by the manifests of the hosts, which keep
- * what was true when each was written.
- */
+/** Uses etcd's member list, or, if that is unavailable, the manifests, which may be outdated. */
 export function membersWithoutHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): readonly Stranger[] {
   const known = new Set(hosts.map(({ etcd: { peerUrl } }) => peerUrl));
   const listed = (etcd?.members ?? []).map(({ id, name, peerUrl }) => ({ name, peerUrl, memberId: id }));
@@ -101,9 +97,9 @@ export function membersWithoutHost(hosts: readonly HostFacts[], etcd: EtcdCluste
 }
 
 /**
- * Members that no host of the inventory accounts for: a host that was forgotten, or one that is gone and never left the list. While etcd
- * has a leader such a member can be removed, and may be one of those that hold the quorum. Without a leader nobody can remove it: then the
- * operator's declaration that it is gone is enough.
+ * Refuses members without an inventory host: the host was omitted, or was deleted without removing the member. With a
+ * leader, the member may be part of the quorum, and the operator must remove it. Without a leader it cannot be
+ * removed, so `force` is enough.
  */
 export function refuseStrangers(
   strangers: readonly Stranger[],
@@ -130,7 +126,7 @@ export function refuseStrangers(
   return refuse('hosts-missing', message, `${hosts} ${gone}`);
 }
 
-/** Nobody can prove that they do not run. */
+/** Requires approval, because these members cannot be verified as stopped. */
 export function askAbout(strangers: readonly Stranger[]): readonly string[] {
   if (strangers.length === 0) return [];
   const names = strangers.map(({ name, peerUrl }) => (name === peerUrl ? name : `${name} (${peerUrl})`)).join(', ');

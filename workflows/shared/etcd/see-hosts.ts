@@ -10,14 +10,13 @@ import { isSilent, machineOf, runsNoMore, type SeenHost } from './seen-host.ts';
 
 export interface SeenHosts {
   readonly hosts: readonly SeenHost[];
-  /** What EC2 says of those that do not answer. */
+  /** The EC2 state of the unreachable hosts. */
   readonly machines: readonly Machine[];
 }
 
 /**
- * Each host's own word. An unreachable agent may only have been restarted, so a host without an answer is asked once more, and
- * longer, unless EC2 says that its instance does not run, or the operator gave the silent ones up (`fence`, which waits for an approval
- * and then asks again). One that stays silent is reported as such, and so is one whose agent answers that it cannot.
+ * Reads each host through its agent. An agent may just be restarting, so a failed host is queried again with a longer
+ * timeout, unless its instance is stopped or `fence` is set (the hosts are then read again after approval).
  */
 export async function seeHosts(
   cluster: string,
@@ -54,7 +53,7 @@ async function seeHost(cluster: string, host: string, options: typeof asking): P
   }
 }
 
-/** A failure that the agent reported is an answer. A time-out is silence, also where it had answered before, as it does while it ends. */
+/** A failure that the agent reported counts as a response. A timeout does not, even after an earlier response. */
 function hasAnswered(error: unknown): boolean {
   return (error instanceof ActivityFailure ? error.cause : error) instanceof ApplicationFailure;
 }
@@ -65,16 +64,16 @@ async function seeMachines({ region, instances }: ControlPlane, hosts: readonly 
   return instanceIds.length === 0 ? [] : readHostMachines({ region, instanceIds });
 }
 
-/** A host whose agent answers, and where its member serves clients. */
+/** A reachable host and the client URL of its member. */
 export interface AskingHost {
   readonly host: string;
   readonly clientUrl: string;
 }
 
 /**
- * The cluster as the first host sees it that can ask; null when no host answered before. Where a member does not answer that host, the
- * others are asked as well, and the one counts that reaches most: a host that is cut off says nothing of the members. Throws when those
- * that answered before can not be asked now: that nobody asked etcd must never pass for an etcd that does not answer.
+ * Reads etcd from the first host that responds. If that host cannot reach every member, it may be partitioned, so the
+ * host that reaches the most members wins. Null if there are no hosts. Throws if no agent responds, because that must
+ * never look like an etcd outage.
  */
 export async function seeEtcd(cluster: string, hosts: readonly AskingHost[]): Promise<EtcdClusterFacts | null> {
   const endpoints = hosts.map(({ clientUrl }) => clientUrl);
@@ -98,7 +97,7 @@ export async function seeEtcd(cluster: string, hosts: readonly AskingHost[]): Pr
   return null;
 }
 
-/** More members than the other, or as many and one that knows a leader where the other knows none. Pure. */
+/** Whether `one` reaches more members, or equally many but more with a leader. */
 function reaches(one: EtcdClusterFacts, other: EtcdClusterFacts): boolean {
   const led = ({ statuses }: EtcdClusterFacts) => statuses.filter(({ leaderId }) => leaderId !== '0').length;
   const more = one.statuses.length - other.statuses.length;

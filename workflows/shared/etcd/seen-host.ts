@@ -1,4 +1,3 @@
-/** What is known of a control-plane host: by its agent, and by EC2 where the agent does not answer. Pure. */
 import type { Machine } from '../../../activities/aws/autoscaling/contract.ts';
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
@@ -11,35 +10,31 @@ export function machineOf(
   return machines.find(({ instanceId }) => instanceId === instances[host]);
 }
 
-/** By EC2's word. */
 export function runsNoMore(machine: Machine | undefined): boolean {
   return machine?.state === 'stopped' || machine?.state === 'terminated';
 }
 
-/** A host as its agent reported it, or why there is no answer. */
+/** A host's facts from its agent, or the reason why there are none. */
 export type SeenHost =
   | { readonly host: string; readonly facts: HostFacts }
   | {
       readonly host: string;
       readonly facts: null;
       readonly why: string;
-      /** Its agent does answer, and says that it cannot. */
+      /** The agent responded with an error. */
       readonly answered?: boolean;
     };
 
-/** Nobody answers there. */
 export function isSilent(seen: SeenHost): boolean {
   return seen.facts === null && seen.answered !== true;
 }
 
-// Versions of etcd and Kubernetes, as far as they decide what can read what. Pure.
-
-/** By its image, or, where that is pinned by its digest alone, by the member's own word; null: unknown. */
+/** The version in the image tag, or else the one that the member reports. Null if neither is known. */
 export function etcdVersionOf({ etcd }: HostFacts): string | null {
   return etcd.version ?? (etcd.status?.version || null);
 }
 
-/** By how many minors the first version is ahead of the second; null where one is not known, or the majors differ. */
+/** How many minor versions `version` is ahead of `other`. Null if either is unknown or the major versions differ. */
 export function minorsAhead(version: string | null, other: string | null): number | null {
   const [[major, minor], [otherMajor, otherMinor]] = [numbersOf(version), numbersOf(other)];
   if (minor === undefined || otherMinor === undefined || major !== otherMajor) return null;

@@ -1,7 +1,7 @@
-/** Whether the disks of the members are fast enough for etcd. Pure. */
+/** Checks the members' disk latency against etcd's recommendations. */
 import type { EtcdDisk, Histogram } from '../../../activities/etcd/agent/host/contract.ts';
 
-/** What the agent of a host measured; null: it could not. */
+/** `disk` is null if the agent could not measure it. */
 export interface SeenDisk {
   readonly host: string;
   readonly disk: EtcdDisk | null;
@@ -9,22 +9,22 @@ export interface SeenDisk {
 
 export interface SlowDisk {
   readonly host: string;
-  /** The figures, for people. */
+  /** The measurements, for display. */
   readonly detail: string;
 }
 
-/** etcd's own guidance (its FAQ, "What does the etcd warning ... mean"): a 99th percentile below this rules a slow disk out. */
+/** The p99 limits that the etcd FAQ recommends. */
 const guidanceMs = { walFsync: 10, backendCommit: 25 } as const;
-/** Fewer slow calls than these are an accident, not a disk. */
+/** Fewer slow calls than this count as outliers. */
 const fewestSlowCalls = 3;
-/** One that took longer is no accident: etcd itself warns of it, and elections time out. */
+/** A single call this slow counts: etcd warns about it, and elections time out. */
 const neverFineMs = 1_000;
 
 export function slowDisks(seen: readonly SeenDisk[]): readonly SlowDisk[] {
   return seen.flatMap(({ host, disk }) => (disk !== null && isSlow(disk) ? [{ host, detail: told(disk) }] : []));
 }
 
-/** One sentence on all that was measured; null when nothing was. */
+/** Describes all measurements. Null if there are none. */
 export function toldDisks(seen: readonly SeenDisk[]): string | null {
   const measured = seen.flatMap(({ host, disk }) =>
     disk === null || disk.walFsync.count === 0 ? [] : [`${host}: ${told(disk)}`],
@@ -42,13 +42,16 @@ function tooLong(calls: Histogram, limitMs: number): boolean {
   return p99 !== null && p99 > limitMs && beyond(calls, limitMs) >= fewestSlowCalls;
 }
 
-/** Calls that certainly took longer. */
+/** The number of calls that definitely took longer than `ms`. */
 function beyond({ count, buckets }: Histogram, ms: number): number {
   const within = buckets.find(({ upToMs }) => upToMs >= ms);
   return within === undefined ? 0 : count - within.count;
 }
 
-/** As Prometheus' `histogram_quantile`: linear within the bucket; the last bound for what is beyond all. Null without a call. */
+/**
+ * Like Prometheus' `histogram_quantile`: interpolates within a bucket and is capped at the last bound. Null without
+ * calls.
+ */
 export function percentileMs({ count, buckets }: Histogram, share: number): number | null {
   if (count === 0) return null;
   const rank = share * count;

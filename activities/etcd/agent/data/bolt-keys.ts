@@ -1,14 +1,15 @@
 /**
- * Which keys a db file of etcd holds, by names and revisions only: no value is read into anything that outlives a page. etcd's file
- * is a bbolt database: pages with a header of 16 bytes; two meta pages, of which the valid one with the higher transaction counts;
- * buckets as trees of branch and leaf pages. The bucket `key` has a revision for its keys and mvccpb.KeyValue for its values.
- * Only for a file that nobody writes: a snapshot, or the data of a member that is stopped.
+ * Reads key names and revisions, never values, from an etcd db file that is not being written: a snapshot, or the data
+ * of a stopped member.
+ * The file is a bbolt database. Pages have a 16-byte header. Of the two meta pages, the valid one with the higher
+ * transaction id applies. Buckets are trees of branch and leaf pages. The bucket `key` maps revisions to
+ * mvccpb.KeyValue.
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import { varint } from './varint.ts';
 
 const header = 16;
-/** Far beyond the few values of a page. Node aborts the whole process at a read of 2 GiB, which a damaged length may ask for. */
+/** Far above any real page size. A corrupt length could request a 2 GiB read, which aborts the Node.js process. */
 const longestPage = 2 ** 28;
 const magic = 0xed0cdaed;
 const flags = { branch: 0x01, leaf: 0x02, meta: 0x04 } as const;
@@ -16,11 +17,11 @@ const flags = { branch: 0x01, leaf: 0x02, meta: 0x04 } as const;
 interface Database {
   readonly file: FileHandle;
   readonly pageSize: number;
-  /** In a tree no page is reached twice; in a damaged file one may lead back to itself. */
+  /** Detects cycles in a corrupt file. */
   readonly visited: Set<number>;
 }
 
-/** Whether the file begins as a whole database does: its meta page and its root can be read. */
+/** Whether the file's meta page and root page can be read. */
 export async function opensAsDatabase(path: string): Promise<boolean> {
   try {
     const file = await open(path, 'r');
@@ -36,7 +37,7 @@ export async function opensAsDatabase(path: string): Promise<boolean> {
   }
 }
 
-/** Latest modification of every key below `prefix`. Throws on a file that is damaged. */
+/** The latest revision of each key under `prefix`. Throws if the file is corrupt. */
 export async function readKeys(path: string, prefix: string): Promise<Map<string, number>> {
   return inBucketOfKeys(path, async (database, root) => {
     const keys = new Map<string, number>();
@@ -46,8 +47,8 @@ export async function readKeys(path: string, prefix: string): Promise<Map<string
 }
 
 /**
- * Revision of the last change in the file, as `etcdutl snapshot status` reports it, but by one page of each level of the tree. Throws on
- * a file that is damaged there.
+ * The latest revision, as `etcdutl snapshot status` reports it. Reads one page per tree level, and throws if one is
+ * corrupt.
  */
 export async function newestRevision(path: string): Promise<number> {
   return inBucketOfKeys(path, async (database, root) => {
@@ -61,7 +62,7 @@ export async function newestRevision(path: string): Promise<number> {
   });
 }
 
-/** `use` gets the root page of the bucket that has all keys. */
+/** Calls `use` with the root page of the bucket `key`. */
 async function inBucketOfKeys<T>(path: string, use: (database: Database, root: number) => Promise<T>): Promise<T> {
   const file = await open(path, 'r');
   try {
@@ -76,7 +77,7 @@ async function inBucketOfKeys<T>(path: string, use: (database: Database, root: n
   }
 }
 
-/** Revisions come in order, so that the last word on a key stays. */
+/** Revisions are in ascending order, so the last entry for a key wins. */
 function apply(keys: Map<string, number>, { key: revision, value }: Entry, prefix: string): void {
   if (revision.length < 17 || value[0] !== 0x0a) return;
   const [length, start] = varint(value, 1);
@@ -101,7 +102,7 @@ async function* entries(database: Database, pageId: number): AsyncGenerator<Entr
   }
 }
 
-/** Of one page: children of a branch, entries of a leaf, in the order of their keys. */
+/** The children of a branch page or the entries of a leaf page, in key order. */
 function* entriesOf(page: Buffer, pageId: number): Generator<Entry | { readonly child: number }> {
   const kind = page.readUInt16LE(8);
   const count = page.readUInt16LE(10);
@@ -121,7 +122,7 @@ function* entriesOf(page: Buffer, pageId: number): Generator<Entry | { readonly 
   }
 }
 
-/** The page with the pages that it flows over into. */
+/** Reads a page and its overflow pages. */
 async function readPage({ file, pageSize, visited }: Database, pageId: number): Promise<Buffer> {
   if (visited.has(pageId)) throw new Error(`page ${pageId} is reached twice`);
   visited.add(pageId);
@@ -138,7 +139,7 @@ async function readAt(file: FileHandle, position: number, length: number): Promi
   return buffer;
 }
 
-/** The first meta page is at 0, the second after one page, whose size is that of the machine that made the file. */
+/** The meta pages are the first two pages. The page size depends on the machine that created the file. */
 async function newestMeta(file: FileHandle): Promise<{ pageSize: number; root: number }> {
   const found: { pageSize: number; root: number; transaction: bigint }[] = [];
   for (const position of [0, 4_096, 16_384, 65_536]) {

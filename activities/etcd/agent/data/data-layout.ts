@@ -1,14 +1,10 @@
 /**
- * Where a recovery keeps a member's data, old and new, and the renames between. Everything stays on its own file system.
- *
- * <data dir>/member                                     what etcd opens
- * <data dir>/rekindle-<recovery>/restored/member        made from the snapshot, not yet in use
- * <data dir>/rekindle-<recovery>/before-<time>/member   the old data
- *
- * Where --wal-dir puts the log elsewhere, it moves along: an old log is replayed onto whatever data it finds.
- *
- * <wal dir>                                             what etcd replays
- * <wal dir>/../rekindle-<recovery>-log/{restored,before}
+ * The directories for a member's old and restored data, and the renames between them. Data never changes file system.
+ * - `<data dir>/member`: the live data
+ * - `<data dir>/rekindle-<recovery>/restored/member`: restored from the snapshot, not yet in use
+ * - `<data dir>/rekindle-<recovery>/before-<time>/member`: the old data
+ * A separate `--wal-dir` is swapped too, through `<wal dir>/../rekindle-<recovery>-log/{restored,before}`, because
+ * etcd would replay an old WAL onto the restored data.
  */
 import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -18,7 +14,7 @@ import type { Host } from '../host/host.ts';
 import { inside } from '../host/host.ts';
 import { memberPlaces } from '../host/member-places.ts';
 
-/** A folder that etcd opens, and where the one restored for its place lies until it is used. */
+/** A live etcd directory, and the staging path of its restored replacement. */
 export interface Part {
   readonly live: string;
   readonly restored: string;
@@ -32,7 +28,7 @@ export interface LogPart extends Part {
 export interface Layout {
   readonly folder: string;
   readonly member: Part;
-  /** Null: the log is a part of `member`. */
+  /** Null if the WAL is inside `member`. */
   readonly log: LogPart | null;
   readonly marker: string;
 }
@@ -62,7 +58,7 @@ export function beforeFolder({ folder }: Pick<Layout, 'folder'>): string | null 
   return found === undefined ? null : join(folder, found);
 }
 
-/** Made before the first rename: that it is there means that data may have been moved. */
+/** Created before the first rename. If it exists, data may have been moved. */
 export function newBeforeFolder({ folder, log }: Layout, pace: ActivityRuntime): string {
   const before = join(folder, `before-${new Date(pace.now()).toISOString().replaceAll(':', '-')}`);
   mkdirSync(before, { recursive: true, mode: 0o700 });
@@ -70,12 +66,12 @@ export function newBeforeFolder({ folder, log }: Layout, pace: ActivityRuntime):
   return before;
 }
 
-/** All that was restored and not used yet is there. */
+/** Whether all restored directories are staged. */
 export function isPrepared({ member, log }: Layout): boolean {
   return existsSync(member.restored) && (log === null || existsSync(log.restored));
 }
 
-/** Something that was restored waits for its place. */
+/** Whether any restored directory is still staged. */
 export function isWaiting({ member, log }: Layout): boolean {
   return existsSync(member.restored) || (log !== null && existsSync(log.restored));
 }
@@ -85,12 +81,12 @@ export function dropRestored({ member, log }: Layout): void {
   if (log !== null) rmSync(log.restored, { recursive: true, force: true });
 }
 
-/** Moves what etcd opens to its place among the old data, unless that was done before. */
+/** Moves the live directory to `aside`. Idempotent. */
 export function moveAside({ live }: Part, aside: string): void {
   if (existsSync(live) && !existsSync(aside)) renameSync(live, aside);
 }
 
-/** The restored part takes its place; what was there goes aside. A part that is not waiting any more is in its place. */
+/** Moves the live directory aside and the restored one into its place. Does nothing if none is staged. */
 export function exchange(part: Part, aside: string): void {
   if (!existsSync(part.restored)) return;
   moveAside(part, aside);
@@ -98,8 +94,8 @@ export function exchange(part: Part, aside: string): void {
 }
 
 /**
- * The old part comes back; the restored one goes to where it was made. `madeHere`: this recovery restored data, so that where none was before
- * there is none again. Where nothing was restored, an attempt before put the old part back.
+ * Reverts a swap: moves the restored directory back to staging and the old one into place. `madeHere` means that this
+ * recovery restored data, so a host that had no data ends up with none again.
  */
 export function putBack({ live, restored }: Part, aside: string, madeHere: boolean): void {
   const inUse = !existsSync(restored);
@@ -111,7 +107,7 @@ export function putBack({ live, restored }: Part, aside: string, madeHere: boole
   if (hadOne) renameSync(aside, live);
 }
 
-/** Renames last through a power cut once the folders that they were in are written. */
+/** A rename survives a power loss only after its parent directory is synced. */
 export function syncFolders(paths: readonly string[]): void {
   for (const path of paths) {
     const handle = openSync(path, 'r');
@@ -123,7 +119,7 @@ export function syncFolders(paths: readonly string[]): void {
   }
 }
 
-/** The folders in which renames of this recovery happened. */
+/** The directories in which this recovery renames entries. */
 export function renamedIn({ folder, member, log }: Layout): readonly string[] {
   return [folder, dirname(member.live), ...(log === null ? [] : [log.folder, dirname(log.live)])].filter((path) =>
     existsSync(path),

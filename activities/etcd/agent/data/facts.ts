@@ -18,7 +18,7 @@ import { memberStatus } from '../members/etcd-members.ts';
 import { newestRevision } from './bolt-keys.ts';
 import { readLogOwner } from './raft-log.ts';
 
-/** Everything that a plan needs to know of the host. Changes nothing. */
+/** Reads everything that a plan needs to know about the host. */
 export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<HostFacts> {
   const pods: PodFacts[] = [];
   const containers = await readContainers(host);
@@ -93,7 +93,10 @@ function freeBytes(directory: string): number {
   return bavail * bsize;
 }
 
-/** Why the data is not the member's; null where nothing says so. A member that answers writes to its log. Where that is not the log that we would move, its data lies somewhere else. */
+/**
+ * Why the data on disk does not belong to the running member, or null. If the member uses a WAL other than the one
+ * that a restore would move, its data is elsewhere.
+ */
 export async function strangeData(
   { data, log }: MemberPlaces,
   { status, dataFound, dataDirectoryMissing }: HostEtcdFacts,
@@ -113,7 +116,7 @@ export async function strangeData(
   return `etcd answers as member ${status.memberId}, and the log in ${folder} is of member ${owner.memberId}: it runs on other data`;
 }
 
-/** The path on the host of the file that the API server's manifest names. */
+/** The host path of the EncryptionConfiguration in the API server's manifest. */
 export function findEncryptionConfiguration(host: Host): string | undefined {
   const apiServer = findManifest(host, 'kube-apiserver')?.pod;
   const named = apiServer?.flags['encryption-provider-config'];

@@ -1,9 +1,8 @@
 /**
- * How far a member's own log goes, read from its write-ahead log: without the member running, and without a value of any key. What is
- * committed is the same on every member as far as each has it, so the log with the highest commit has all that the others have.
- *
- * A segment is a row of frames: 8 bytes (the length in the lower 56 bits, the padding above), then walpb.Record {1 type, 2 crc, 3 data}.
- * Segments are allocated ahead: a length of zero ends one.
+ * Reads a member's Raft position from its WAL, without running the member or reading key values. Committed entries are
+ * identical on all members, so the WAL with the highest commit index contains all that the others have committed.
+ * A segment is a sequence of frames: 8 bytes (length in the lower 56 bits, padding above), then walpb.Record {1 type,
+ * 2 crc, 3 data}. Segments are preallocated, and a zero length marks the end.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -11,7 +10,7 @@ import { join } from 'node:path';
 import type { RaftLog } from '../host/contract.ts';
 import { varint } from './varint.ts';
 
-/** Whose log it is; ids are decimal text, since they exceed 2^53. */
+/** The member that owns a WAL. Ids are decimal strings because they exceed 2^53. */
 export interface LogOwner {
   readonly memberId: string;
   readonly clusterId: string;
@@ -28,7 +27,10 @@ function segmentsIn(folder: string): string[] {
     .sort();
 }
 
-/** Every segment begins with it. Null when there is no log, or its beginning cannot be read; also while the member runs. */
+/**
+ * Reads the metadata at the start of the last segment, even while the member runs. Null if it is missing or
+ * unreadable.
+ */
 export async function readLogOwner(folder: string): Promise<LogOwner | null> {
   const segment = segmentsIn(folder).at(-1);
   if (segment === undefined) return null;
@@ -67,7 +69,7 @@ function ownerIn(metadata: Buffer): LogOwner | null {
   return { memberId, clusterId };
 }
 
-/** `folder` is that of the log. Null when there is no log, or none of it can be read. */
+/** `folder` is the WAL directory. Null if the WAL is missing or unreadable. */
 export async function readRaftLog(folder: string): Promise<RaftLog | null> {
   let log: RaftLog | null = null;
   for (const segment of segmentsIn(folder)) {
@@ -91,7 +93,7 @@ async function readSegment(file: FileHandle, before: RaftLog | null): Promise<Ra
   }
 }
 
-/** The beginning of the record at that place, and where the next one is; null at the end of the segment. */
+/** The head of the record at `at` (null at the end of the segment), and the offset of the next record. */
 async function readFrame(file: FileHandle, at: number): Promise<{ record: Buffer | null; next: number }> {
   const frame = Buffer.alloc(8 + headBytes);
   const { bytesRead } = await file.read(frame, 0, frame.length, at);
@@ -114,7 +116,7 @@ function apply(log: RaftLog | null, record: Buffer): RaftLog | null {
   return log;
 }
 
-/** Numbers by field; of a field with bytes the place where they begin. Stops there where the head ends. */
+/** Protobuf fields by number: a varint's value, or the offset of a bytes field. Stops where the buffer is truncated. */
 function fieldsOf(message: Buffer): Record<number, number> {
   const found: Record<number, number> = {};
   for (let at = 0; at < message.length; ) {

@@ -1,9 +1,9 @@
 /**
- * The data of a member, exchanged and put back. Invariants:
+ * Prepares, swaps and reverts a member's data. Invariants:
  * 1. Old data is renamed, never deleted, and stays on its file system.
- * 2. Nothing is renamed unless etcd is proved stopped on this host at that moment.
- * 3. Each function finds out from the folders how far it came before, so that a kill at any point is continued.
- * 4. The token goes from the bucket to etcdutl; answers name it by digest only.
+ * 2. Nothing is renamed unless etcd has just been verified as stopped on this host.
+ * 3. Each function resumes from the state of the directories, so it can be killed at any point.
+ * 4. The cluster token goes only from the bucket to etcdutl. Results contain its digest.
  */
 
 import { createHash } from 'node:crypto';
@@ -41,7 +41,7 @@ const restoreLimitSeconds = 900;
 const tokenAdvice =
   'Check who deletes or changes objects in the etcd bucket, then decide `abort` and start the restore again.';
 
-/** The `member` folder that a recovery moved aside on this host; null when it moved none. Nobody writes to it any more. */
+/** The `member` directory that a recovery moved aside on this host, or null. No process writes to it. */
 export function oldMember(host: Host, recoveryId: string): string | null {
   const before = beforeFolder(layoutOf(host, recoveryId));
   return before === null ? null : join(before, 'member');
@@ -61,7 +61,7 @@ export async function prepareData(
       advice: tokenAdvice,
     });
   const token = checkFormatPrefix('restore-token', s3Uri(input.snapshot.bucket, input.tokenKey), stored);
-  // It becomes an argument.
+  // The token becomes a command-line argument.
   if (!/^[\w-]{8,128}$/.test(token.trim()))
     throw new RekindleError('restore-failed', `${input.tokenKey} is no token`, { advice: tokenAdvice });
   const tokenDigest = createHash('sha256').update(stored).digest('hex').slice(0, 16);
@@ -80,11 +80,11 @@ export async function prepareData(
     }
   }
   await confirmAttempt();
-  // The marker goes first: it must never describe data that is half restored.
+  // Delete the marker first: it must never describe partly restored data.
   rmSync(layout.marker, { force: true });
   dropRestored(layout);
   mkdirSync(layout.folder, { recursive: true, mode: 0o700 });
-  // The check before the plan may have left it here, with the digest of the plan; etcdutl compares the digest inside once more.
+  // Reuse the file that the check during planning kept. etcdutl verifies its embedded hash again.
   const kept = keptSnapshot(host, input.sha256);
   const file = kept ?? join(layout.folder, 'snapshot.db');
   if (kept === null) {
@@ -155,7 +155,7 @@ function checkedLayout(host: Host, recoveryId: string): ReturnType<typeof layout
   return layout;
 }
 
-/** Takes away what was prepared and never used. */
+/** Deletes prepared data that was never used. */
 export function dropPreparedData(host: Host, recoveryId: string): string {
   const layout = checkedLayout(host, recoveryId);
   const { folder, log } = layout;
@@ -204,7 +204,7 @@ function swapped(member: string, before: string): SwappedData {
   return { before: existsSync(old) ? describeFolder(old) : null, now: describeFolder(member) };
 }
 
-/** The old data comes back to its place; what was restored goes. Proved by the inode, which only a rename keeps. */
+/** Moves the old data back into place, and verifies that by its inode, which only a rename preserves. */
 export async function putBackData(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<string> {
   const layout = checkedLayout(host, recoveryId);
   const { member, log } = layout;

@@ -1,6 +1,6 @@
 /**
- * What a return to a snapshot takes back: the keys of the snapshot against those of now, by names and revisions, never values. Reads
- * only; works in the scratch folder and empties it.
+ * Computes what a restore reverts, by comparing key names and revisions (never values) in the snapshot with the
+ * current ones. Writes only temporary files in the scratch directory.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,10 +15,10 @@ import { oldMember } from './restore-data.ts';
 import { downloadSnapshot, freshScratch, keptSnapshot } from './snapshot-files.ts';
 
 const prefix = '/registry/';
-/** Keys a question: their names and revisions must stay below what is kept of a program's output. */
+/** Keys per request. A page must fit within the output limit of `runTool`. */
 const pageKeys = 5_000;
 
-/** Null when neither a member answers nor the data of this host can be read. */
+/** Null if no member responds and this host's data is unreadable. */
 export async function readRewind(
   host: Host,
   store: S3Region,
@@ -50,7 +50,7 @@ interface KeysOfNow {
   readonly basis: string;
 }
 
-/** Of a member that answers, also without a quorum. */
+/** Uses serializable reads, which work without a quorum. */
 async function liveKeys(host: Host, endpoints: readonly string[], pace: ActivityRuntime): Promise<KeysOfNow | null> {
   if (endpoints.length === 0) return null;
   const keys = new Map<string, number>();
@@ -79,7 +79,7 @@ async function liveKeys(host: Host, endpoints: readonly string[], pace: Activity
   return { keys, basis: 'the members that answer' };
 }
 
-/** Of this host's data directory, as far as it can be read while the member is down. */
+/** Reads this host's data directory while its member is down. */
 function ownKeys(host: Host): Promise<KeysOfNow | null> {
   const basis = `the data of ${host.settings.host}, without its latest writes`;
   return keysIn(join(memberPlaces(host).data, 'member'), basis);
@@ -91,13 +91,13 @@ async function keysIn(member: string | null, basis: string): Promise<KeysOfNow |
   try {
     return { keys: await readKeys(file, prefix), basis };
   } catch {
-    return null; // damaged, or written at this moment
+    return null; // corrupt, or being written
   }
 }
 
 const namedAtMost = 60;
 
-/** Renewed all the time or derived from others: counted, and named last. */
+/** Frequently renewed or derived kinds, which are listed last. */
 const lesser = [
   'events',
   'leases',
@@ -113,7 +113,7 @@ const lesser = [
 ];
 const weighty = ['namespaces', 'persistentvolumes', 'persistentvolumeclaims', 'nodes', 'statefulsets', 'deployments'];
 
-/** Pure. Keys with the revision of their last change. */
+/** Both maps hold the last modification revision of each key. */
 export function rewindOf(then: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>, basis: string): Rewind {
   const lost = [...now.keys()].filter((key) => !then.has(key));
   const returning = [...then.keys()].filter((key) => !now.has(key));

@@ -19,8 +19,8 @@ interface SavedFile {
 }
 
 /**
- * Certificates, keys, manifests and the EncryptionConfiguration of the host, sealed with the codec key (AES-256-GCM), in the bucket of the artefacts. Without
- * such a key private keys and the EncryptionConfiguration stay on the host, and the answer says so.
+ * Saves the host's certificates, keys, manifests and EncryptionConfiguration to the artefact bucket, encrypted with
+ * the codec key (AES-256-GCM). Without a codec key, private keys and the EncryptionConfiguration are omitted.
  */
 export async function saveHostFiles(
   host: Host,
@@ -34,7 +34,7 @@ export async function saveHostFiles(
     ...filesBelow(manifests),
     ...filesBelow(parked),
     ...filesBelow(pki).filter((path) => sealing !== null || isPublic(path)),
-    // The plan reports a file that is named and missing.
+    // The plan reports a configured file that is missing.
     ...(encryption && existsSync(encryption) ? [normalize(encryption)] : []),
   ]);
   const files = [...paths].map(
@@ -43,7 +43,7 @@ export async function saveHostFiles(
   const packed = gzipSync(JSON.stringify({ version: 1, host: name, files }));
   const key = `hosts/${cluster}/${name}/${input.recoveryId}.json`;
   const document = sealing === null ? { version: 1, packed: packed.toString('base64') } : seal(sealing, key, packed);
-  // The first save of a recovery is the one before anything was changed.
+  // Never overwritten: a recovery's first save holds the state before any change.
   const text = JSON.stringify(document);
   const { uri, stored } = input.onHost ? writeOnHost(host, key, text) : await upload(store, input.bucket, key, text);
   return {
@@ -87,7 +87,7 @@ function filesBelow(folder: string): string[] {
   }
 }
 
-/** The files of a sealed document by their path; `key` is where it lies in the bucket. Throws when it is another one. */
+/** Decrypts saved host files, by path. Throws unless `key` is the S3 key under which they were saved. */
 export function unseal(ring: KeyRing, key: string, document: unknown): Readonly<Record<string, Buffer>> {
   const packed = unsealed(ring, key, document);
   const { files } = JSON.parse(unpack(packed, longestUnpacked.saved).toString('utf8')) as { files: SavedFile[] };

@@ -25,11 +25,11 @@ import { etcdutl, type Host, inside } from '../host/host.ts';
 import { newestRevision, readKeys } from './bolt-keys.ts';
 import { diskFullError, isDiskFull, reportsDiskFull } from './data-layout.ts';
 
-/** Longest that a restore of one snapshot may take, seconds; 8 GiB at 10 MB/s. */
+/** Timeout for restoring one snapshot: 8 GiB at 10 MB/s. */
 const restoreLimitSeconds = 900;
-/** Stays free on the disk of the scratch folder. */
+/** Space to leave free on the scratch disk. */
 const spareBytes = 256 * 2 ** 20;
-/** A plan that nobody approved for so long is not carried out; its snapshot need not stay. */
+/** A plan that is unapproved for this long will not run, so its snapshot can be deleted. */
 const keptHours = 24;
 
 export interface SnapshotStatus {
@@ -53,7 +53,7 @@ export async function sha256OfFile(file: string): Promise<string> {
   return hash.digest('hex');
 }
 
-/** The record beside a snapshot. Throws the refusals `no-etcd-snapshot`, `snapshot-broken` and `snapshot-tampered`. */
+/** Reads a snapshot's record. Throws `no-etcd-snapshot`, `snapshot-broken` or `snapshot-tampered`. */
 async function readRecord(host: Host, store: S3Region, address: SnapshotAddress, signal?: AbortSignal) {
   const uri = `s3://${address.bucket}/${address.key}`;
   const text = await store.getText(address.bucket, recordKey(address.key), signal);
@@ -66,7 +66,7 @@ async function readRecord(host: Host, store: S3Region, address: SnapshotAddress,
   }
 }
 
-/** Streams the object into a file and compares its digest with the wanted one. A file that is there and right is left. */
+/** Streams the snapshot to `file`, verifies its SHA-256 and returns its size. */
 export async function downloadSnapshot(
   store: S3Region,
   address: SnapshotAddress,
@@ -83,7 +83,7 @@ export async function downloadSnapshot(
   });
   const hash = createHash('sha256');
   try {
-    // Made first: a stream that fails at once would create the file after it was removed.
+    // Create the file first: a stream that fails immediately could otherwise create it after the cleanup.
     writeFileSync(file, '', { mode: 0o600 });
     await pipeline(found.body, hashing(hash), createWriteStream(file, { flags: 'r+' }), { signal });
   } catch (cause) {
@@ -105,8 +105,8 @@ export async function downloadSnapshot(
 }
 
 /**
- * What `etcdutl snapshot status` reports about the file. Throws the refusal `snapshot-broken` when it is damaged or its trailer is missing.
- * It never looks at the hash in the trailer: that takes `tryRestore`.
+ * Runs `etcdutl snapshot status`. Throws `snapshot-broken` if the file is corrupt or lacks its trailer. Only a test
+ * restore verifies the hash in the trailer.
  */
 export async function readSnapshotStatus(host: Host, file: string, signal: AbortSignal): Promise<SnapshotStatus> {
   const { size } = statSync(file);
@@ -119,7 +119,7 @@ export async function readSnapshotStatus(host: Host, file: string, signal: Abort
   return { revision: status.revision ?? 0, totalKeys: status.totalKey ?? 0, version: status.version ?? '' };
 }
 
-/** Restores the file into a folder of its own, and removes that. Throws the refusal `snapshot-broken`. */
+/** Restores the file to a temporary directory. Throws `snapshot-broken`. */
 export async function tryRestore(host: Host, file: string, scratch: string, signal: AbortSignal): Promise<void> {
   const trial = join(scratch, 'trial');
   rmSync(trial, { recursive: true, force: true });
@@ -140,9 +140,9 @@ export async function tryRestore(host: Host, file: string, scratch: string, sign
 }
 
 /**
- * Downloads and tries a snapshot in the scratch folder, which is empty again afterwards but for a file that is kept for a restore. A
- * snapshot that is kept is restored next on this host, beside the data and before anything is stopped; where its record shows that
- * these very bytes were looked through and tried when they were saved, that restore is trial enough.
+ * Downloads a snapshot to the scratch directory and test-restores it. With `keep`, the file stays for the real
+ * restore, which runs on this host before anything is stopped. The test restore is then skipped if the record shows
+ * that the same bytes passed one during the backup.
  */
 export async function checkSnapshot(
   host: Host,
@@ -190,7 +190,7 @@ async function revisionOf(file: string): Promise<number> {
   }
 }
 
-/** The download and a trial restore of it must leave room: a full disk would take the host's own etcd with it. */
+/** Requires space for the download and the test restore: a full disk would also stop the host's etcd. */
 function demandRoom(host: Host, folder: string, { bytes, key }: SnapshotRecord): void {
   const { bavail, bsize } = statfsSync(folder);
   const needed = bytes * 2 + spareBytes;
@@ -206,7 +206,7 @@ function keptFolder(host: Host): string {
   return join(host.settings.scratch, 'kept');
 }
 
-/** A snapshot of that digest which a check left on this host; null when there is none. Nobody but root and the agent gets at it. */
+/** The snapshot with this digest that a check kept on this host, or null. Only root and the agent can access it. */
 export function keptSnapshot(host: Host, sha256: string): string | null {
   if (!existsSync(keptFolder(host))) return null;
   const file = inside(keptFolder(host), `${sha256}.db`);
@@ -217,21 +217,21 @@ export function dropKeptSnapshots(host: Host): void {
   rmSync(keptFolder(host), { recursive: true, force: true });
 }
 
-/** At most one is kept on a host: a restore has the cluster to itself, and what an earlier one left is of no use. */
+/** Keeps at most one snapshot, because only one restore runs in a cluster at a time. */
 function keepSnapshot(host: Host, file: string, sha256: string): void {
   dropKeptSnapshots(host);
   mkdirSync(keptFolder(host), { recursive: true, mode: 0o700 });
   renameSync(file, join(keptFolder(host), `${sha256}.db`));
 }
 
-/** A folder of its own for each use, because a repeat may begin before the earlier try has ended. */
+/** A new directory for each use, because a retry may start before the previous attempt has ended. */
 export function freshScratch(host: Host, purpose: string): string {
   const own = join(host.settings.scratch, String(process.pid));
   mkdirSync(own, { recursive: true, mode: 0o700 });
   return mkdtempSync(join(own, `${purpose}-`));
 }
 
-/** Removes what agents left that were killed, and a kept snapshot whose restore never came. */
+/** Deletes the scratch files of killed agents, and a kept snapshot that was never restored. */
 export function clearScratch(host: Host, now = Date.now()): void {
   if (!existsSync(host.settings.scratch)) return;
   for (const name of readdirSync(host.settings.scratch)) {

@@ -1,6 +1,6 @@
 /**
- * A member that starts alone from a copy of its data, so that a snapshot of it can be taken. Its real data is left as it is. Only while
- * every other member is proved stopped: with `--force-new-cluster` it takes itself for the whole cluster.
+ * Runs a single-node etcd on a copy of a member's data, so that a snapshot can be taken. The original data is not
+ * changed. All other members must be verified as stopped first, because it runs with `--force-new-cluster`.
  */
 import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,13 +28,13 @@ export async function readSurvivingData(host: Host): Promise<SurvivingData | nul
 }
 
 interface Copy {
-  /** Whether the manifest names it already. */
+  /** Whether the manifest already points to the copy. */
   readonly inUse: boolean;
   readonly onHost: string;
   readonly inContainer: string;
 }
 
-/** The copy of this recovery lies below the data directory of the manifest that was there before. */
+/** The copy is inside the original data directory. */
 function copyOf(host: Host, recoveryId: string): Copy {
   const names = [`rekindle-${recoveryId}`, 'survivor'];
   const mark = `/${names.join('/')}`;
@@ -62,7 +62,7 @@ export async function startSurvivor(host: Host, recoveryId: string, pace: Activi
     const peer = pod.flags['initial-advertise-peer-urls'] ?? '';
     const flags = {
       'data-dir': copy.inContainer,
-      // Never the log of the real data.
+      // Never use the original WAL.
       ...(pod.flags['wal-dir'] && { 'wal-dir': join(copy.inContainer, 'member', 'wal') }),
       'force-new-cluster': 'true',
       'initial-cluster': `${pod.flags.name}=${peer}`,
@@ -82,7 +82,7 @@ function copyData(host: Host, { onHost }: Copy): void {
   if (log !== null) cpSync(log, join(onHost, 'member', 'wal'), copied);
 }
 
-/** Stops it, puts the previous manifest back, parked, and takes the copy away. Harmless where it never ran. */
+/** Stops the survivor, restores the parked manifest and deletes the copy. Safe if the survivor never ran. */
 export async function endSurvivor(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<string> {
   const { parked, host: name } = host.settings;
   const copy = copyOf(host, recoveryId);

@@ -21,8 +21,8 @@ const saveLimitSeconds = 600;
 const day = 24 * 60 * 60 * 1000;
 
 /**
- * Saves this host's member, tries the file by a restore, streams it to the bucket, reads it back, and writes the record last. A
- * repeat finds the record of its recovery and takes no second snapshot.
+ * Takes a snapshot of this host's member, test-restores it, uploads it, reads it back, and writes the record last. A
+ * retry that finds this recovery's record takes no second snapshot.
  */
 export async function takeSnapshot(
   host: Host,
@@ -123,7 +123,7 @@ async function recordOfRecovery(
     const text = await store.getText(bucket, key, signal);
     if (text === null) continue;
     const { unsigned, ...record } = readStoredRecord(keys, key.replace(/\.json$/, ''), text, bucket);
-    // With keys, an unsigned one is nobody's word that a snapshot was taken.
+    // If codec keys exist, an unsigned record is no evidence of a snapshot.
     if (record.recoveryId === recoveryId && (keys === null || unsigned === undefined)) return record;
   }
   return null;

@@ -1,4 +1,4 @@
-/** A number of protobuf from `at` on, and where it ends. Exact up to 2^53. Throws a RangeError beyond the buffer's end. */
+/** Decodes the protobuf varint at `at`. Exact up to 2^53. Throws a RangeError past the end of the buffer. */
 export function varint(buffer: Buffer, at: number): [value: number, next: number] {
   let value = 0;
   for (let index = at, shift = 1; ; index += 1, shift *= 128) {

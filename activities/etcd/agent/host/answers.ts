@@ -6,13 +6,12 @@ import type { Host } from './host.ts';
 import { addressOfUrl } from './static-pod.ts';
 
 /**
- * Whether the server behind the URL greets, within the time. A member of etcd takes connections of clients long before it has a leader,
- * and greets nobody until then: the greeting comes at the moment in which it can be asked. Only that is looked at, so no certificate is
- * needed.
+ * Whether the server completes a TLS handshake in time. An etcd member accepts TCP connections long before it has a
+ * leader, but completes handshakes only once it can serve requests. No client certificate is needed.
  */
 export function greets(url: string, limitMs: number): Promise<boolean> {
   const [address] = addressOfUrl(url);
-  // Without TLS there is no greeting to wait for.
+  // Without TLS there is no handshake to wait for.
   if (address === undefined || !url.startsWith('https:')) return Promise.resolve(true);
   return new Promise((resolve) => {
     const socket = connect({ ...address, rejectUnauthorized: false });
@@ -28,8 +27,8 @@ export function greets(url: string, limitMs: number): Promise<boolean> {
 }
 
 /**
- * Whether a member of etcd answers its peers, within the time. Peers are greeted from the start, and answered once the member has compared
- * its data with theirs. A member that refuses the certificate for health checks there is past that as well.
+ * Whether an etcd member responds on its peer port in time. It completes handshakes from the start, but responds only
+ * after comparing its data with its peers. A member that rejects the health-check certificate is also past that point.
  */
 export function answersPeers({ settings }: Host, url: string, limitMs: number): Promise<boolean> {
   const [address] = addressOfUrl(url);
@@ -42,7 +41,7 @@ export function answersPeers({ settings }: Host, url: string, limitMs: number): 
         path: '/version',
         cert: file('crt'),
         key: file('key'),
-        // Whoever answers there is only waited for; what it says is not used.
+        // The response body is not used, so the server need not be verified.
         rejectUnauthorized: false,
         agent: new Agent({ keepAlive: false }),
       },

@@ -30,7 +30,7 @@ function validIds(ids: readonly string[]): string[] {
   return ids.filter((id) => /^[0-9a-f]+$/.test(id));
 }
 
-/** A runtime that does not answer must not keep a manifest from returning. */
+/** An unresponsive runtime must not prevent a manifest from being restored. */
 async function unlessRuntimeFails<T>(work: () => Promise<T>): Promise<T | null> {
   try {
     return await work();
@@ -111,7 +111,7 @@ async function describeExit(host: Host, id: string): Promise<string> {
   }
 }
 
-/** Asks the host's own API server, not the balancer. The certificate names `kubernetes`, whatever the address. */
+/** Queries this host's API server, not the load balancer. Its certificate is always valid for `kubernetes`. */
 function readyz(host: Host): Promise<{ status: number; text: string }> {
   const [address] = addressesOf(manifestOf(host, 'kube-apiserver').pod);
   return new Promise((resolve) => {
@@ -131,7 +131,7 @@ function readyz(host: Host): Promise<{ status: number; text: string }> {
         answer.on('data', (part: string) => {
           text += part;
         });
-        // A server that dies or stalls within its answer never ends it.
+        // A server that dies or stalls mid-response never emits `end`.
         answer.on('error', () => resolve({ status: 0, text: '' }));
         answer.on('end', () => resolve({ status: answer.statusCode ?? 0, text }));
       },

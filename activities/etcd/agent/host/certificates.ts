@@ -1,7 +1,6 @@
 /**
- * The certificates without which members, API server and agent do not talk to each other. When they run out, every member looks dead
- * although its data is whole: a restore would throw away what was written since, and end where it began. Judged by the host's own clock,
- * as TLS does it.
+ * Checks the certificates of etcd, the API server and the agent, by the host's clock. With expired certificates every
+ * member looks dead although its data is intact. A restore would lose data and fix nothing.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -16,13 +15,13 @@ import type { StaticPodFacts } from './static-pod.ts';
 interface Files {
   readonly certificate: string;
   readonly key?: string | undefined;
-  /** The file of the authorities by which the other side checks it. */
+  /** The CA file with which the other side verifies the certificate. */
   readonly authority?: string | undefined;
-  /** By which others reach who shows it. */
+  /** The URL at which the certificate is served. */
   readonly url?: string | undefined;
 }
 
-/** As PEM; null: there is no such file, or it is not for the agent to read. */
+/** PEM contents. Null if the file is missing or unreadable. */
 export interface CertificateTexts {
   readonly certificate: string | null;
   readonly key?: string | null | undefined;
@@ -71,13 +70,13 @@ export function readCertificates(host: Host, now: number): CertificateFacts[] {
   }));
 }
 
-/** The flags of a pod, with each path as the host has it. */
+/** A pod's flags, with container paths mapped to host paths. */
 function filesOf(pod: StaticPodFacts | undefined): Readonly<Record<string, string>> {
   const flags = Object.entries(pod?.flags ?? {});
   return Object.fromEntries(flags.map(([flag, value]) => [flag, onHost(pod?.mounts ?? [], value) ?? value]));
 }
 
-/** A file without an authority may be one: of several certificates in it, the one that lasts longest counts. Pure. */
+/** A file without a key or CA is treated as a CA bundle, in which the certificate that expires last counts. */
 export function judgeCertificate(
   { certificate, key, authority, name }: CertificateTexts,
   now: number,
@@ -94,7 +93,7 @@ export function judgeCertificate(
   };
 }
 
-/** As Go's TLS looks for it: never in the subject. */
+/** Matches SANs only, as Go's TLS does. */
 function hasName(leaf: X509Certificate, name: string): boolean {
   const found = isIP(name) === 0 ? leaf.checkHost(name, { subject: 'never' }) : leaf.checkIP(name);
   return found !== undefined;
@@ -114,7 +113,7 @@ function problemOf(
   if (now > until) return `ran out at ${new Date(until).toISOString()}`;
   if (now < from)
     return `is not valid before ${new Date(from).toISOString()}, and the clock of the host says ${new Date(now).toISOString()}`;
-  // What the agent may not read says nothing against the certificate.
+  // An unreadable CA or key file does not make the certificate invalid.
   const signers = [...certificatesIn(authority ?? null), ...chain.filter((other) => other !== leaf)];
   if (
     typeof authority === 'string' &&

@@ -1,6 +1,6 @@
 /**
- * Containers of the host's static pods as the runtime lists them. A name alone says nothing: a tenant may call a container `etcd`. Whose one
- * is, the kubelet's labels say: namespace, pod, and a uid that only a pod of a file has.
+ * Finds the containers of the host's static pods. A tenant can name a container `etcd`, so they are matched by the
+ * kubelet's labels: namespace, pod name, and a UID in the format of a static pod.
  */
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { Host } from './host.ts';
@@ -18,18 +18,18 @@ export interface RuntimeContainer {
 export interface Containers {
   readonly running: readonly string[];
   readonly exited: readonly string[];
-  /** Runs under the pod's name, and nothing shows whose it is: it counts against a proof, and is never stopped. */
+  /** Unlabelled running containers with the pod's name. They fail the stop check, but are never stopped. */
   readonly doubtful: readonly string[];
 }
 
-/** A static pod by what its manifest says. */
+/** A static pod's identity in its manifest. */
 export interface PodIdentity {
   readonly name: string;
   readonly namespace: string;
   readonly uid: string | null;
 }
 
-/** Containers of each static pod, in one question. Throws when the runtime gives no answer. */
+/** Lists the containers of all static pods in one call. Throws if the runtime does not respond. */
 export async function readContainers(host: Host): Promise<(name: StaticPodName) => Containers> {
   const { settings, environment } = host;
   const { exitCode, stdout } = await runTool({
@@ -58,7 +58,7 @@ function containersIn(stdout: string): readonly RuntimeContainer[] | null {
   }
 }
 
-/** `names`: those of all static pods of the host, since the name of one may begin with that of another. Pure. */
+/** `names` lists all static pods on the host, because one name may be a prefix of another. */
 export function containersOf(
   pod: PodIdentity,
   all: readonly RuntimeContainer[],
@@ -73,12 +73,12 @@ export function containersOf(
   };
 }
 
-/** Created and unknown count as running: only what has exited is proved not to run. */
+/** The states Created and Unknown count as running. */
 function hasExited({ state }: RuntimeContainer): boolean {
   return state === 'CONTAINER_EXITED';
 }
 
-/** Null: its labels do not say. */
+/** Null if the container has the pod's name but lacks the labels. */
 function isOf(pod: PodIdentity, { metadata, labels = {} }: RuntimeContainer, names: readonly string[]): boolean | null {
   const [namespace, fullName, uid] = ['namespace', 'name', 'uid'].map((key) => labels[`io.kubernetes.pod.${key}`]);
   if (!namespace || !fullName || !uid) return metadata?.name === pod.name ? null : false;
@@ -88,7 +88,7 @@ function isOf(pod: PodIdentity, { metadata, labels = {} }: RuntimeContainer, nam
   return uid === pod.uid || isOfFile(uid);
 }
 
-/** The API server gives a UUID; the kubelet gives a pod of a file the digest of its manifest. */
+/** A static pod's UID is the hash of its manifest. The API server assigns UUIDs. */
 function isOfFile(uid: string): boolean {
   return /^[0-9a-f]{32}$/.test(uid);
 }

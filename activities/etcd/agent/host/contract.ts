@@ -1,28 +1,34 @@
-import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
+/**
+ * The activities of the agent on a control-plane host, with their input schemas and results. Workflows call them on
+ * the task queue `host/<cluster>/<host>`.
+ */
+import { z } from 'zod';
+import type { OwnPlaces } from '../../../../config/agent.ts';
+import { httpsEndpoint, memberId, memberName, objectKey, sha256, uuid } from '../../../../contracts/name-schemas.ts';
+import { type Input, noInput } from '../../../runtime/checked-inputs.ts';
 import type { SnapshotRecord } from '../../cluster/contract.ts';
+import { type StaticPodName, staticPods } from './static-pod.ts';
 
-import type { StaticPodName } from './static-pod.ts';
-
-/** A bounded list: every object counts, the first are named. */
+/** A count of objects, with the names of the first ones. */
 export interface CountedNames {
   readonly count: number;
-  /** By kind as etcd files it: `deployments`, `example.com/widgets`. */
+  /** Counts by kind, as in etcd's keys: `deployments`, `example.com/widgets`. */
   readonly kinds: Readonly<Record<string, number>>;
-  /** `deployments production/web`, the weightiest kinds first, at most `namedAtMost`. */
+  /** For example `deployments production/web`. The most important kinds come first. */
   readonly names: readonly string[];
 }
 
-/** What a return to a snapshot does to the objects of now. */
+/** How restoring a snapshot changes the current objects. */
 export interface Rewind {
-  /** Where the objects of now were read. */
+  /** Where the current objects were read. */
   readonly basis: string;
-  /** Of the latest change among the objects of now. */
+  /** The highest revision among the current objects. */
   readonly revision: number;
-  /** Made since: gone afterwards. */
+  /** Created after the snapshot: the restore deletes them. */
   readonly lost: CountedNames;
-  /** Deleted since: back afterwards. */
+  /** Deleted after the snapshot: the restore recreates them. */
   readonly returning: CountedNames;
-  /** Changed since: as they were then. */
+  /** Modified after the snapshot: the restore reverts them. */
   readonly changed: CountedNames;
 }
 
@@ -32,7 +38,7 @@ export interface PodFacts {
   readonly running: boolean;
 }
 
-/** How one member answers; ids are decimal text, since they exceed 2^53. */
+/** Ids are decimal strings because they exceed 2^53. */
 export interface MemberStatus {
   readonly endpoint: string;
   readonly memberId: string;
@@ -46,7 +52,7 @@ export interface MemberStatus {
   readonly dbBytes: number;
   readonly dbBytesInUse: number;
   readonly learner: boolean;
-  /** What the member itself complains about: `memberID:... alarm:CORRUPT`, `etcdserver: no leader`. */
+  /** Errors that the member reports: `memberID:... alarm:CORRUPT`, `etcdserver: no leader`. */
   readonly errors: readonly string[];
 }
 
@@ -57,7 +63,7 @@ export interface HostEtcdFacts {
   readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[];
   /** Version of the member's image. */
   readonly version: string | null;
-  /** Version of etcdutl, which makes the data that the member will open. */
+  /** Version of etcdutl. */
   readonly toolVersion: string;
   /** Flags of `etcdutl snapshot restore` that a restore needs and this etcdutl lacks. Absent from older agents. */
   readonly missingRestoreFlags?: readonly string[];
@@ -72,22 +78,17 @@ export interface HostEtcdFacts {
 }
 
 export interface CertificateFacts {
-  /** As the manifest names it. */
   readonly file: string;
   /** ISO 8601; null when the file cannot be read. */
   readonly expiresAt: string | null;
   /** Whole days, by the clock of the host. */
   readonly daysLeft: number | null;
-  /** What keeps TLS from working with it, as a clause; null where nothing does. */
+  /** Why TLS fails with this certificate, as a clause. Null if it is valid. */
   readonly problem: string | null;
-  /**
-   * The name or address by which members and clients reach who shows it, where it does not have that one: they hang up then. Missing where it
-   * does, and of older agents.
-   */
+  /** The host name or address that the certificate should cover and does not. Absent from older agents. */
   readonly unnamed?: string;
 }
 
-/** What an agent says of its host. */
 export interface HostFacts {
   readonly host: string;
   readonly pods: readonly PodFacts[];
@@ -99,7 +100,7 @@ export interface HostFacts {
   readonly certificates?: readonly CertificateFacts[];
   /** `namespace/name` of the DaemonSet, if the agent is a pod of this cluster. */
   readonly agentDaemonSet?: string;
-  /** What keeps the host from a restore, one sentence each. */
+  /** Problems that prevent a restore on this host, one sentence each. */
   readonly problems: readonly string[];
 }
 
@@ -112,7 +113,7 @@ export interface EtcdMember {
 }
 
 export interface EtcdAlarm {
-  /** `0` where etcd did not know whose it is. */
+  /** `0` if etcd could not identify the member. */
   readonly memberId: string;
   /** NOSPACE or CORRUPT. */
   readonly alarm: string;
@@ -128,19 +129,19 @@ export interface EtcdClusterFacts {
   /** Hash of the keys by endpoint, all at one revision. */
   readonly hashes: readonly { readonly endpoint: string; readonly hash: number; readonly compactRevision: number }[];
   readonly hashRevision: number | null;
-  /** Questions that ran out of their time or failed although somebody was there to answer: their empty lists say nothing. */
+  /** Queries that timed out or failed although a member was up. Their empty lists are meaningless. */
   readonly unanswered?: readonly ('members' | 'alarms')[];
 }
 
-/** Counts by duration, as Prometheus has them: each bucket counts all calls that took at most so long. */
+/** A Prometheus histogram with cumulative buckets. */
 export interface Histogram {
   readonly count: number;
   readonly buckets: readonly { readonly upToMs: number; readonly count: number }[];
 }
 
-/** How long a member waited for its disk during some seconds. */
+/** A member's disk latency over a short interval. */
 export interface EtcdDisk {
-  /** False: etcd runs without fsync, so nothing can be said of its disk. */
+  /** False if etcd runs without fsync, so its disk cannot be measured. */
   readonly syncs: boolean;
   readonly seconds: number;
   readonly walFsync: Histogram;
@@ -151,32 +152,12 @@ export interface EtcdDisk {
   readonly slowApplies: number;
 }
 
-export interface MeasureDiskInput {
-  /** So many syncs of the log are enough to judge by. */
-  readonly enoughSyncs: number;
-  readonly limitSeconds: number;
-}
-
-/** Why it is certain that a static pod does not run. */
+/** Evidence that a static pod is stopped. */
 export interface StopProof {
   readonly pod: StaticPodName;
-  /** Ids of its containers, none of them running, as the runtime reports. */
   readonly exitedContainers: readonly string[];
   readonly closedPorts: readonly string[];
   readonly provedAt: string;
-}
-
-export interface SnapshotAddress {
-  readonly region: string;
-  readonly bucket: string;
-  readonly key: string;
-}
-
-export interface CheckSnapshotInput extends SnapshotAddress {
-  /** A restore comes next: the checked file stays on the host for `readEtcdRewind` and `prepareEtcdData`. Default false. */
-  readonly keep?: boolean;
-  /** Also report whether the snapshot contains the agent's DaemonSet. Default false. */
-  readonly findAgent?: boolean;
 }
 
 export interface CheckedRecord extends SnapshotRecord {
@@ -184,33 +165,16 @@ export interface CheckedRecord extends SnapshotRecord {
   readonly hasAgentDaemonSet?: boolean;
 }
 
-export interface TakeSnapshotInput extends RecoveryIdentity {
-  readonly region: string;
-  readonly bucket: string;
-  /** Days for which nobody can delete the object; 0 for no lock. */
-  readonly lockDays: number;
-}
-
-export interface PrepareDataInput extends RecoveryIdentity {
-  readonly snapshot: SnapshotAddress;
-  /** The digest that the plan was made with. */
-  readonly sha256: string;
-  readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[];
-  /** Where the token of this attempt lies; it goes from there to the host, and nowhere else. */
-  readonly tokenKey: string;
-  readonly bumpRevision: number;
-}
-
 export interface PreparedData {
   readonly bytes: number;
-  /** Names the token without revealing it. */
+  /** Identifies the token without revealing it. */
   readonly tokenDigest: string;
   readonly seconds: number;
   /** Set when a damaged marker was found. */
   readonly warning?: string;
 }
 
-/** What identifies a data folder: the inode survives a rename, and only a rename. */
+/** The inode identifies the directory across renames. */
 export interface DataFolder {
   readonly path: string;
   readonly inode: number;
@@ -223,44 +187,12 @@ export interface SwappedData {
   readonly now: DataFolder;
 }
 
-export interface StopPodsInput extends PodsInput {
-  /** What still runs after so many seconds is ended by the runtime; absent: it has the kubelet's own time, half a minute by default. */
-  readonly graceSeconds?: number;
-}
-
-export interface PodsInput {
-  readonly pods: readonly StaticPodName[];
-  readonly limitSeconds: number;
-}
-
-export interface StartPodsInput extends PodsInput {
-  /** False: only put the manifests back, for a pod that may be as broken as it was. */
-  readonly untilListening: boolean;
-}
-
-export interface SaveHostFilesInput extends RecoveryIdentity {
-  readonly region: string;
-  readonly bucket: string;
-  /** Write the document to the host's scratch directory instead of the bucket. */
-  readonly onHost?: boolean;
-}
-
 export interface SavedHostFiles {
   readonly uri: string;
   readonly sha256: string;
   readonly files: number;
-  /** False where no codec key encrypts: then private keys are left out. */
+  /** False without a codec key. */
   readonly withPrivateKeys: boolean;
-}
-
-export interface HealthyEtcdInput {
-  /** Client URL of each member. */
-  readonly endpoints: readonly string[];
-  readonly members: readonly string[];
-  readonly minimumRevision: number;
-  readonly limitSeconds: number;
-  /** Clears alarms that came with the data: they name no member of this cluster, and keep everybody from writing. */
-  readonly clearLeftAlarms?: boolean;
 }
 
 export interface HealthyEtcd extends EtcdClusterFacts {
@@ -268,79 +200,38 @@ export interface HealthyEtcd extends EtcdClusterFacts {
   readonly clearedAlarms?: readonly EtcdAlarm[];
 }
 
-export interface RemoveMemberInput {
-  /** Client URLs of members that are healthy. */
-  readonly endpoints: readonly string[];
-  readonly memberId: string;
-  /** A voter of that id stays. */
-  readonly onlyLearner: boolean;
-}
-
-export interface AddLearnerInput {
-  readonly endpoints: readonly string[];
-  readonly name: string;
-  readonly peerUrl: string;
-}
-
 export interface AddedLearner {
   readonly memberId: string;
-  /** False: it was promoted already. */
+  /** False if the member is already a voter. */
   readonly learner: boolean;
-  /** Every member, as the new one must name them. */
+  /** The `--initial-cluster` of the new member. */
   readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[];
 }
 
-export interface PromoteInput {
-  /** Client URLs of the healthy members and of the learner. */
-  readonly endpoints: readonly string[];
-  readonly memberId: string;
-  readonly limitSeconds: number;
-}
-
-export interface DisarmInput {
-  readonly endpoints: readonly string[];
-  /** Members whose alarm CORRUPT has no cause any more, since they are gone. */
-  readonly memberIds: readonly string[];
-}
-
-export interface JoinInput {
-  readonly recoveryId: string;
-  readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[];
-}
-
-/** What a member's data directory would come up with, read from its own log. */
+/** A member's Raft position, read from its WAL. */
 export interface SurvivingData extends RaftLog {
   readonly member: string;
 }
 
-export interface ReadRewindInput {
-  readonly snapshot: SnapshotAddress;
-  readonly sha256: string;
-  /** Client URLs of the members that answer; empty where none does. */
-  readonly endpoints: readonly string[];
-  /** Compares with the data that this recovery moved aside on the host, and not with what there is now. */
-  readonly movedAsideBy?: string;
-}
-
-/** Names here are Temporal activity types; all are done by the agent of a control-plane host. */
+/** The method names are Temporal activity types. */
 export interface HostActivities {
   readHostFacts(): Promise<HostFacts>;
-  readEtcdCluster(input: { readonly endpoints: readonly string[] }): Promise<EtcdClusterFacts>;
+  readEtcdCluster(input: Input<HostInputs['readEtcdCluster']>): Promise<EtcdClusterFacts>;
   measureEtcdDisk(input: MeasureDiskInput): Promise<EtcdDisk | null>;
   checkEtcdSnapshot(input: CheckSnapshotInput): Promise<CheckedRecord>;
   takeEtcdSnapshot(input: TakeSnapshotInput): Promise<SnapshotRecord>;
   saveHostFiles(input: SaveHostFilesInput): Promise<SavedHostFiles>;
   readSurvivingData(): Promise<SurvivingData | null>;
-  startSurvivor(input: { readonly recoveryId: string }): Promise<string>;
-  endSurvivor(input: { readonly recoveryId: string }): Promise<string>;
+  startSurvivor(input: Input<HostInputs['startSurvivor']>): Promise<string>;
+  endSurvivor(input: Input<HostInputs['endSurvivor']>): Promise<string>;
   readEtcdRewind(input: ReadRewindInput): Promise<Rewind | null>;
   prepareEtcdData(input: PrepareDataInput): Promise<PreparedData>;
-  dropPreparedData(input: { readonly recoveryId: string }): Promise<string>;
+  dropPreparedData(input: Input<HostInputs['dropPreparedData']>): Promise<string>;
   stopStaticPods(input: StopPodsInput): Promise<readonly StopProof[]>;
-  proveStopped(input: { readonly pods: readonly StaticPodName[] }): Promise<readonly StopProof[]>;
-  swapEtcdData(input: { readonly recoveryId: string }): Promise<SwappedData>;
-  putBackEtcdData(input: { readonly recoveryId: string }): Promise<string>;
-  setAsideEtcdData(input: { readonly recoveryId: string }): Promise<DataFolder | null>;
+  proveStopped(input: Input<HostInputs['proveStopped']>): Promise<readonly StopProof[]>;
+  swapEtcdData(input: Input<HostInputs['swapEtcdData']>): Promise<SwappedData>;
+  putBackEtcdData(input: Input<HostInputs['putBackEtcdData']>): Promise<string>;
+  setAsideEtcdData(input: Input<HostInputs['setAsideEtcdData']>): Promise<DataFolder | null>;
   removeEtcdMember(input: RemoveMemberInput): Promise<string>;
   addEtcdLearner(input: AddLearnerInput): Promise<AddedLearner>;
   joinEtcdCluster(input: JoinInput): Promise<string>;
@@ -348,7 +239,7 @@ export interface HostActivities {
   disarmCorruptAlarm(input: DisarmInput): Promise<string>;
   startStaticPods(input: StartPodsInput): Promise<string>;
   waitEtcdHealthy(input: HealthyEtcdInput): Promise<HealthyEtcd>;
-  waitApiServerReady(input: { readonly limitSeconds: number }): Promise<string>;
+  waitApiServerReady(input: Input<HostInputs['waitApiServerReady']>): Promise<string>;
   releaseAgent(): Promise<string>;
 }
 
@@ -359,3 +250,162 @@ export interface RaftLog {
   /** Index up to which the member knows that a majority has the entries. */
   readonly commitIndex: number;
 }
+
+/** Whoever starts a recovery by hand names it as they like. An agent has no use for the name, so nothing of it comes in. */
+const workflowId = z
+  .string()
+  .max(1_000)
+  .transform(() => '');
+const seconds = z.number().positive().max(86_400);
+const count = z.int().min(0);
+/** More members than etcd can have. */
+const manyMembers = 50;
+const endpoints = z.array(httpsEndpoint).max(manyMembers);
+const someEndpoints = endpoints.min(1, 'must name a member');
+const pods = z.array(z.enum(staticPods)).min(1).max(staticPods.length);
+const cluster = (name: z.ZodType<string>) =>
+  z
+    .array(z.strictObject({ name, peerUrl: httpsEndpoint }))
+    .min(1)
+    .max(manyMembers);
+
+/**
+ * The inputs that an agent accepts. Region, buckets and cluster name come from the agent's own inventory: a caller can
+ * repeat them but not choose them. No accepted value can act as a flag, escape a directory or name another recovery's object.
+ */
+export function hostInputSchemas(clusterName: string, own: OwnPlaces) {
+  const region = z.literal(own.region, `the inventory of this host says ${own.region}`);
+  const oneOf = (buckets: readonly string[]) =>
+    z
+      .string()
+      .refine(
+        (bucket) => buckets.includes(bucket),
+        `the inventory of this host knows ${buckets.join(', ') || 'no bucket'}`,
+      );
+  const snapshotBucket = oneOf(own.snapshotBuckets);
+  const ownSnapshotBucket = oneOf(own.ownSnapshotBucket === null ? [] : [own.ownSnapshotBucket]);
+  const address = { region, bucket: snapshotBucket, key: objectKey.regex(/\.db$/, 'must end with .db') };
+  const identity = { recoveryId: uuid, workflowId };
+  const ofRecovery = z.strictObject({ recoveryId: uuid });
+  return {
+    readHostFacts: noInput,
+    readEtcdCluster: z.strictObject({ endpoints }),
+    measureEtcdDisk: z.strictObject({
+      /** Number of WAL fsyncs after which the measurement ends. */
+      enoughSyncs: count,
+      limitSeconds: seconds,
+    }),
+    checkEtcdSnapshot: z.strictObject({
+      ...address,
+      /** Keep the checked file on the host for `readEtcdRewind` and `prepareEtcdData`. Default false. */
+      keep: z.exactOptional(z.boolean()),
+      /** Also report whether the snapshot contains the agent's DaemonSet. Default false. */
+      findAgent: z.exactOptional(z.boolean()),
+    }),
+    takeEtcdSnapshot: z.strictObject({
+      ...identity,
+      region,
+      bucket: ownSnapshotBucket,
+      /** S3 Object Lock retention. 0: no lock. */
+      lockDays: count.max(36_500),
+    }),
+    saveHostFiles: z.strictObject({
+      ...identity,
+      region,
+      bucket: oneOf([own.artefactBucket]),
+      /** Write to the host's scratch directory instead of the bucket. */
+      onHost: z.exactOptional(z.boolean()),
+    }),
+    readSurvivingData: noInput,
+    startSurvivor: ofRecovery,
+    endSurvivor: ofRecovery,
+    readEtcdRewind: z.strictObject({
+      snapshot: z.strictObject(address),
+      sha256,
+      endpoints,
+      /** Compare with the data that this recovery moved aside, instead of the current data. */
+      movedAsideBy: z.exactOptional(uuid),
+    }),
+    prepareEtcdData: z
+      .strictObject({
+        ...identity,
+        snapshot: z.strictObject(address),
+        /** The digest in the plan. */
+        sha256,
+        initialCluster: cluster(memberName),
+        /** S3 key of the cluster token, which only the hosts read. */
+        tokenKey: objectKey,
+        bumpRevision: count,
+      })
+      .refine((input) => isTokenOf(clusterName, input.recoveryId, input.tokenKey), {
+        path: ['tokenKey'],
+        message: 'must be the token of this recovery',
+      }),
+    dropPreparedData: ofRecovery,
+    stopStaticPods: z.strictObject({
+      pods,
+      limitSeconds: seconds,
+      /** The runtime kills what still runs after this time. Default: the kubelet's grace period, usually 30 s. */
+      graceSeconds: z.exactOptional(seconds),
+    }),
+    proveStopped: z.strictObject({ pods }),
+    swapEtcdData: ofRecovery,
+    putBackEtcdData: ofRecovery,
+    setAsideEtcdData: ofRecovery,
+    removeEtcdMember: z.strictObject({
+      endpoints: someEndpoints,
+      memberId,
+      /** Keep the member if it is a voter. */
+      onlyLearner: z.boolean(),
+    }),
+    addEtcdLearner: z.strictObject({ endpoints: someEndpoints, name: memberName, peerUrl: httpsEndpoint }),
+    // A member that was added and never started has no name yet.
+    joinEtcdCluster: z.strictObject({ recoveryId: uuid, initialCluster: cluster(memberName.or(z.literal(''))) }),
+    promoteEtcdLearner: z.strictObject({ endpoints: someEndpoints, memberId, limitSeconds: seconds }),
+    disarmCorruptAlarm: z.strictObject({
+      endpoints: someEndpoints,
+      /** Removed members, whose CORRUPT alarm is obsolete. */
+      memberIds: z.array(memberId).max(manyMembers),
+    }),
+    startStaticPods: z.strictObject({
+      pods,
+      limitSeconds: seconds,
+      /** False: only restore the manifests, because the pod may still be broken. */
+      untilListening: z.boolean(),
+    }),
+    waitEtcdHealthy: z.strictObject({
+      endpoints: someEndpoints,
+      members: z.array(memberName).min(1).max(manyMembers),
+      minimumRevision: count,
+      limitSeconds: seconds,
+      /** Clear alarms restored from the snapshot. They name no current member and block all writes. */
+      clearLeftAlarms: z.exactOptional(z.boolean()),
+    }),
+    waitApiServerReady: z.strictObject({ limitSeconds: seconds }),
+    releaseAgent: noInput,
+  };
+}
+
+/** `etcd/<cluster>/restores/<recovery>/token-<attempt>`: the one object whose content becomes an argument. */
+function isTokenOf(cluster: string, recovery: string, key: string): boolean {
+  const beginning = `etcd/${cluster}/restores/${recovery}/token-`;
+  return key.startsWith(beginning) && /^\d{1,4}$/.test(key.slice(beginning.length));
+}
+
+type HostInputs = ReturnType<typeof hostInputSchemas>;
+
+export type MeasureDiskInput = Input<HostInputs['measureEtcdDisk']>;
+export type CheckSnapshotInput = Input<HostInputs['checkEtcdSnapshot']>;
+export type TakeSnapshotInput = Input<HostInputs['takeEtcdSnapshot']>;
+export type PrepareDataInput = Input<HostInputs['prepareEtcdData']>;
+export type StopPodsInput = Input<HostInputs['stopStaticPods']>;
+export type StartPodsInput = Input<HostInputs['startStaticPods']>;
+export type SaveHostFilesInput = Input<HostInputs['saveHostFiles']>;
+export type HealthyEtcdInput = Input<HostInputs['waitEtcdHealthy']>;
+export type RemoveMemberInput = Input<HostInputs['removeEtcdMember']>;
+export type AddLearnerInput = Input<HostInputs['addEtcdLearner']>;
+export type PromoteInput = Input<HostInputs['promoteEtcdLearner']>;
+export type DisarmInput = Input<HostInputs['disarmCorruptAlarm']>;
+export type JoinInput = Input<HostInputs['joinEtcdCluster']>;
+export type ReadRewindInput = Input<HostInputs['readEtcdRewind']>;
+export type SnapshotAddress = ReadRewindInput['snapshot'];

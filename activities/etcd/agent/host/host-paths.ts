@@ -1,4 +1,4 @@
-/** Where on the host a path of a container lies. Pure. */
+/** Maps container paths to host paths. */
 import { posix } from 'node:path';
 
 export interface VolumeSpec {
@@ -13,10 +13,9 @@ export interface MountSpec {
   readonly subPathExpr?: string;
 }
 
-/** A folder or file that a container sees. */
 export interface Mount {
   readonly inContainer: string;
-  /** Null: it is no folder of the host that can be named. */
+  /** Null unless the mount resolves to a fixed hostPath. */
   readonly onHost: string | null;
 }
 
@@ -28,14 +27,14 @@ export function mountsOf(volumes: readonly VolumeSpec[] = [], mounts: readonly M
   });
 }
 
-/** The mount through which a container sees the path: the innermost one. */
+/** The innermost mount that contains the path. */
 export function mountOf(mounts: readonly Mount[], path: string): Mount | null {
   const wanted = posix.resolve('/', path);
   const holding = mounts.filter(({ inContainer }) => isBelow(wanted, inContainer));
   return holding.sort((left, right) => right.inContainer.length - left.inContainer.length)[0] ?? null;
 }
 
-/** Null where the container's path is in no folder of the host: what is there goes with the container. */
+/** Null if the path is not in a hostPath volume. */
 export function onHost(mounts: readonly Mount[], path: string): string | null {
   const mount = mountOf(mounts, path);
   if (mount === null || mount.onHost === null || !path.startsWith('/')) return null;

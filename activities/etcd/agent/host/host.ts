@@ -13,7 +13,7 @@ export interface Host {
   readonly settings: AgentSettings;
   /** PATH and HOME for child processes. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Keys of the codec; null or absent: the agent has none. */
+  /** Codec keys, if the agent has any. */
   readonly keys?: KeyRing | null;
 }
 
@@ -21,7 +21,7 @@ export function firstUrl(text: string | undefined): string {
   return (text ?? '').split(',')[0]?.trim() ?? '';
 }
 
-/** etcdctl against these endpoints, with the client certificate that kubeadm keeps for health checks. */
+/** Runs etcdctl with kubeadm's health-check client certificate. */
 export function etcdctl(
   host: Host,
   endpoints: readonly string[],
@@ -55,7 +55,7 @@ export function etcdutl(
   return runTool({ program: tools.etcdutl, args, env: host.environment, limitSeconds, ...(signal && { signal }) });
 }
 
-/** Looks at the host itself: what is awaited takes a second or two, and a port or the runtime may be asked often. */
+/** Short intervals: local changes take a second or two, and local checks are cheap. */
 const onThisHost: Pauses = { firstMs: 100, longestMs: 400, perLook: 1 };
 
 /** Polls for `limitSeconds` from now. The error reports the time since the activity's first attempt, not since the last retry. */
@@ -69,9 +69,9 @@ export function pollHost<T>(
   return poll(pace, limitSeconds + (pace.now() - began) / 1000, code, look, began, onThisHost);
 }
 
-// Paths that are built from a name. Whatever the name is, and whatever somebody linked on the host, they stay below their folder.
-
-/** The path of `names` below the folder. Throws `host-not-ready` where it leads out of it, symbolic links resolved. */
+/**
+ * Joins `names` to `folder`. Throws `host-not-ready` if the result, with symbolic links resolved, is outside `folder`.
+ */
 export function inside(folder: string, ...names: readonly string[]): string {
   const path = join(folder, ...names);
   const plain = names.every((name) => name !== '' && name !== '.' && name !== '..' && !/[/\0]/.test(name));
@@ -79,7 +79,7 @@ export function inside(folder: string, ...names: readonly string[]): string {
   throw new RekindleError('host-not-ready', `${path.slice(0, 200)} leads out of ${folder}`);
 }
 
-/** As the system resolves the path; what does not exist yet has no links to follow. */
+/** Like `realpath`, but allows trailing components that do not exist yet. */
 function resolved(path: string): string {
   if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) {
     try {

@@ -1,6 +1,7 @@
 /**
- * The manifest of a member that joins a running cluster. Only while it is parked: a manifest in place restarts its pod when it
- * changes. What it said before is kept beside it. Both flags mean something to a member without data only.
+ * Edits the etcd manifest so that the member joins a running cluster. Only a parked manifest is edited, because a
+ * change to a live one restarts the pod. The original is saved next to it. Both join flags affect only a member
+ * without data.
  */
 import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +14,8 @@ import { manifestOf } from './manifests.ts';
 import { environmentName, programContainer } from './static-pod.ts';
 
 /**
- * The manifest's text with these flags of its program set; everything else stays as it was. A flag that stands in the environment goes from
- * there: etcd does not start where both name it. Pure.
+ * Sets flags in a manifest. Also removes the matching environment variables, because etcd fails to start if both are
+ * set.
  */
 export function withFlags(text: string, flags: Readonly<Record<string, string>>): string {
   const document = parseDocument(text);
@@ -38,7 +39,7 @@ export function withFlags(text: string, flags: Readonly<Record<string, string>>)
   return text.trimStart().startsWith('{') ? JSON.stringify(document, null, 2) : document.toString({ lineWidth: 0 });
 }
 
-/** Removes the flag in each of its forms; returns where it stood first, null where it did not. */
+/** Removes all forms of the flag. Returns the index of its first occurrence, or null. */
 function takeOut(list: YAMLSeq, flag: string): number | null {
   const textAt = (index: number): string => String(list.get(index) ?? '');
   let first: number | null = null;
@@ -52,11 +53,11 @@ function takeOut(list: YAMLSeq, flag: string): number | null {
   return first;
 }
 
-/** The parked manifest as it was before this recovery changed it, beside it. */
+/** Saves a copy of the parked manifest, once per recovery, and returns its path. */
 export function keepManifest({ settings: { parked } }: Host, file: string, recoveryId: string): string {
   const kept = inside(parked, `${file}.before-${recoveryId}`);
   if (existsSync(kept)) return kept;
-  // A repeat rebuilds the manifest from this copy, so it gets its name only when it is complete.
+  // A retry rebuilds the manifest from this copy, so the copy is written atomically.
   const unfinished = inside(parked, `${file}.new`);
   copyFileSync(join(parked, file), unfinished);
   renameSync(unfinished, kept);

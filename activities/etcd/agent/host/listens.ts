@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import type { ListenAddress } from './static-pod.ts';
 
-/** Whether the port is open. Only a refused connection counts as closed: no answer may be a slow one. */
+/** Whether the port is open. Only a refused connection counts as closed. */
 export function listens({ host, port }: ListenAddress): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
@@ -9,7 +9,7 @@ export function listens({ host, port }: ListenAddress): Promise<boolean> {
       socket.destroy();
       resolve(open);
     };
-    socket.setTimeout(2_000, () => settle(true)); // no answer is no refusal: it may be open
+    socket.setTimeout(2_000, () => settle(true)); // a timeout does not show that it is closed
     socket.once('connect', () => settle(true));
     socket.once('error', (error: NodeJS.ErrnoException) => settle(error.code !== 'ECONNREFUSED'));
   });

@@ -1,9 +1,9 @@
 /**
- * Which file defines a static pod. Invariants:
- * 1. The manifests folder is read as the kubelet reads it: every file whose name does not begin with a dot, `etcd.yaml.bak` too.
- * 2. A pod that two files define is never touched: once one is parked, the kubelet starts the other, with whatever it says.
- * 3. A parked manifest is the record of what was stopped. While it lies there, another file that defines the pod differently is not taken for
- *    it, by a repeat or by a start.
+ * Finds the file that defines a static pod. Invariants:
+ * 1. The manifest directory is read as the kubelet reads it: every file not starting with a dot, even `etcd.yaml.bak`.
+ * 2. A pod defined by two files is never touched: if one were parked, the kubelet would start the other.
+ * 3. A parked manifest records what was stopped. A different definition of the same pod is never accepted in its
+ * place.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,12 +18,12 @@ export interface FoundManifest {
   readonly pod: StaticPodFacts;
 }
 
-/** What agents put beside a parked manifest. */
+/** Files that the agent creates next to a parked manifest. */
 const ownFiles = /\.(superseded|new|before-[0-9a-z-]+)$/;
 /** The kubelet's own limit: a larger file defines no pod. */
 const longestManifest = 10 * 2 ** 20;
 
-/** Every static pod that a file defines, in place first. */
+/** All static pod manifests, live ones before parked ones. */
 export function allManifests({ settings }: Host): readonly FoundManifest[] {
   return [
     ...manifestsIn(settings.manifests, 'in-place'),
@@ -57,7 +57,7 @@ function podIn(path: string): StaticPodFacts | null {
 
 const read = new Map<string, StaticPodFacts | null>();
 
-/** While a pod is waited for, the same few texts are looked at several times a second. */
+/** Cached, because polling parses the same manifests several times per second. */
 function readOnce(text: string): StaticPodFacts | null {
   const known = read.get(text);
   if (known !== undefined) return known;
@@ -67,12 +67,12 @@ function readOnce(text: string): StaticPodFacts | null {
   return pod;
 }
 
-/** The manifest of a static pod, where the kubelet reads it or where it was parked. For looking only: there may be another one. */
+/** The first live or parked manifest of the pod. Not for changes: there may be a second one. */
 export function findManifest(host: Host, name: StaticPodName): FoundManifest | null {
   return allManifests(host).find(({ pod }) => pod.name === name) ?? null;
 }
 
-/** Why the pod must not be touched by what its manifest says; null where nothing speaks against it. */
+/** Why the pod's manifest is not safe to act on, or null. */
 export function doubtAbout(host: Host, name: StaticPodName): string | null {
   const found = allManifests(host).filter(({ pod }) => pod.name === name);
   const [first] = found;
@@ -96,7 +96,7 @@ function pathOf({ settings }: Host, { place, file }: FoundManifest): string {
   return join(place === 'in-place' ? settings.manifests : settings.parked, file);
 }
 
-/** The one manifest of a static pod. Throws `host-not-ready` where there is none, where there are two, and where it is not understood. */
+/** The pod's only manifest. Throws `host-not-ready` if it is missing, duplicated or unsupported. */
 export function manifestOf(host: Host, name: StaticPodName): FoundManifest {
   const found = findManifest(host, name);
   const doubt = doubtAbout(host, name);

@@ -1,6 +1,6 @@
 /**
- * Where on this host etcd keeps its data: `--data-dir` and `--wal-dir` through the mounts of its pod. A folder is exchanged by renaming it,
- * so what lies behind a link or on a mount of its own would stay behind: that is refused by name before anything is stopped.
+ * Resolves etcd's `--data-dir` and `--wal-dir` to host paths. Directories are swapped by rename, which does not move
+ * symbolic link targets or mount points, so those layouts are refused before anything is stopped.
  */
 import { accessSync, constants, existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
@@ -13,18 +13,18 @@ import type { StaticPodFacts } from './static-pod.ts';
 export interface MemberPlaces {
   /** The data directory; `member/` is below it. */
   readonly data: string;
-  /** The write-ahead log, where `--wal-dir` puts it elsewhere; null: `member/wal`. */
+  /** A separate `--wal-dir`. Null for the default, `member/wal`. */
   readonly log: string | null;
 }
 
-/** Throws `host-not-ready` with what is not understood. */
+/** Throws `host-not-ready` for an unsupported layout. */
 export function memberPlaces(host: Host): MemberPlaces {
   const seen = lookForMember(host);
   if (typeof seen !== 'string') return seen;
   throw new RekindleError('host-not-ready', `${host.settings.host}: ${seen}`);
 }
 
-/** The places, or why data must not be moved there. */
+/** The directories, or the reason why the data cannot be moved. */
 export function lookForMember(host: Host): MemberPlaces | string {
   const doubt = doubtAbout(host, 'etcd');
   const pod = findManifest(host, 'etcd')?.pod;
@@ -51,7 +51,7 @@ export function lookForMember(host: Host): MemberPlaces | string {
   return resolved;
 }
 
-/** By the manifest alone. Pure. */
+/** Uses only the manifest. */
 function placesOf({ flags, mounts }: StaticPodFacts): MemberPlaces | string {
   const inContainer = flags['data-dir'] ?? '';
   if (!inContainer.startsWith('/')) return 'the manifest of etcd names no absolute --data-dir';
@@ -61,7 +61,7 @@ function placesOf({ flags, mounts }: StaticPodFacts): MemberPlaces | string {
   if (!log || posix.resolve('/', log) === posix.join(inContainer, 'member', 'wal')) return { data, log: null };
   const logOnHost = log.startsWith('/') ? onHost(mounts, log) : null;
   if (logOnHost === null) return `--wal-dir=${log} of etcd is in no hostPath volume of its pod`;
-  // etcd makes a new log beside the old one and renames it, which no mount point allows.
+  // etcd creates a WAL directory by renaming a temporary one, which fails on a mount point.
   if (mountOf(mounts, log)?.inContainer === posix.resolve('/', log))
     return `--wal-dir=${log} of etcd is a mount point of its pod: name a folder below it`;
   return { data, log: logOnHost };
@@ -76,7 +76,7 @@ function withoutLinks(path: string): string {
   }
 }
 
-/** Also of a folder that is mounted from the same file system, which only the list of mounts shows. */
+/** Also detects bind mounts from the same file system, which only the mount table shows. */
 function isMountPoint(path: string): boolean {
   if (lstatSync(path).dev !== lstatSync(dirname(path)).dev) return true;
   try {
@@ -87,8 +87,6 @@ function isMountPoint(path: string): boolean {
     return false;
   }
 }
-
-// Whether the agent can write where a restore writes. Checked before anything is stopped. Changes nothing.
 
 /** The path itself, or the ancestor in which it would be created. */
 export function nearestExisting(path: string): string {

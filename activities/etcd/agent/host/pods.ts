@@ -15,12 +15,12 @@ import { findUnwritable, memberPlaces } from './member-places.ts';
 import { runTool } from './run-tool.ts';
 import { addressesOf, addressText, type StaticPodName } from './static-pod.ts';
 
-/** A member that is ready answers within milliseconds; one that is not keeps the question until it is. */
+/** A ready member responds within milliseconds. One that is not ready holds the request. */
 const answerMs = 5_000;
 /** The kubelet rereads its manifests at least every 20 s. */
 const lateRestartMs = 25_000;
 
-/** The addresses of a pod whose manifest is parked, all closed at this moment; else what speaks against it. */
+/** The pod's addresses if its manifest is parked and all ports are closed. Otherwise the reason as a string. */
 async function closedPorts({ settings }: Host, name: StaticPodName, manifest: FoundManifest | null) {
   if (manifest === null) return `${settings.host}: no manifest of ${name}, so its ports are not known`;
   if (manifest.place === 'in-place') return `${settings.host}: the manifest of ${name} is in place`;
@@ -32,7 +32,7 @@ async function closedPorts({ settings }: Host, name: StaticPodName, manifest: Fo
   return addresses.map(addressText);
 }
 
-/** The proof of each pod, or of the first that has none why. The runtime is asked once no port is open: that costs more. */
+/** Stop evidence for each pod, or why one is not stopped. The runtime is queried last because that is slower. */
 async function proofsOf(
   host: Host,
   names: readonly StaticPodName[],
@@ -59,8 +59,8 @@ async function proofsOf(
 }
 
 /**
- * Throws `not-proved-stopped` unless each pod is proved stopped when it returns. A kubelet that has not yet noticed the parked manifest
- * can restart a crash-looping container once more, and then stops it; that is waited for.
+ * Throws `not-proved-stopped` unless every pod is verified as stopped. Waits for a kubelet that has not yet noticed
+ * the parked manifest, which can restart a crash-looping container once more.
  */
 export async function proveStopped(
   host: Host,
@@ -80,8 +80,8 @@ export async function proveStopped(
 }
 
 /**
- * Parks the manifests, then waits for the proof of each. Moving a manifest is only a wish; the kubelet acts on it later. With
- * `graceSeconds` the runtime ends what hangs: without its manifest nothing starts it again.
+ * Parks the manifests and waits until the kubelet has stopped each pod. After `graceSeconds`, kills the remaining
+ * containers.
  */
 export async function stopPods(
   host: Host,
@@ -89,7 +89,7 @@ export async function stopPods(
   pace: ActivityRuntime,
 ): Promise<StopProof[]> {
   const { manifests, parked } = host.settings;
-  // All is understood before anything is stopped: also how the data of etcd lies, which is moved next.
+  // Validate all manifests and etcd's data layout before stopping anything.
   const found = names.map((name) => manifestOf(host, name));
   const places = findManifest(host, 'etcd') === null ? null : memberPlaces(host);
   const unwritable = places === null ? null : findUnwritable(host, places);
@@ -114,7 +114,7 @@ export async function stopPods(
   return proofs;
 }
 
-/** At once. The proof that follows shows how it went. */
+/** Kills the containers. The caller verifies the result. */
 async function endContainers(host: Host, names: readonly StaticPodName[]): Promise<void> {
   const { settings, environment } = host;
   const containers = await readContainers(host);
@@ -124,7 +124,9 @@ async function endContainers(host: Host, names: readonly StaticPodName[]): Promi
   await runTool({ program: settings.tools.crictl, args, env: environment, limitSeconds: 45 });
 }
 
-/** Clears the kubelet's crash back-off and puts the manifests back; with `untilListening` waits until each has begun to serve. */
+/**
+ * Clears the kubelet's crash back-off and restores the manifests. With `untilListening`, waits until each pod serves.
+ */
 export async function startPods(
   host: Host,
   names: readonly StaticPodName[],
@@ -154,7 +156,7 @@ export async function startPods(
   return `running: ${names.join(', ')}`;
 }
 
-/** Every port is open; a member of etcd answers its peers as well. */
+/** A pod has started when all its ports are open and, for etcd, the peer port responds. */
 async function lookForStart(host: Host, name: StaticPodName): Promise<Look<true>> {
   const { pod } = manifestOf(host, name);
   for (const address of addressesOf(pod)) {

@@ -5,7 +5,7 @@ import { confirmAttempt } from '../../../runtime/attempt-fence.ts';
 export interface ToolCall {
   readonly program: string;
   readonly args: readonly string[];
-  /** The whole environment. What opens something goes here or into files, never into `args`. */
+  /** The complete environment. Pass credentials here or in files, never in `args`. */
   readonly env: Readonly<Record<string, string>>;
   readonly limitSeconds: number;
   readonly signal?: AbortSignal;
@@ -14,13 +14,13 @@ export interface ToolCall {
 export interface ToolResult {
   readonly exitCode: number | null;
   readonly stdout: string;
-  /** For the agent's own judgement only: it must not reach an error's message, since it may quote anything. */
+  /** May contain sensitive data. Never include it in an error message. */
   readonly stderr: string;
 }
 
 const keptCharacters = 4_000_000;
 
-/** Runs a program to its end. Throws RekindleError `host-not-ready` when there is no such program, `unavailable` at the limit. */
+/** Runs a program to completion. Throws `host-not-ready` if it cannot be started, and `unavailable` at the limit. */
 export async function runTool({ program, args, env, limitSeconds, signal }: ToolCall): Promise<ToolResult> {
   await confirmAttempt();
   return new Promise((resolve, reject) => {

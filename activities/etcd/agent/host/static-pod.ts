@@ -2,17 +2,17 @@ import { parse } from 'yaml';
 
 import { type Mount, type MountSpec, mountsOf, type VolumeSpec } from './host-paths.ts';
 
-/** A static pod's manifest as far as a recovery reads it. */
+/** The parts of a static pod manifest that a recovery uses. */
 export interface StaticPodFacts {
   readonly name: string;
   readonly namespace: string;
-  /** Null: the kubelet makes one of the manifest's digest. */
+  /** Null: the kubelet derives it from the manifest's hash. */
   readonly uid: string | null;
   readonly image: string;
   /** The flags and environment of its program. */
   readonly flags: Readonly<Record<string, string>>;
   readonly mounts: readonly Mount[];
-  /** What of it cannot be read for certain, one clause each: then nothing may be moved by its flags. */
+  /** Settings that cannot be determined, one clause each. If there are any, no data is moved. */
   readonly unclear: readonly string[];
 }
 
@@ -28,7 +28,7 @@ interface PodManifest {
   };
 }
 
-/** Reads a manifest; null when it is no pod. */
+/** Null if the text is not a pod manifest. */
 export function parseStaticPod(text: string): StaticPodFacts | null {
   try {
     return readPod(parse(text, { maxAliasCount: 100 }) as PodManifest | null);
@@ -57,7 +57,7 @@ function readPod(manifest: PodManifest | null): StaticPodFacts | null {
   };
 }
 
-/** Index of the container that runs the pod's program: the one of its name, else the first. */
+/** Index of the main container: the one named after the pod, or else the first. */
 export function programContainer(containers: readonly { readonly name?: string }[] = [], pod?: string): number {
   return Math.max(
     0,
@@ -73,7 +73,7 @@ export interface ListenAddress {
   readonly port: number;
 }
 
-/** Where a pod answers, by its flags. Of etcd both, so that neither a client nor a peer reaches it. */
+/** The addresses on which a pod listens. For etcd, both the client and the peer addresses. */
 export function addressesOf({ name, flags }: StaticPodFacts): ListenAddress[] {
   const urls = (flag: string) => (flags[flag] ?? '').split(',').flatMap(addressOfUrl);
   const secure = (fallback: number) => [
@@ -93,14 +93,14 @@ export function addressesOf({ name, flags }: StaticPodFacts): ListenAddress[] {
   }
 }
 
-/** None when the text is no URL. */
+/** Empty if the text is not a URL. */
 export function addressOfUrl(text: string): ListenAddress[] {
   if (!URL.canParse(text.trim())) return [];
   const { hostname, port, protocol } = new URL(text.trim());
   return [{ host: reachable(hostname), port: Number(port || (protocol === 'https:' ? 443 : 80)) }];
 }
 
-/** An address that stands for all of the host's own is asked on the loopback. */
+/** Maps a wildcard address to loopback. */
 function reachable(host: string): string {
   const bare = host.replace(/^\[|\]$/g, '');
   if (bare === '0.0.0.0' || bare === '') return '127.0.0.1';
@@ -128,9 +128,6 @@ export function versionOfImage(image: string): string | null {
   return /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? null;
 }
 
-// The flags and environment of a container's program, as kubelet and program read it. What cannot be read for certain is named instead of guessed: a
-// recovery moves data by these values.
-
 export interface ContainerSpec {
   readonly name?: string;
   readonly image?: string;
@@ -141,18 +138,18 @@ export interface ContainerSpec {
 }
 
 export interface CommandLine {
-  /** By name without dashes; of a flag that occurs twice the last value counts. */
+  /** Keyed by name without dashes. The last occurrence of a flag wins. */
   readonly flags: Readonly<Record<string, string>>;
-  /** What keeps the flags from being known, one clause each. */
+  /** Why flags cannot be determined, one clause each. They are never guessed, because data is moved based on them. */
   readonly unclear: readonly string[];
 }
 
-/** `etcd` takes every flag from the environment as well: `--data-dir` from ETCD_DATA_DIR. The other programs take none. */
+/** Only etcd also reads its flags from the environment: `--data-dir` from ETCD_DATA_DIR. */
 export function environmentName(flag: string): string {
   return `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** All that a recovery reads of a program other than etcd for certain: where it listens. */
+/** The only flags that must be known for programs other than etcd. */
 const ofPorts = ['bind-address', 'secure-port'];
 
 export function readCommandLine(program: string, container: ContainerSpec): CommandLine {
@@ -193,7 +190,7 @@ function flagsOf(words: readonly string[]): [string, string][] {
   });
 }
 
-/** The kubelet puts values of the environment in for `$(NAME)`; a name that it does not know stays as it is. */
+/** Expands `$(NAME)` as the kubelet does. Unknown names are left unchanged. */
 function expanded(word: string, env: NonNullable<ContainerSpec['env']>): string {
   return word.replace(
     /\$\(([\w.-]+)\)/g,

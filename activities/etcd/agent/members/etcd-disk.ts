@@ -12,8 +12,8 @@ const pauseMs = 250;
 const answerLimitMs = 3_000;
 
 /**
- * How long writes of this host's member wait for its disk: the difference of two looks at its metrics, the second once enough was written
- * in between, at the latest at the limit. Null when the member serves no metrics, or was restarted in between.
+ * Measures the member's disk latency as the difference between two scrapes of its metrics, after `enoughSyncs` fsyncs
+ * or at the limit. Null if the member serves no metrics or restarts in between.
  */
 export async function measureDisk(
   host: Host,
@@ -43,7 +43,7 @@ export async function measureDisk(
   }
 }
 
-/** kubeadm serves them without TLS on the loopback; the client URL serves them to who has a client certificate. */
+/** kubeadm serves metrics over plain HTTP on loopback. The client URL requires a client certificate. */
 function look(host: Host, url: URL, signal: AbortSignal): Promise<DiskCounters> {
   const pki = (file: string) => readFileSync(join(host.settings.pki, 'etcd', file));
   const common = { timeout: answerLimitMs, agent: false, signal } as const;
@@ -74,7 +74,7 @@ function look(host: Host, url: URL, signal: AbortSignal): Promise<DiskCounters> 
   });
 }
 
-/** What one look at the metrics of a member gives; everything counts from the start of its process. */
+/** One scrape. All values are cumulative since the process started. */
 export interface DiskCounters {
   readonly walFsync: Histogram;
   readonly backendCommit: Histogram;
@@ -82,7 +82,7 @@ export interface DiskCounters {
   readonly slowApplies: number;
 }
 
-/** Reads Prometheus' text format as far as the disk goes; what is not there counts as never. Pure. */
+/** Parses the Prometheus text format. Missing metrics count as zero. */
 function parseDiskCounters(text: string): DiskCounters {
   return {
     walFsync: histogram(text, 'etcd_disk_wal_fsync_duration_seconds'),
@@ -102,7 +102,7 @@ function histogram(text: string, name: string): Histogram {
   return { count: counter(text, `${name}_count`), buckets };
 }
 
-/** What came between two looks at the same process. Pure. */
+/** The difference between two scrapes of the same process. */
 function diskBetween(before: DiskCounters, after: DiskCounters, seconds: number): EtcdDisk {
   const { leaderChanges, slowApplies } = after;
   return {

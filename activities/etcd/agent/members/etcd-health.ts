@@ -1,4 +1,4 @@
-/** Whether the members agree, and the wait until they do. */
+/** Checks etcd's health and clears obsolete alarms. An alarm blocks all writes, and etcd never clears one by itself. */
 
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
@@ -9,10 +9,10 @@ import { pollHost } from '../host/host.ts';
 import { etcdClusterFacts } from './etcd-members.ts';
 import { changeEtcd, ledFacts } from './leader-operations.ts';
 
-/** How long a member may take to answer one question while it is waited for. Not for the hash, which one with much data has to compute. */
+/** Timeout per query while polling. The hash query has a longer one, because it reads all data. */
 const waitedForSeconds = 3;
 
-/** What is wrong with the cluster, first thing first; null when all members agree. Pure. */
+/** The most important problem of the cluster, or null if it is healthy. */
 export function etcdComplaint(
   facts: EtcdClusterFacts,
   expected: readonly string[],
@@ -43,8 +43,8 @@ export function etcdComplaint(
 }
 
 /**
- * Waits until the members agree, beyond the given revision. A repeat clears no alarm twice; what an attempt before it cleared is not reported
- * again.
+ * Waits until all members agree and have reached `minimumRevision`. Alarms that an earlier attempt cleared are not
+ * reported again.
  */
 export async function waitEtcdHealthy(
   host: Host,
@@ -69,9 +69,7 @@ export async function waitEtcdHealthy(
   return pollHost(pace, limit, 'etcd-not-healthy', look);
 }
 
-// Alarms that have no cause any more. An alarm keeps everybody from writing, and no member takes one back by itself.
-
-/** etcdctl clears all alarms or none: so it is asked only when there is no other than CORRUPT of the given members. */
+/** etcdctl can only clear all alarms, so this requires that each is a CORRUPT alarm of one of the given members. */
 export async function disarmCorrupt(
   host: Host,
   { endpoints, memberIds }: DisarmInput,
@@ -88,9 +86,8 @@ export async function disarmCorrupt(
 }
 
 /**
- * The alarms of a cluster that was recreated from a snapshot and has all its members, where each names a member of the cluster that the
- * snapshot is of: alarms are kept in the data, and come with it. None where a member of this cluster has one, since all would be cleared.
- * Pure.
+ * The alarms that were restored with the snapshot and name members of the old cluster. Empty until all members have
+ * joined, and if a current member has an alarm, because it would be cleared too.
  */
 export function leftAlarms({ members, alarms }: EtcdClusterFacts, expected: readonly string[]): readonly EtcdAlarm[] {
   const names = members.map(({ name }) => name);

@@ -5,7 +5,7 @@ import { etcdctl, type Host } from '../host/host.ts';
 import { listens } from '../host/listens.ts';
 import { addressOfUrl } from '../host/static-pod.ts';
 
-/** How long a member may take to answer one question. */
+/** Timeout per query. */
 const limitSeconds = 8;
 
 interface Header {
@@ -47,8 +47,8 @@ async function ask<T>(
 }
 
 /**
- * Null when the member does not answer. A port that is closed, or on which nobody greets before the member dies again, is known at once;
- * etcdctl would try for as long as it may.
+ * Null if the member does not respond. Checks the port and the TLS handshake first, because etcdctl would retry until
+ * its timeout.
  */
 export async function memberStatus(
   host: Host,
@@ -102,7 +102,7 @@ export async function etcdClusterFacts(
   const silent = endpoints.filter((_endpoint, index) => found[index] === null);
   const alive = statuses.map(({ endpoint }) => endpoint);
   const withLeader = statuses.filter(({ leaderId }) => leaderId !== '0').map(({ endpoint }) => endpoint);
-  // One without a leader may be of a cluster that is no more: what it lists counts only where nobody else can be asked.
+  // A member without a leader may belong to an old cluster. Use its member list only if no member has a leader.
   const telling = withLeader.length > 0 ? withLeader : alive;
   if (alive.length === 0) return { members: [], statuses, silent, alarms: [], hashes: [], hashRevision: null };
   const [members, alarms] = await Promise.all([
@@ -112,7 +112,7 @@ export async function etcdClusterFacts(
         listed ??
         (withLeader.length === 0 ? null : ask<MembersAnswer>(host, withLeader, ['member', 'list'], signal, limit)),
     ),
-    // Only a leader reports alarms; without one the question would run out of its time.
+    // The alarm query needs a leader and would time out without one.
     withLeader.length === 0
       ? null
       : ask<{ alarms?: { memberID?: unknown; alarm?: unknown }[] }>(host, withLeader, ['alarm', 'list'], signal, limit),

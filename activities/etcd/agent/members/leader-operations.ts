@@ -1,4 +1,4 @@
-/** Questions and changes that only a cluster with a leader answers. */
+/** Queries and changes that require an etcd leader. */
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import type { EtcdClusterFacts } from '../host/contract.ts';
@@ -8,7 +8,7 @@ import { etcdClusterFacts } from './etcd-members.ts';
 /** A change waits for the quorum. */
 export const changeLimitSeconds = 20;
 
-/** @throws RekindleError `etcd-not-healthy` where etcdctl does not end with 0 */
+/** @throws RekindleError `etcd-not-healthy` if etcdctl fails */
 export async function changeEtcd(
   host: Host,
   endpoints: readonly string[],
@@ -20,7 +20,7 @@ export async function changeEtcd(
   throw new RekindleError('etcd-not-healthy', `etcdctl ${args.slice(0, 2).join(' ')} ended with ${exitCode}`);
 }
 
-/** Facts that were read from a member with a leader; throws where nobody has one, and where what is needed was not answered. */
+/** Reads the cluster state. Throws `etcd-not-healthy` if there is no leader or the `needed` query failed. */
 export async function ledFacts(
   host: Host,
   endpoints: readonly string[],

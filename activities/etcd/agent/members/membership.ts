@@ -1,6 +1,6 @@
 /**
- * Changes of etcd's membership. Each looks at the members first, so that a repeat finds what the try before did, and projects the
- * quorum before it takes a voter out.
+ * Changes etcd's membership. Each operation reads the member list first, so it is safe to retry. A voter is removed
+ * only if the remaining members keep the quorum.
  */
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
@@ -86,15 +86,12 @@ export async function promoteLearner(
   });
 }
 
-/** Members of which a majority must be healthy for etcd to accept anything. */
+/** The number of healthy voters that etcd needs to accept writes. */
 function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/**
- * Why a member must not be taken out: how the cluster would stand without it, with every member that does not answer as healthy taken
- * for dead. Null when the rest keeps its quorum. Pure.
- */
+/** Why removing the member would lose the quorum, or null. Members that do not report as healthy count as down. */
 export function quorumWithout(facts: EtcdClusterFacts, memberId: string): string | null {
   const rest = facts.members.filter(({ id, learner }) => id !== memberId && !learner);
   const good = rest.filter(({ id }) => isHealthy(facts, id));
@@ -106,13 +103,13 @@ export function quorumWithout(facts: EtcdClusterFacts, memberId: string): string
 function isHealthy({ statuses }: EtcdClusterFacts, memberId: string): boolean {
   const status = statuses.find((candidate) => candidate.memberId === memberId);
   if (status === undefined || status.leaderId === '0' || status.learner) return false;
-  // Every member reports an alarm; it says nothing of whether this one can vote.
+  // Every member reports every alarm, and an alarm does not keep a member from voting.
   return status.errors.every((error) => error.includes('alarm:'));
 }
 
 /**
- * Why a learner must not be promoted yet; null when it is in sync: it has applied what the leader has. A learner reports no hash of its
- * keys (etcd answers it a status and serializable reads only): the hashes are compared right after the promotion. Pure.
+ * Why the learner cannot be promoted yet, or null if it has caught up with the leader. A learner does not serve hash
+ * queries, so hashes are compared after the promotion.
  */
 export function notInSync({ statuses }: EtcdClusterFacts, memberId: string): string | null {
   const learner = statuses.find((status) => status.memberId === memberId);
@@ -124,5 +121,5 @@ export function notInSync({ statuses }: EtcdClusterFacts, memberId: string): str
   return behind > entriesBehind ? `the learner is ${behind} entries behind the leader` : null;
 }
 
-/** The leader goes on writing while it is asked. */
+/** Allowed lag, because the leader keeps writing during the check. */
 const entriesBehind = 100;

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { z } from 'zod';
-import { hostInputSchemas } from '../../../../activities/etcd/agent/input-schema.ts';
+import { hostInputSchemas } from '../../../../activities/etcd/agent/host/contract.ts';
 import { plainInput } from '../../../../activities/runtime/checked-inputs.ts';
 import { slugs, workflowTypeOf } from '../../../../contracts/catalogue.ts';
 import { activityInputs } from '../../../../worker/activity-inputs.ts';

@@ -1,4 +1,3 @@
-/** What is done while a quorum of the members agrees. Pure. */
 import type { EtcdClusterFacts, HostFacts } from '../../../../activities/etcd/agent/host/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
@@ -14,7 +13,7 @@ import { fastDisks } from '../disk-draft.ts';
 import type { ReplaceWork, RestoreFacts, RestoreHost, RestoreWork } from '../model.ts';
 import type { SilentHosts } from '../silent-hosts.ts';
 
-/** Broken members that can be reached rejoin; a host that cannot be is left alone. */
+/** Decides while etcd has a quorum: reachable broken members are replaced, and unreachable hosts are left alone. */
 export function whileQuorumHolds(
   admitted: Admitted<EtcdRestoreInput>,
   state: Exclude<EtcdVerdict, { kind: 'lost' | 'two-clusters' }>,
@@ -103,15 +102,14 @@ export function hostOf(facts: HostFacts): RestoreHost {
   };
 }
 
-/** Broken members that may be healthy: to take one of them out is for a person to say. */
+/** Broken members whose data may be intact. Removing one requires approval. */
 export interface DoubtfulMembers {
-  /** They do not answer although their data can be opened, as after a boot of the host. */
+  /** Unresponsive, but their data can be opened, as after a reboot. */
   readonly whole: readonly RestoreHost[];
-  /** They answer, and only follow no leader, or were too late with their hash, at every look. */
+  /** Responsive, but in every check they had no leader or reported their hash too late. */
   readonly late: readonly RestoreHost[];
 }
 
-/** What the operator reads before a minority of the members rejoins. Pure. */
 function replaceDraft(
   { cluster, broken }: ReplaceWork,
   hosts: readonly HostFacts[],

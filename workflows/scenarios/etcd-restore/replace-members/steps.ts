@@ -7,12 +7,13 @@ import { hostWork, requireStillBroken } from '../host-work.ts';
 import type { BrokenHost, ReplaceWork, RestoreMemory } from '../model.ts';
 
 /**
- * Each broken member rejoins, one after another, while the others hold the quorum. Invariants:
- * 1. The quorum is projected before a voter is taken out; the new member counts for nothing until it is promoted.
- * 2. The old data is moved aside after etcd is proved stopped there, and before the member is removed: until then all can be undone.
- * 3. Removed, an id never comes back; from there on the way is forward. A cancel leaves the others without a learner that nobody runs.
- * 4. What talks to the broken member is stopped with it, and starts with an empty cache.
- * 5. An alarm CORRUPT keeps everybody from reading and writing. It is cleared once no member is left whose data differs, and not before.
+ * Replaces each broken member in turn, while the others keep the quorum. Invariants:
+ * 1. The quorum is checked before a voter is removed. The new member does not count until it is promoted.
+ * 2. The old data is moved aside after etcd has stopped and before the member is removed. Up to there, all steps can
+ * be rolled back.
+ * 3. A removed member id cannot return. Cancelling after that removes a learner that was not promoted.
+ * 4. The broken member's clients stop with it, and restart with empty caches.
+ * 5. A CORRUPT alarm blocks all reads and writes. It is cleared only after every diverged member is replaced.
  */
 export function replaceSteps(work: ReplaceWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
   const each = work.broken.map((member) => stepsOf(work, member, memory, context));
@@ -154,12 +155,12 @@ function stepsOf(work: ReplaceWork, member: BrokenHost, memory: RestoreMemory, c
   }
 }
 
-/** Hosts whose member was never broken: they hold the quorum by themselves. */
+/** The hosts with a healthy member. They form a quorum by themselves. */
 function soundHosts({ hosts, broken }: ReplaceWork) {
   return hosts.filter(({ host }) => !broken.some((one) => one.host === host));
 }
 
-/** The members as a healthy host sees them, once all agree. */
+/** Waits, on a healthy host, until all members agree. */
 export function replacedHealthy(work: ReplaceWork, limitSeconds: number) {
   const { cluster, hosts } = work;
   return onHost(cluster, soundHosts(work)[0]?.host ?? '', awaiting(limitSeconds)).waitEtcdHealthy({

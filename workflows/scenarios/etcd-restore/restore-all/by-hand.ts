@@ -16,7 +16,7 @@ import {
 const clients = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 const file = '/var/tmp/etcd-snapshot.db';
 
-/** Goes back to a snapshot on every host, in the order in which no client sees two histories. */
+/** The manual snapshot restore, in an order in which no client sees both the old and the restored data. */
 export function restoreSnapshot(cluster: NamedCluster): ByHand {
   const hosts = etcdHosts(cluster);
   const all = hosts.length === 1 ? 'the host' : `all ${hosts.length} hosts`;

@@ -1,4 +1,4 @@
-/** What all members go back to. Pure. */
+/** Chooses the snapshot, or the surviving member, from which all members are restored. */
 import type { HostFacts } from '../../../../activities/etcd/agent/host/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
@@ -19,17 +19,19 @@ import {
   signsOfAnother,
 } from './snapshot-reasons.ts';
 
-/** Part of the plan hash, so it stays for runs that an earlier release began. `target-revision.ts` chooses the actual bump. */
+/**
+ * Part of the plan hash, so it stays for runs that an earlier release began. `chooseRevisions` sets the actual bump.
+ */
 const bumpRevision = 1_000_000_000;
 
-/** What was found out before it came to a restore of all members. */
+/** The findings that led to a restore of all members. */
 export interface Findings {
   readonly state: EtcdVerdict;
   readonly hosts: readonly HostFacts[];
   readonly silent: SilentHosts;
-  /** Members that are on no host, which the operator says are no more. */
+  /** Members without an inventory host, which the operator has declared gone. */
   readonly strangers: readonly Stranger[];
-  /** Evidence that the members which answer started again without data; null otherwise. */
+  /** Evidence that the responding members restarted without data, or null. */
   readonly emptied: string | null;
 }
 
@@ -54,7 +56,7 @@ export function restoreAll(
     bumpRevision,
   });
   const other = otherSnapshot(snapshot?.key ?? '', facts, cluster, hosts, force);
-  // Data that is in use is nothing to rebuild from: who goes back from a quorum that holds wants an earlier state.
+  // Never rebuild from live data: an operator who forces a restore despite a quorum wants an earlier state.
   const lost = { ...facts, survivors: state.kind === 'lost' ? facts.survivors : [] };
   const [survivor] = lost.survivors.toSorted((left, right) => right.commitIndex - left.commitIndex);
   const isNamed = input.snapshot !== undefined && input.snapshot !== 'latest';
@@ -85,7 +87,7 @@ export function restoreAll(
   return { kind: 'proceed', reason, work, draft: draftOf(work, record, findings, toAsk, facts, now) };
 }
 
-/** What a person has to look at before anything is stopped, whatever the policy of approvals says. */
+/** Reasons that require approval regardless of the approval policy. */
 function reasonsToAsk(
   { force }: EtcdRestoreInput,
   { silent, strangers, hosts: reached, emptied }: Findings,

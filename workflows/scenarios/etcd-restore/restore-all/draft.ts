@@ -18,7 +18,7 @@ const standing = [
     'The API servers, the controller-manager and the scheduler are restarted here.',
 ];
 
-/** What the operator reads before approving. Pure. */
+/** The plan for a restore from a snapshot. */
 export function draftOf(
   { cluster, hosts: planned, fenced, snapshot }: SnapshotWork,
   record: SnapshotRecord,
@@ -42,7 +42,7 @@ export function draftOf(
       losses: lossesOf(rewind),
     },
     preconditions: [
-      // The download, the restored data and what etcd writes next lie beside the old data.
+      // Space for the download, the restored data and etcd's next writes, in addition to the old data.
       ...hosts.map((host) => room(host, record.bytes * 3)),
       tokensStayValid(record, hosts),
       objectsCanBeRead(record, hosts),
@@ -98,7 +98,7 @@ function fenceWarnings(fenced: SnapshotWork['fenced'], left: number): string[] {
   ];
 }
 
-/** No snapshot serves: what one host has left is all there is. */
+/** The plan for a rebuild from a surviving member, if no snapshot is usable. */
 export function survivorDraft(
   { cluster, hosts: planned, fenced, survivor }: SnapshotWork,
   { hosts, strangers }: { readonly hosts: readonly HostFacts[]; readonly strangers: readonly Stranger[] },
@@ -123,8 +123,6 @@ export function survivorDraft(
   };
 }
 
-// Whether what is restored can be used afterwards: by those who hold tokens, and by the API servers. Pure.
-
 function tokensStayValid({ serviceAccountKey: wanted }: SnapshotRecord, hosts: readonly HostFacts[]): Precondition {
   const about = {
     name: 'tokens of service accounts stay valid',
@@ -148,7 +146,7 @@ function tokensStayValid({ serviceAccountKey: wanted }: SnapshotRecord, hosts: r
   return { ...about, met: false, detail: clauses.join('; ') };
 }
 
-/** Kubernetes reads what the minor before it stored; what was stored two minors ago may have to be migrated first. */
+/** Kubernetes reads objects stored by the previous minor version. Older objects may need a migration. */
 function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: readonly HostFacts[]): Precondition {
   const about = {
     name: 'the API servers know what the snapshot holds',
@@ -172,7 +170,7 @@ function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: 
   return { ...about, met: true, detail: `the snapshot is of Kubernetes ${stored}, the API servers are ${served}` };
 }
 
-/** Null where the API servers are not that far ahead. */
+/** Describes a skew of more than one minor version. Null if there is none. */
 export function oldObjects(stored: string | null, hosts: readonly HostFacts[]): string | null {
   const far = hosts.find(({ kubernetesVersion }) => (minorsAhead(kubernetesVersion, stored) ?? 0) > 1);
   if (far === undefined) return null;
@@ -184,7 +182,7 @@ export function oldObjects(stored: string | null, hosts: readonly HostFacts[]): 
 
 const unreadable = 'What there is now cannot be read: no member answers and no data of a member is whole.';
 
-/** What the operator reads before approving. Pure. */
+/** The lines of the plan that list what the restore reverts. */
 export function lossesOf(rewind: SeenRewind | null): readonly string[] {
   if (rewind === null) return [unreadable];
   const { objects, cloud } = rewind;
@@ -205,8 +203,8 @@ export function couldBeRead(losses: readonly string[]): boolean {
 }
 
 /**
- * What a rewind took back that the plan had not named: written after the plan was made. Both lists name the first of each kind of loss
- * only, so that this is what can be named. Pure.
+ * The reverted objects that the plan did not list, because they were written after planning. Both lists are truncated,
+ * so the result is approximate.
  */
 export function beyondPlan(losses: readonly string[], { lost, returning, changed }: Rewind): readonly string[] {
   const named = new Set(losses.flatMap((line) => line.replace(moreNames, '').split(between)));

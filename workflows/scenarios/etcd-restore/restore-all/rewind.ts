@@ -11,7 +11,10 @@ import { onEveryHost, onHost, orNull } from '../../../shared/etcd/on-host.ts';
 import { readCloudRewind, trying } from '../../../shared/etcd/proxies.ts';
 import type { CheckedSnapshot, SeenRewind } from '../model.ts';
 
-/** Asks the hosts in turn until one knows what there is now, then the cloud. Null where none can: that stops no restore. */
+/**
+ * Finds what the restore reverts, from the first host that can read the current objects, and its effect in AWS. Null
+ * if no host can, which does not block the restore.
+ */
 export async function seeRewind(
   cluster: string,
   region: string,
@@ -46,8 +49,8 @@ function named({ names }: CountedNames, kind: string): string[] {
 }
 
 /**
- * The snapshot as each of the hosts finds it, all at once: one that cannot get it, or gets something else, is known before the plan,
- * and none has to download it again. Null when there is no host to ask.
+ * Checks the snapshot on all hosts in parallel, so that a failed or different download shows before planning, and no
+ * host downloads it twice. Null if there are no hosts.
  */
 export async function trySnapshot(
   cluster: string,

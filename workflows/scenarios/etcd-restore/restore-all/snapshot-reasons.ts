@@ -1,4 +1,4 @@
-/** What speaks against a snapshot, and which other one would serve. Pure. */
+/** Checks whether a snapshot can be restored, suggests an alternative, and chooses the restored revision. */
 
 import type { HostFacts } from '../../../../activities/etcd/agent/host/contract.ts';
 import type { SnapshotRecord } from '../../../../activities/etcd/cluster/contract.ts';
@@ -14,10 +14,10 @@ import type { Refusal } from '../../../shared/etcd/refusals.ts';
 import { etcdVersionOf, minorOf, minorsAhead } from '../../../shared/etcd/seen-host.ts';
 import type { AskedSnapshot, CheckedSnapshot, RestoreFacts, RestoreRevisions } from '../model.ts';
 
-/** The bytes are of no use to anybody; whatever else speaks against a snapshot can be put right. */
+/** The snapshot's bytes are unusable. Every other refusal can be fixed. */
 export const damageCodes: readonly Code[] = ['snapshot-tampered', 'snapshot-broken', 'no-etcd-snapshot'];
 
-/** No snapshot was named, and none was found; or the named one needs a place to come from. */
+/** The refusal if no snapshot was found. */
 export function missingSnapshot({ controlPlane, snapshots, survivors }: RestoreFacts, isNamed: boolean): Refusal {
   const { bucket } = controlPlane;
   const unusable = snapshots?.unusable.length ?? 0;
@@ -30,7 +30,7 @@ export function missingSnapshot({ controlPlane, snapshots, survivors }: RestoreF
   return refuse('no-etcd-snapshot', message, withoutSnapshot(controlPlane, survivors, isNamed));
 }
 
-/** What is left where no snapshot of the list serves. */
+/** Advice if no listed snapshot is usable. */
 function withoutSnapshot(
   { bucket }: RestoreFacts['controlPlane'],
   survivors: RestoreFacts['survivors'],
@@ -48,8 +48,8 @@ function withoutSnapshot(
 }
 
 /**
- * Why nothing may even be read from there: whoever can start a recovery must not choose where the whole content of a cluster comes from.
- * Null where the inventory names the bucket, and the folder is the cluster's.
+ * Refuses a snapshot outside the inventory's etcd buckets or the cluster's prefix. Permission to start a recovery must
+ * not allow loading arbitrary content into a cluster.
  */
 export function reasonAgainstPlace(
   { bucket, key }: AskedSnapshot,
@@ -117,7 +117,7 @@ export function reasonAgainst(
   return null;
 }
 
-/** The newest other snapshot of the list that nothing known speaks against; null: there is none. */
+/** The newest other listed snapshot with no known problem, or null. */
 export function otherSnapshot(
   key: string,
   facts: RestoreFacts,
@@ -134,7 +134,7 @@ export function otherSnapshot(
   return facts.snapshots?.records.find(fits) ?? null;
 }
 
-/** The same refusal, with the snapshot to name instead where there is one, and with what else is left where nothing can be put right. */
+/** Extends a refusal's advice with an alternative snapshot, or with the remaining options. */
 export function orAnother(
   refusal: Refusal,
   other: SnapshotRecord | null,
@@ -153,8 +153,8 @@ export function orAnother(
 }
 
 /**
- * What shows that a snapshot is of another incarnation of the cluster, one that had its name before, one clause each. A restore changes the
- * id of the cluster, so that alone says nothing; a cluster that was rebuilt has other keys.
+ * Signs that the snapshot comes from an earlier cluster with the same name, one clause each. The cluster id alone is
+ * no sign, because every restore changes it. A rebuilt cluster has different keys.
  */
 export function signsOfAnother(
   record: SnapshotRecord,
@@ -185,8 +185,6 @@ export function signsOfAnother(
       : []),
   ];
 }
-
-// The revision at which a restored etcd starts. Pure.
 
 /**
  * A client that has seen a higher revision than etcd's current one keeps its watch open and receives no events, so the target must exceed

@@ -18,8 +18,8 @@ import { type RestoreMemory, type SnapshotWork, sourceOf, targetRevision } from 
 import { chooseRevisions, revisionsOnHosts } from './snapshot-reasons.ts';
 
 /**
- * The order of facts section 1. Every step ends on all hosts before the next begins: that is the barrier, and `prove-stopped` takes
- * the proof once more, of every host, right before any data is moved.
+ * The steps that restore all members. Each step completes on all hosts before the next begins, and `prove-stopped`
+ * verifies every host again just before any data is moved.
  */
 export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
   const { cluster, region, hosts } = work;
@@ -142,7 +142,7 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
   return [
     onHosts.saveFiles,
     ...fenceSteps(work, context),
-    // The data of a survivor is looked at only while nothing runs that could change it.
+    // A survivor's data is read only after everything that could change it has stopped.
     ...(work.survivor === null
       ? [...fromSource, ...standstill]
       : [...standstill, ...survivorSteps(work, work.survivor, memory, context), ...fromSource]),
@@ -156,7 +156,7 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
       undo: {
         kind: 'revert',
         title: 'Put the old data back',
-        // Each host by itself: an unreachable one must not keep the others on data that nobody wants any more.
+        // Per host, so that an unreachable host does not block the rollback of the others.
         run: async () => {
           const back = await each(async (host) => {
             await agent(host, undoing).stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
@@ -183,7 +183,8 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
       skippable: false,
       undo: null,
       run: async () => {
-        // One by one: at its start a member compares its data with its peers', and those that all wait for each other's answer wait long.
+        // One at a time: a starting member compares its data with its peers, and simultaneous starts wait for each
+        // other.
         for (const host of hosts) await onHosts.start(host, ['etcd']);
         const facts = await restoredHealthy(work, memory, limits.etcd, true);
         const cleared = (facts.clearedAlarms ?? []).map(
@@ -200,7 +201,7 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
   ];
 }
 
-/** The members as the first host sees them, once they agree. */
+/** Waits, on the first host, until all members agree. */
 export function restoredHealthy(
   work: SnapshotWork,
   memory: RestoreMemory,
@@ -218,7 +219,7 @@ export function restoredHealthy(
   });
 }
 
-/** Hosts that do not answer are stopped before anything else, so that nothing of theirs runs while the others change. */
+/** Fences unreachable hosts first, so that their etcd cannot run while the others change. */
 function fenceSteps({ region, fenced }: SnapshotWork, { recoveryId, workflowId }: ScenarioContext): readonly Step[] {
   if (fenced.length === 0) return [];
   const order = {
@@ -248,8 +249,8 @@ function fenceSteps({ region, fenced }: SnapshotWork, { recoveryId, workflowId }
 }
 
 /**
- * No snapshot serves: one is taken from the host whose data goes furthest. It starts alone, on a copy, while every other member is proved
- * stopped; its own data stays as it is.
+ * Takes a snapshot from the host with the highest commit index. Its etcd runs as a single node on a copy of its data,
+ * while all other members are stopped.
  */
 function survivorSteps(
   { cluster, region }: SnapshotWork,

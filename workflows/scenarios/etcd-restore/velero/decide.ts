@@ -1,4 +1,4 @@
-/** What comes back by Velero, from which backup, and what the operator reads of it. Pure. */
+/** Plans the Velero fallback: which namespaces are restored from which backup. */
 
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { refuse } from '../../../engine/scenario.ts';
@@ -25,7 +25,10 @@ export function viaVelero(
   return { kind: 'proceed', reason, work, draft: veleroDraft(work, backups, now) };
 }
 
-/** What others need before they can run. Workloads come with their claims: only what runs can be asked whether its data is whole. */
+/**
+ * Kinds that others depend on. Workloads are restored with their PVCs, because data can be checked only in a running
+ * pod.
+ */
 const firstKinds = [
   'deployments.apps',
   'statefulsets.apps',
@@ -36,7 +39,7 @@ const firstKinds = [
   'persistentvolumeclaims',
 ];
 
-/** Namespaces of one priority together; of each first the kinds that others need, then the rest, from the same backup. Pure. */
+/** Two waves per priority, from the same backup: `firstKinds`, then the rest. */
 function wavesOf(seen: readonly SeenBackup[]): readonly VeleroWave[] {
   return seen.flatMap(({ priority, namespaces, found }) => {
     if (found.backup === null) return [];

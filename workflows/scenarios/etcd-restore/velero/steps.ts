@@ -1,4 +1,4 @@
-/** Where etcd is out of reach the critical namespaces come back from a Velero backup, by a recovery of its own for each wave. */
+/** Restores the critical namespaces from Velero, with one child recovery per wave. */
 import {
   ApplicationFailure,
   ChildWorkflowCancellationType,
@@ -21,7 +21,7 @@ export function veleroSteps(work: VeleroWork, memory: RestoreMemory, context: Sc
     effect: 'create',
     expectedSeconds: 60,
     skippable: true,
-    // The child declares and undoes its own effects.
+    // The child rolls back its own changes.
     undo: null,
     run: async () => {
       const { result, detail } = await restoreWave(work, wave, context);
@@ -51,7 +51,7 @@ async function restoreWave(
     backup,
     namespaces,
     ...(resources !== null && { resources }),
-    // The plan that a person approved names the namespaces and the backup.
+    // The parent's approved plan already lists the namespaces and the backup.
     approval: 'automatic',
     reason: `etcd of ${cluster} is out of reach`,
     requestedBy: parent,
@@ -69,7 +69,7 @@ async function restoreWave(
   return { result, detail: `${id} ended ${told(result)}` };
 }
 
-/** A wave that the backup has no object of is no failure. Children of earlier versions refuse where there is nothing to do. */
+/** An empty wave is not a failure. Children of earlier releases refuse if there is nothing to do. */
 function nothingLeft({ reason }: Extract<RecoveryResult, { status: 'refused' }>): boolean {
   return reason === 'nothing-to-restore' || reason === 'nothing-selected';
 }
@@ -82,8 +82,8 @@ function told(result: RecoveryResult): string {
 }
 
 /**
- * Each wave by the word of its own recovery, which proved its objects one by one. A backup may well hold none of the kinds that come first:
- * that proves nothing, and the wave of all kinds answers for these namespaces.
+ * One check per wave, from the result of its child recovery. An empty first wave is skipped, because the wave of all
+ * kinds covers the same namespaces.
  */
 export function veleroChecks({ waves, missing }: VeleroWork, memory: RestoreMemory): readonly Check[] {
   const claimed = waves.filter(({ id, resources }) => resources === null || memory.waves[id]?.nothing !== true);
@@ -121,8 +121,8 @@ function absent(namespace: string): Check {
 }
 
 /**
- * The backup of each priority, looked for once: a restore in several waves must take all of them from the same one, and the plan must
- * name it. Empty unless the fallback was asked for.
+ * Resolves the backup of each priority once, so that the plan names it and all its waves use it. Empty unless the
+ * fallback was requested.
  */
 export async function seeBackups(
   { cluster, fallback, backup = 'latest' }: EtcdRestoreInput,

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { HostActivities } from '../../../../../activities/etcd/agent/host/contract.ts';
-import { hostInputSchemas } from '../../../../../activities/etcd/agent/input-schema.ts';
+import { hostInputSchemas } from '../../../../../activities/etcd/agent/host/contract.ts';
 
 const recoveryId = '01234567-89ab-7cde-8f01-23456789abcd';
 const own = {

@@ -7,7 +7,7 @@ import type { z } from 'zod';
 import { createInventoryActivities } from '../../../../../activities/admission/activities.ts';
 import { createEc2Activities } from '../../../../../activities/aws/ec2/activities.ts';
 import { createBackupToolActivities } from '../../../../../activities/backup-tools/activities.ts';
-import { hostInputSchemas } from '../../../../../activities/etcd/agent/input-schema.ts';
+import { hostInputSchemas } from '../../../../../activities/etcd/agent/host/contract.ts';
 import { createEtcdActivities, type EtcdDependencies } from '../../../../../activities/etcd/cluster/activities.ts';
 import type { SnapshotRecord } from '../../../../../activities/etcd/cluster/contract.ts';
 import { createKastenActivities } from '../../../../../activities/kasten/activities.ts';
