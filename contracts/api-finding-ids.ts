@@ -1,4 +1,7 @@
-/** Name the findings of `checkClusterApi`. They read like text, but recorded activity results hold them: never reword one. */
+/**
+ * Ids of the findings of `checkClusterApi`. They read like text, but recorded activity results contain them: never
+ * reword one.
+ */
 export const apiFindingIds = {
   canary: 'a canary',
   kinds: 'every kind',

@@ -1,22 +1,21 @@
 /**
- * Every state that AWS gives to what a recovery handles, and what we do about it. A unit test compares the keys with the enums of the
- * AWS SDK: a state that AWS adds has no row here, and somebody must decide what it means.
+ * How recoveries handle each state of an AWS resource. A unit test compares the keys with the enums of the AWS SDK, so
+ * a new state must be added here.
  */
 
 /**
- * What happens to a member of an Auto Scaling group whose node is dead.
- *
- * - `replace`     it is replaced and ended through its group
- * - `ending`      its group is ending it already, or gave it up
- * - `leave-alone` somebody or something else has it in hand: it is named, and never ended here
+ * What happens to an Auto Scaling group member whose node is dead.
+ * - `replace`: it is replaced and terminated through its group.
+ * - `ending`: its group is already terminating or detaching it.
+ * - `leave-alone`: an operator or another process controls it. It is reported and never terminated.
  */
 export type MemberHandling = 'replace' | 'ending' | 'leave-alone';
 
 export interface MemberState {
-  /** Whether the desired capacity counts it. One that does not count must never be ended with the capacity lowered. */
+  /** Whether it counts towards the desired capacity. If not, it must never be terminated with a capacity decrement. */
   readonly counted: boolean;
   readonly handling: MemberHandling;
-  /** What it is doing there and what a person can do, where it is left alone. */
+  /** For `leave-alone`: the reason, and what an operator can do. */
   readonly next?: string;
 }
 
@@ -82,15 +81,15 @@ export const memberStates = {
   Quarantined: unexplained,
 } as const satisfies Record<string, MemberState>;
 
-/** A state that the table lacks is counted, so that its group is never made too small, and left alone. */
+/** An unknown state is left alone, and is counted so that the group is never scaled down too far. */
 export function memberState(lifecycle: string): MemberState {
   return Object.hasOwn(memberStates, lifecycle) ? memberStates[lifecycle as keyof typeof memberStates] : unexplained;
 }
 
 export interface InstanceState {
-  /** Only a machine on which nothing can run any more is proved dead. */
+  /** True only if nothing can run on the instance any more. */
   readonly provesDeath: boolean;
-  /** What a person can do about an instance that stays in this state while its node is not Ready. */
+  /** Advice for an instance that stays in this state while its node is not Ready. */
   readonly next: string;
 }
 
@@ -107,7 +106,7 @@ export const instanceStates = {
   terminated: { provesDeath: true, next: 'delete its node object' },
 } as const satisfies Record<string, InstanceState>;
 
-/** `VolumeState` of EC2: whether a volume can serve a claim, will, or never will again. */
+/** `VolumeState` of EC2: whether the volume can back a PVC now, later or never. */
 export const volumeStates = {
   creating: 'wait',
   available: 'usable',
@@ -117,7 +116,7 @@ export const volumeStates = {
   error: 'lost',
 } as const satisfies Record<string, 'usable' | 'wait' | 'lost'>;
 
-/** `SnapshotState` of EC2: only `completed` can be restored; the others say what comes first. */
+/** `SnapshotState` of EC2. Only `completed` can be restored; the other states map to advice. */
 export const snapshotStates = {
   completed: null,
   pending: 'wait until it is completed',
@@ -126,7 +125,7 @@ export const snapshotStates = {
   recovering: 'it is coming back from the Recycle Bin: wait until it is completed',
 } as const satisfies Record<string, string | null>;
 
-/** `VolumeAttachmentState` of EC2: whether the volume still belongs to its instance. */
+/** `VolumeAttachmentState` of EC2: whether the volume is still attached to its instance. */
 export const attachmentStates = {
   attaching: 'held',
   attached: 'held',

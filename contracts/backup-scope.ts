@@ -1,11 +1,11 @@
 /**
- * What a Velero backup covers, by its own specification. One judgement for everybody who asks: the coverage of a cluster, the choice of
- * `latest`, and the plan of a restore.
+ * What a Velero backup covers according to its spec. Shared by the coverage report, the choice of `latest` and restore
+ * planning.
  */
 
 import { fieldsOf, textsOf } from '../lib/objects.ts';
 
-/** As Velero takes it: empty `included` or `*` is every namespace. */
+/** As in Velero, an empty `included` or `*` means every namespace. */
 export interface NamespaceChoice {
   readonly included: readonly string[];
   readonly excluded: readonly string[];
@@ -13,32 +13,32 @@ export interface NamespaceChoice {
 
 export interface BackupScope {
   readonly namespaces: NamespaceChoice;
-  /** Kinds that it is narrowed to; null: all. */
+  /** Included kinds; null means all. */
   readonly kinds: readonly string[] | null;
-  /** Kinds that it leaves out, but for those that controllers make again. */
+  /** Excluded kinds, except those that controllers recreate. */
   readonly withoutKinds: readonly string[];
-  /** Labels that an object must have; null: none. */
+  /** Labels that an object must have; null if there is no selector. */
   readonly labels: string | null;
-  /** False: no claim has its data in it. */
+  /** False if the backup has no PVC data. */
   readonly volumes: boolean;
 }
 
-/** What a restore wants of a backup. */
+/** What a restore needs from a backup. */
 export interface WantedScope {
-  /** Null: every namespace. */
+  /** Null means every namespace. */
   readonly namespaces: readonly string[] | null;
-  /** Kinds by any of their names; null: every kind. */
+  /** Kinds by any of their names; null means every kind. */
   readonly resources: readonly string[] | null;
 }
 
-/** A backup without these lacks nothing: they are made again, or mean nothing elsewhere. */
+/** A backup without these kinds is still complete: they are recreated, or are meaningless in another cluster. */
 const madeAgain: ReadonlySet<string> = new Set([
   ...['events', 'nodes', 'endpoints', 'endpointslices', 'replicasets', 'controllerrevisions', 'leases', 'csinodes'],
   ...['volumeattachments', 'backups', 'restores', 'componentstatuses', 'volumesnapshots'],
   ...['volumesnapshotcontents', 'backuprepositories', 'resticrepositories', 'nodemetrics', 'podmetrics'],
 ]);
 
-/** From the `spec` of a Backup, or the `template` of a Schedule. Pure. */
+/** From the `spec` of a Backup or the `template` of a Schedule. */
 export function backupScope(spec: Readonly<Record<string, unknown>>): BackupScope {
   const named = [...textsOf(spec.includedResources), ...textsOf(spec.includedNamespaceScopedResources)];
   const left = [...textsOf(spec.excludedResources), ...textsOf(spec.excludedNamespaceScopedResources)];
@@ -55,7 +55,7 @@ export function backupScope(spec: Readonly<Record<string, unknown>>): BackupScop
   };
 }
 
-/** A selector that only leaves labels out narrows nothing that counts. */
+/** A selector that only excludes labels is not treated as narrowing the backup. */
 function wantedLabels({ labelSelector, orLabelSelectors }: Readonly<Record<string, unknown>>): string | null {
   const { matchLabels, matchExpressions } = fieldsOf(labelSelector);
   const expressions = (Array.isArray(matchExpressions) ? matchExpressions : []).map(fieldsOf);
@@ -67,13 +67,12 @@ function wantedLabels({ labelSelector, orLabelSelectors }: Readonly<Record<strin
   return Array.isArray(orLabelSelectors) && orLabelSelectors.length > 0 ? 'one of several selectors' : null;
 }
 
-/** Whether a choice takes a namespace. Pure. */
 export function takesNamespace({ included, excluded }: NamespaceChoice, namespace: string): boolean {
   if (excluded.some((pattern) => fitsPattern(pattern, namespace))) return false;
   return included.length === 0 || included.some((pattern) => fitsPattern(pattern, namespace));
 }
 
-/** The namespaces that are wanted and not in the backup, in words; null when it has all of them. Pure. */
+/** Describes the wanted namespaces that the backup lacks; null if it has all of them. */
 export function lackingNamespaces({ namespaces }: BackupScope, wanted: WantedScope): string | null {
   if (wanted.namespaces !== null) {
     const absent = wanted.namespaces.filter((name) => !takesNamespace(namespaces, name));
@@ -85,7 +84,7 @@ export function lackingNamespaces({ namespaces }: BackupScope, wanted: WantedSco
   return [...only, ...without].join(', ') || null;
 }
 
-/** What of a namespace that is wanted is not in the backup, in words; null when it holds namespaces whole. Pure. */
+/** Describes what the backup lacks within a namespace; null if it has complete namespaces. */
 export function lackingParts(scope: BackupScope, { resources }: Pick<WantedScope, 'resources'>): string | null {
   const { kinds, withoutKinds, labels } = scope;
   const has = (list: readonly string[], kind: string) => list.some((one) => sameKind(one, kind));
@@ -99,7 +98,7 @@ export function lackingParts(scope: BackupScope, { resources }: Pick<WantedScope
   return lacking.join(', ') || null;
 }
 
-/** `deployments`, `Deployment` and `deployments.apps` are one kind; two groups are two. */
+/** `deployments`, `Deployment` and `deployments.apps` are the same kind. Different API groups are different kinds. */
 function sameKind(one: string, other: string): boolean {
   const [left, right] = [groupOf(one), groupOf(other)];
   return plural(one) === plural(other) && (left === '' || right === '' || left === right);
@@ -117,8 +116,8 @@ function plural(kind: string): string {
 }
 
 /**
- * Whether a name fits a pattern as Velero takes it for namespaces: `*` is any text, `?` any character, `[abc]` one of them. In time that
- * grows with the two lengths alone, whoever wrote the pattern.
+ * Matches a name against a Velero namespace glob (`*`, `?`, `[abc]`). The time is bounded by the product of the two
+ * lengths for any pattern.
  */
 export function fitsPattern(pattern: string, name: string): boolean {
   const parts = partsOf(pattern);
@@ -133,7 +132,7 @@ export function fitsPattern(pattern: string, name: string): boolean {
       part += 1;
       character += 1;
     } else if (star >= 0) {
-      // The last star takes one character more.
+      // Backtrack: the last star consumes one more character.
       resume += 1;
       [part, character] = [star + 1, resume];
     } else return false;

@@ -1,4 +1,4 @@
-/** What else than Velero and EBS saves volumes of a cluster, as far as the cluster itself knows it. */
+/** Backup tools other than Velero and EBS that can be detected in a cluster. */
 export const backupTools = {
   'volume-snapshots': 'VolumeSnapshots',
   snapscheduler: 'SnapScheduler',
@@ -8,7 +8,7 @@ export const backupTools = {
 
 export type BackupTool = keyof typeof backupTools;
 
-/** Who made a snapshot of EBS. */
+/** Tools that create EBS snapshots. */
 export const snapshotMakers = {
   'aws-backup': 'AWS Backup',
   'data-lifecycle-manager': 'Data Lifecycle Manager',
@@ -24,8 +24,8 @@ type Tags = Readonly<Record<string, string>>;
 const sourceOfAwsBackup = 'aws:backup:source-resource';
 
 /**
- * By the tags. Those of AWS come first: nobody else can write them, while a policy may copy all others from the volume, those of an earlier
- * snapshot among them. Pure.
+ * Identifies the tool by the tags. AWS's own tags take precedence: only AWS can write them, while a policy may copy
+ * any other tag from the volume, including those of an earlier snapshot.
  */
 export function snapshotMaker(tags: Tags): SnapshotMaker {
   if (tags[sourceOfAwsBackup] !== undefined) return 'aws-backup';
@@ -36,26 +36,28 @@ export function snapshotMaker(tags: Tags): SnapshotMaker {
   return tags.CSIVolumeSnapshotName === undefined ? 'unknown' : 'csi-driver';
 }
 
-/** What EC2 writes as the source volume of a copied snapshot. */
+/** The source volume id that EC2 reports for a copied snapshot. */
 export const unrelatedVolume = 'vol-ffffffff';
 
-/** When the data of a snapshot was saved, ISO 8601. Null where nobody says so: what EC2 calls the start of a copy is when it was copied. Pure. */
+/**
+ * When the snapshot's data was captured, ISO 8601. Null for a copy, whose start time in EC2 is the time of the copy.
+ */
 export function dataTime(snapshot: { readonly volumeId: string | null; readonly startedAt: string | null }) {
   return snapshot.volumeId === unrelatedVolume ? null : snapshot.startedAt;
 }
 
 /**
- * The volume that AWS Backup names as the source; null where it names none. Copies keep the tag, also in other regions, where EC2 itself no longer
- * knows the volume. Pure.
+ * The source volume in the AWS Backup tag, or null. Copies keep the tag, even in other regions, where EC2 no longer
+ * reports the volume.
  */
 export function backedUpVolume(tags: Tags): string | null {
   return /(?:^|[/:])(vol-[0-9a-f]+)$/.exec(tags[sourceOfAwsBackup] ?? '')?.[1] ?? null;
 }
 
-/** Whether commands that were to quiesce the data before a snapshot failed, so that it is like one after a power cut. Pure. */
+/** Whether the pre-snapshot script failed, which leaves the snapshot only crash-consistent. */
 export function quiesceFailed(tags: Tags): boolean {
   return tags['aws:dlm:pre-script'] === 'FAILED';
 }
 
-/** How long a snapshot stays out of the archive tier: enough for the recovery, a weekend, and a second try. */
+/** How long a snapshot stays out of the archive tier: enough for the recovery, a weekend and a second attempt. */
 export const unarchivedDays = 7;

@@ -1,9 +1,9 @@
+/** Types, names and pure rules that workflows, activities and clients share. Nothing here performs I/O. */
+
 /**
- * The catalogue of scenarios: one line each, in the order in which people read them. The name is the only one that a scenario has: its
- * folder below `workflows/`, its command, route and schedule, the beginning of its workflow ids, its folders of tests.
- *
- * Everything else is found in the scenario's folder by the names of its files: `workflows/scenarios/index.ts` loads contracts and schemas for
- * the command line, the API, schedules and admission; `worker/workflow-index.ts` lists the workflows for the worker.
+ * The scenarios in display order. The slug is also the folder below `workflows/scenarios/`, the command, route and
+ * schedule name, and the prefix of workflow ids. `workflows/scenarios/index.ts` loads each scenario's contract and
+ * schema by file name, and `worker/workflow-index.ts` lists the workflows.
  */
 export const catalogue = {
   'cluster-recovery': 'Bring a whole cluster back from the ground up, each layer proved before the next',
@@ -23,7 +23,7 @@ export type Slug = keyof typeof catalogue;
 
 export const slugs = Object.keys(catalogue) as [Slug, ...Slug[]];
 
-/** The name of a scenario's workflow in Temporal, and of the function that its `workflow.ts` exports: `volumeRebind`. */
+/** The Temporal workflow type, which is also the function that `workflow.ts` exports: `volumeRebind`. */
 export function workflowTypeOf(slug: Slug): string {
   return slug.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }

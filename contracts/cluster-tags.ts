@@ -1,17 +1,20 @@
-/** Tags by which volumes and snapshots name the cluster that they belong to. */
+/** The tags that name the cluster of an EBS volume or snapshot. */
 import { autoModeClusterTag, driverClusterTag } from './ebs-driver.ts';
 import type { RunSettings } from './recovery/input.ts';
 
 type Tags = Readonly<Record<string, string>>;
 
-/** The rest of the key is the name. */
+/** The rest of the key is the cluster name. */
 const ownedBy = 'kubernetes.io/cluster/';
 const clusterTag = 'KubernetesCluster';
 
-/** Whose value is the name: of the in-tree provisioner, of EKS for its instances and for Auto Mode's volumes, of the CSI driver. */
+/**
+ * Tags whose value is the cluster name: those of the in-tree provisioner, EKS instances, Auto Mode volumes and the CSI
+ * driver.
+ */
 const namesOfCluster = [clusterTag, 'eks:cluster-name', autoModeClusterTag, driverClusterTag];
 
-/** Cluster names that tags carry, sorted. */
+/** The cluster names in the tags, sorted. */
 export function clustersOf(tags: Tags): readonly string[] {
   const names = new Set<string>();
   for (const [key, value] of Object.entries(tags)) {
@@ -23,8 +26,8 @@ export function clustersOf(tags: Tags): readonly string[] {
 }
 
 /**
- * What our cluster is called by the names on snapshots of its own volumes, provided that all agree which name a cluster. `others`: the other clusters
- * of the inventory, whose names Velero leaves on what it restores. Pure.
+ * This cluster's name in tags, if the snapshots of its own volumes all agree on one. `others` are the other clusters
+ * of the inventory, whose names Velero leaves on restored volumes.
  */
 export function agreedName(
   ofSnapshots: readonly { readonly clusters: readonly string[] }[],
@@ -35,8 +38,8 @@ export function agreedName(
 }
 
 /**
- * By which a volume belongs to that cluster. With the tag of another one its own driver may not attach it, where the driver's policy asks for the
- * cluster (that of kOps does), and a recovery of the other cluster could take it for its own.
+ * The tags that assign a volume to a cluster. With another cluster's tag, a cluster-scoped driver policy (as in kOps)
+ * forbids attaching it, and a recovery of that cluster could adopt it.
  */
 export function clusterTags(cluster: string): Tags {
   return { [`${ownedBy}${cluster}`]: 'owned', [clusterTag]: cluster };
@@ -51,7 +54,7 @@ export function getRequiredTags(tags: Tags): Tags {
   };
 }
 
-/** What is left of tags once they name no cluster. */
+/** Removes the tags that name a cluster. */
 export function withoutCluster(tags: Tags): Tags {
   return Object.fromEntries(Object.entries(tags).filter(([key]) => !namesCluster(key)));
 }
@@ -60,7 +63,7 @@ function namesCluster(key: string): boolean {
   return key.startsWith(ownedBy) || namesOfCluster.includes(key);
 }
 
-/** The names that the inventory has for a cluster: its EKS name, and its own name unless AWS knows another cluster by that. */
+/** The cluster's EKS name, and its inventory name unless another cluster has that name in AWS. */
 export function listOwnNames(
   cluster: string,
   { awsClusterName, otherClusters = [] }: Pick<RunSettings, 'awsClusterName' | 'otherClusters'>,

@@ -1,8 +1,8 @@
-/** The CSI driver of EBS that is installed as an add-on, and the one that EKS Auto Mode brings along. Both take the same parameters. */
+/** The EBS CSI driver add-on and the driver built into EKS Auto Mode. Both take the same parameters. */
 export const ebsDriver = 'ebs.csi.aws.com';
 export const autoModeDriver = 'ebs.csi.eks.amazonaws.com';
 
-/** The plugin that Kubernetes had built in; its volumes are served by `ebsDriver` today. */
+/** The former in-tree plugin. `ebsDriver` now serves its volumes. */
 export const inTreeEbs = 'kubernetes.io/aws-ebs';
 
 /** The driver of Auto Mode may attach only volumes that carry this tag with the name of its EKS cluster. */
@@ -15,14 +15,14 @@ export function isEbsDriver(name: string): boolean {
   return name === ebsDriver || name === autoModeDriver;
 }
 
-/** The volume that a PersistentVolume names, from `spec.csi.volumeHandle` or `spec.awsElasticBlockStore.volumeID`. */
+/** The EBS volume of a PV, from `spec.csi.volumeHandle` or `spec.awsElasticBlockStore.volumeID`. */
 export interface VolumeHandle {
   readonly volumeId: string;
   /** In-tree handles may carry the zone: `aws://us-east-1a/vol-0abc`. */
   readonly zone: string | null;
 }
 
-/** Null for a handle that is no EBS volume: another driver's, or none. */
+/** Null if the handle is not that of an EBS volume. */
 export function parseVolumeHandle(handle: string): VolumeHandle | null {
   const match = /^(?:aws:\/\/(?<zone>[a-z0-9-]*)\/)?(?<volumeId>vol-[0-9a-f]+)$/.exec(handle);
   const volumeId = match?.groups?.volumeId;
@@ -30,7 +30,7 @@ export function parseVolumeHandle(handle: string): VolumeHandle | null {
   return { volumeId, zone: match?.groups?.zone || null };
 }
 
-/** The snapshots of EBS among the handles that drivers and backups name, each once, in an order of their own. Pure. */
+/** The distinct EBS snapshot ids among the handles, sorted. */
 export function ebsSnapshots(handles: readonly (string | null)[]): string[] {
   return [...new Set(handles.filter(isEbsSnapshot))].sort();
 }

@@ -3,7 +3,7 @@
 import { quoted } from '../lib/shell-quote.ts';
 import { ebsDriver } from './ebs-driver.ts';
 
-/** What EC2 accepts for a type of volume. */
+/** EC2's limits for a volume type. */
 interface VolumeTypeLimits {
   /** GiB */
   readonly leastSize: number;
@@ -39,7 +39,7 @@ const limits: Readonly<Record<string, VolumeTypeLimits>> = {
   standard: { leastSize: 1 },
 };
 
-/** GiB; 1 for a type that is not known here. */
+/** GiB; 1 for an unknown type. */
 export function leastSizeOf(type: string): number {
   return limitsOf(type)?.leastSize ?? 1;
 }
@@ -60,7 +60,7 @@ export function takesThroughput(type: string): boolean {
   return known === undefined || known.throughput !== undefined;
 }
 
-/** The IOPS that EC2 accepts nearest to the wanted ones, as the EBS driver finds them. */
+/** Clamps IOPS to EC2's limits, as the EBS driver does. */
 export function acceptedIops(type: string, sizeGiB: number, wanted: number): number {
   const bounds = limitsOf(type)?.iops;
   if (bounds === undefined) return wanted;

@@ -1,9 +1,9 @@
-/** Where everything of a cluster's etcd lies in its bucket; another cluster may share the bucket. */
+/** The key prefix of a cluster's etcd objects. Clusters may share a bucket. */
 export function etcdFolder(cluster: string): string {
   return `etcd/${cluster}/`;
 }
 
-/** Where `latest` is looked for. */
+/** The prefix that is searched for `latest`. */
 export function snapshotPrefix(cluster: string): string {
   return `${etcdFolder(cluster)}snapshots/`;
 }
@@ -20,7 +20,6 @@ export const revisionMargin = 1_000_000;
 /** A revision at or above this value in a db file or a snapshot record is treated as damage. Leaves room below 2^53. */
 export const maxPlausibleRevision = 2 ** 52;
 
-// How plans and retention report etcd snapshots and configuration archives that cannot be read. Pure.
 
 /** A backup that is listed in a bucket and cannot be used. */
 export interface UnreadableBackup {

@@ -1,21 +1,24 @@
 import { ownValue } from '../lib/objects.ts';
 
-/** Guards of a PersistentVolume that may be taken off once nothing is attached: they protect a use that has ended. */
+/** PV finalizers that can be removed once nothing is attached. */
 const ofVolumes: ReadonlySet<string> = new Set([
   'kubernetes.io/pv-protection',
   'kubernetes.io/pv-controller',
   'external-provisioner.volume.kubernetes.io/finalizer',
 ]);
 
-/** Goes by itself once no pod uses the claim. Every other guard of a claim is somebody's who is not done with it. */
+/**
+ * Kubernetes removes it once no pod uses the PVC. Any other finalizer belongs to a controller that still needs the
+ * PVC.
+ */
 export const claimProtection = 'kubernetes.io/pvc-protection';
 
-/** Those of somebody whom we do not know: a PersistentVolume that carries one is not replaced. */
+/** Unknown finalizers. A PV that has one is not replaced. */
 export function volumeGuards(finalizers: readonly string[]): readonly string[] {
   return finalizers.filter((finalizer) => !ofVolumes.has(finalizer) && !finalizer.startsWith('external-attacher/'));
 }
 
-/** Those that keep a deleted claim where it is. */
+/** The finalizers that block the deletion of a PVC. */
 export function claimGuards(finalizers: readonly string[]): readonly string[] {
   return finalizers.filter((finalizer) => finalizer !== claimProtection);
 }
@@ -28,7 +31,7 @@ const releases: Readonly<Record<string, string>> = {
     'the claim is being cloned: wait for the clone, or delete the claim that is made from it',
 };
 
-/** What a person does so that the finalizer goes. */
+/** Advice on how to get the finalizer removed. */
 export function releaseOf(finalizer: string): string {
   return Object.hasOwn(releases, finalizer)
     ? (releases[finalizer] ?? '')
@@ -36,12 +39,11 @@ export function releaseOf(finalizer: string): string {
 }
 
 /**
- * Every phase of a PersistentVolume, and what a recovery makes of it. A test compares the keys with the enum of a real API server.
- *
- * - `unclaimed`  a claim can still be bound to it
- * - `claimed`    it serves a claim; only this phase proves a binding
- * - `released`   its claim is gone and no new one can take it; under the policy Delete it is about to go
- * - `stuck`      the same, but its deletion has failed: it stays until somebody removes it
+ * How a recovery treats each PV phase. A test compares the keys with the enum of a real API server.
+ * - `unclaimed`: a PVC can still bind to it.
+ * - `claimed`: it is bound. Only this phase verifies a binding.
+ * - `released`: its PVC was deleted and no new one can bind. With the Delete policy it is about to be deleted.
+ * - `stuck`: released, but its deletion failed. It stays until an operator removes it.
  */
 export const volumePhases = {
   Pending: 'unclaimed',
@@ -53,7 +55,7 @@ export const volumePhases = {
 
 export type VolumeStanding = (typeof volumePhases)[keyof typeof volumePhases];
 
-/** A phase that the table lacks is in the way, and is not expected to pass. The API server's default is Pending. */
+/** An unknown phase is treated as stuck. The API server's default is Pending. */
 export function volumeStanding(phase = 'Pending'): VolumeStanding {
   return ownValue<VolumeStanding>(volumePhases, phase) ?? 'stuck';
 }

@@ -1,10 +1,10 @@
-/** What an operator may hand to Kasten K10: checked at admission, and again by the activity that passes it on. */
+/** Kasten K10 input. It is validated at admission and again by the activity that passes it on. */
 import { z } from 'zod';
 
 const short = z.string().min(1, 'at least one character').max(1_000, 'at most 1000 characters');
 const optional = z.exactOptional(short);
 
-/** Under another name an object could replace one that the plan keeps. */
+/** A renamed object could replace one that the plan keeps. */
 const pointer = short.regex(
   /^\/(?!(?:apiVersion|kind|metadata(?:\/name|\/namespace|\/\*+)?)$|\*)/,
   'a JSON pointer such as /spec/storageClassName that leaves kind, name and namespace alone',
@@ -18,7 +18,7 @@ const operation = z.strictObject({
   regex: optional,
 });
 
-/** Written out, never a TransformSet: that could change between the approval and the restore. */
+/** Always inline: a TransformSet could change between the approval and the restore. */
 export const kastenTransforms = z
   .array(
     z.strictObject({

@@ -1,2 +1,2 @@
-/** Query of a workflow that only looks: what is looked at now, in words. */
+/** The query that returns what a read-only workflow is checking now. */
 export const lookingAtName = 'looking-at';

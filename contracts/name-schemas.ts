@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import * as names from './names.ts';
 
-/** The rules of `names.ts` as zod schemas, for the edges: inventory, inputs, agent. Workflow code never imports this. */
+/**
+ * The rules of `names.ts` as zod schemas, for the inventory, inputs and the agent. Workflow code never imports this
+ * file.
+ */
 function named(rule: names.NameRule, what?: string) {
   const expected = what === undefined ? rule.expected : `${what}: ${rule.expected}`;
   return z
@@ -10,7 +13,7 @@ function named(rule: names.NameRule, what?: string) {
     .meta({ pattern: rule.pattern.source, maxLength: rule.longest });
 }
 
-/** `what` is named in the error: "the name of a namespace: lower-case letters, ...". */
+/** `what` appears in the error: "a namespace name: lower-case letters, ...". */
 export const label = (what?: string) => named(names.label, what);
 export const subdomain = (what?: string) => named(names.subdomain, what);
 
@@ -38,7 +41,7 @@ export const httpsEndpoint = named(names.httpsEndpoint);
 export const uuid = named(names.uuid);
 export const sha256 = named(names.sha256);
 
-/** One line of text for people: trimmed, not empty, nothing invisible. */
+/** One line of text: trimmed, not empty, without invisible characters. */
 export function line(longest: number, what = 'a text') {
   return z
     .string()
@@ -48,7 +51,7 @@ export function line(longest: number, what = 'a text') {
     .refine(names.isPlainLine, `${what} on one line, without control or invisible characters`);
 }
 
-/** Text of several lines. */
+/** Multi-line text. */
 export function paragraphs(longest: number, what = 'a text') {
   return z
     .string()

@@ -1,15 +1,15 @@
 /**
- * Names and addresses as their own systems define them: one place for inputs, the inventory, the agent and the activities. Pure: the zod
- * forms are in `name-schemas.ts`. Every rule bounds the length before it looks at a pattern, and every pattern takes linear time.
+ * Validation rules for Kubernetes, AWS and etcd names; `name-schemas.ts` has them as zod schemas. Every rule checks
+ * the length before the pattern, and every pattern runs in linear time.
  */
 import { showsWhole } from '../lib/shown-text.ts';
 
 export interface NameRule {
-  /** What is allowed, as an error says it. */
+  /** What is allowed, worded for an error message. */
   readonly expected: string;
   readonly example: string;
   readonly longest: number;
-  /** Every accepted value matches it; editors get it by the JSON Schema. */
+  /** Every accepted value matches it. It is published in the JSON Schema. */
   readonly pattern: RegExp;
   accepts(value: string): boolean;
 }
@@ -33,7 +33,7 @@ export const label = rule(
 
 const noEmptyPart = (value: string) => !/\.\.|\.-|-\./.test(value);
 
-/** DNS-1123 subdomain: most objects of Kubernetes, and the names of nodes. */
+/** DNS-1123 subdomain: nodes and most Kubernetes objects. */
 export const subdomain = rule(
   {
     expected: 'lower-case letters, digits, dashes and dots, at most 253 characters',
@@ -44,7 +44,7 @@ export const subdomain = rule(
   noEmptyPart,
 );
 
-/** What S3 accepts for new buckets: the page "General purpose bucket naming rules" of its user guide. */
+/** Follows "General purpose bucket naming rules" in the S3 user guide. */
 export const bucket = rule(
   {
     expected: 'the name of an S3 bucket, without s3://: 3 to 63 lower-case letters, digits, dots and dashes',
@@ -55,7 +55,7 @@ export const bucket = rule(
   (value) => noEmptyPart(value) && !/^\d+\.\d+\.\d+\.\d+$/.test(value),
 );
 
-/** A key that can also become a path or an argument without meaning something else there. */
+/** A key that is also safe as a file path or a command argument. */
 export const objectKey = rule(
   {
     expected: 'the key of an S3 object: no empty part, no part . or .., no control characters, at most 1024 bytes',
@@ -69,7 +69,7 @@ export const objectKey = rule(
     value.split('/').every((part) => part !== '' && part !== '.' && part !== '..'),
 );
 
-/** `s3://bucket/key`, taken apart; null when either part is not one. */
+/** Parses `s3://bucket/key`; null if the bucket or the key is invalid. */
 export function s3Location(address: string): { readonly bucket: string; readonly key: string } | null {
   const [, bucketName = '', key = ''] = /^s3:\/\/([^/]{1,63})\/(.{1,1024})$/s.exec(address.slice(0, 1_200)) ?? [];
   return bucket.accepts(bucketName) && objectKey.accepts(key) ? { bucket: bucketName, key } : null;
@@ -81,7 +81,7 @@ export const s3Address = rule(
   (value) => s3Location(value) !== null,
 );
 
-/** Resource ids of EC2: 8 hexadecimal digits before 2016, 17 since. */
+/** EC2 resource ids: 8 hexadecimal digits before 2016, 17 since. */
 function awsId(prefix: string, what: string): NameRule {
   return rule(
     {
@@ -121,7 +121,7 @@ export const externalId = rule(
 
 const regionPattern = '[a-z]{2,4}(?:-[a-z]{2,12}){1,3}-\\d{1,2}';
 
-/** Also those of other partitions: `us-gov-west-1`, `cn-north-1`, `us-isob-east-1`, `eusc-de-east-1`. */
+/** Includes other partitions: `us-gov-west-1`, `cn-north-1`, `us-isob-east-1`, `eusc-de-east-1`. */
 export const region = rule(
   { expected: 'an AWS region', example: 'us-east-1', longest: 40 },
   new RegExp(`^${regionPattern}$`),
@@ -133,33 +133,33 @@ export const zone = rule(
   new RegExp(`^${regionPattern}(?:[a-z]|-[a-z]{3}-\\d{1,2}[a-z]|-wl\\d{1,2}-[a-z]{3}-wlz-\\d{1,2})$`),
 );
 
-/** Also what other stores than S3 call a region: it becomes a part of a host's name. */
+/** Includes the regions of S3-compatible stores. It must be safe in a host name. */
 export const anyRegion = rule(
   { expected: 'a region: lower-case letters, digits and dashes', example: 'minio', longest: 64 },
   /^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?$/,
 );
 
-/** Also those that S3 made before 2018: it becomes a part of a path. */
+/** Includes bucket names from before 2018. It must be safe in a path. */
 export const anyBucket = rule(
   { expected: 'the name of a bucket', example: 'Old_Bucket', longest: 255 },
   /^[A-Za-z0-9][\w.-]+[A-Za-z0-9]$/,
   (value) => !value.includes('..'),
 );
 
-/** Of a volume, snapshot or instance, as a cluster or AWS has it: a wrong one is for EC2 to refuse. */
+/** A volume, snapshot or instance id read from a cluster or AWS. EC2 validates it further. */
 export const anyAwsId = rule(
   { expected: 'the id of a resource of AWS', example: 'vol-0123456789abcdef0', longest: 128 },
   /^[A-Za-z0-9][\w-]*$/,
 );
 
-/** Of any object of Kubernetes: those of RBAC have colons. It becomes a part of a path. */
+/** Any Kubernetes object name, including RBAC names with colons. It must be safe in a URL path. */
 export const objectName = rule(
   { expected: 'the name of an object of Kubernetes', example: 'system:node', longest: 253 },
   /^[^\s/%?#\p{C}]+$/u,
   (value) => value !== '.' && value !== '..',
 );
 
-/** kubeadm names a member of etcd after its node. */
+/** kubeadm names an etcd member after its node. */
 export const memberName = rule(
   { expected: 'the name of a member: letters, digits, dots, dashes and underscores', example: 'prod-1', longest: 253 },
   /^[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?$/,
@@ -178,7 +178,7 @@ export const memberId = rule(
   /^\d+$/,
 );
 
-/** Auto Scaling allows every printable character of ASCII but the colon. */
+/** Auto Scaling allows every printable ASCII character except the colon. */
 export const autoScalingGroup = rule(
   {
     expected: 'the name of an Auto Scaling group: at most 255 printable characters, no colon',
@@ -219,7 +219,7 @@ export const hostAndPort = rule(
   },
 );
 
-/** What etcd's members listen on: nothing but scheme, host and port, so that it can be an argument and a part of a list. */
+/** An etcd endpoint: only scheme, host and port, so that it is safe as an argument and in a comma-separated list. */
 export const httpsEndpoint = rule(
   { expected: 'https://host:port', example: 'https://10.0.1.10:2380', longest: 330 },
   /^https:\/\/[^\s/@,]+:\d{1,5}$/,
@@ -233,12 +233,12 @@ function hasControlCharacters(value: string): boolean {
   return controls.test(value);
 }
 
-/** One line for people to read: no control characters, nothing invisible. */
+/** One line without control or invisible characters. */
 export function isPlainLine(value: string): boolean {
   return showsWhole(value);
 }
 
-/** The same over several lines; tabs are allowed. */
+/** Like `isPlainLine`, but allows line breaks and tabs. */
 export function isPlainText(value: string): boolean {
   return isPlainLine(value.replaceAll(/\r?\n|\t/g, ' '));
 }

@@ -1,8 +1,8 @@
-/** Suffixes of Kubernetes quantities, as powers. */
+/** Kubernetes quantity suffixes in ascending powers. */
 const binary = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
 const decimal = ['k', 'M', 'G', 'T', 'P', 'E'];
 
-/** Bytes of a storage quantity such as `10Gi`, `1500M`, `1e9`; null when it is not one. */
+/** The bytes in a quantity such as `10Gi`, `1500M` or `1e9`; null if it is invalid. */
 export function quantityBytes(quantity: string | undefined): number | null {
   const match = /^([0-9.]+(?:[eE][+-]?[0-9]+)?)([A-Za-z]*)$/.exec(quantity ?? '');
   if (match === null) return null;
@@ -15,7 +15,7 @@ export function quantityBytes(quantity: string | undefined): number | null {
   return decimal.includes(suffix) ? amount * 1000 ** (decimal.indexOf(suffix) + 1) : null;
 }
 
-/** Whole GiB that hold so many bytes. */
+/** Rounds up. */
 export function gibibytes(bytes: number): number {
   return Math.ceil(bytes / 1024 ** 3);
 }

@@ -1,16 +1,19 @@
-/** How a recovery names the restore points that it has read, so that a later list of them can say which were proved. Pure. */
+/**
+ * The keys under which a recovery records the restore points that it used, so that listings can show which were
+ * verified.
+ */
 
-/** A Velero backup as a whole, or what it holds of one claim (`shop/data`). */
+/** A whole Velero backup, or its data of one PVC (`shop/data`). */
 export function veleroKey(backup: string, claim: string | null = null): string {
   return keyOf('velero', backup, claim);
 }
 
-/** By the name of the RestorePointContent: the names of RestorePoints repeat from namespace to namespace. */
+/** Uses the RestorePointContent name, because RestorePoint names repeat across namespaces. */
 export function kastenKey(content: string, claim: string | null = null): string {
   return keyOf('kasten-k10', content, claim);
 }
 
-/** By the id that EC2, the CSI driver or kopia gave the snapshot. */
+/** Uses the snapshot id of EC2, the CSI driver or kopia. */
 export function snapshotKey(handle: string): string {
   return keyOf('snapshot', handle, null);
 }
@@ -19,8 +22,8 @@ function keyOf(tool: string, name: string, claim: string | null): string {
   return claim === null ? `${tool} ${name}` : `${tool} ${name} ${claim}`;
 }
 
-// What a restore from a Velero backup acts on, as its recovery is listed by Temporal; and back, for those who ask which namespaces were
-// ever restored whole. Pure.
+// The target of a restore, as listed in Temporal. Stored targets are parsed to find the namespaces that were fully
+// restored, so the wording must not change.
 
 interface Selection {
   readonly namespaces?: readonly string[];
@@ -31,7 +34,7 @@ interface Selection {
 const narrowed = 'part of ';
 const all = 'all namespaces';
 
-/** Whether only some of a namespace's objects are asked for. */
+/** Whether only some objects of a namespace are selected. */
 export function isNarrowed({ resources, selector }: Selection): boolean {
   return resources !== undefined || selector !== undefined;
 }
@@ -42,15 +45,15 @@ export function restoreTarget(selection: Selection, backup: string): string {
 }
 
 /**
- * Namespaces, as the backup has them, that were restored with everything in them. None where a part was restored, and none where nobody
- * named them: a backup need not hold every namespace.
+ * The namespaces, by their names in the backup, that were fully restored. Empty for a partial restore, and if none
+ * were named, because a backup need not contain every namespace.
  */
 export function restoredWhole(target: string): readonly string[] {
   const [names = '', backup] = target.split(' from backup ');
   return backup === undefined || names === all || names.startsWith(narrowed) ? [] : names.split(', ');
 }
 
-/** The backup that a target names; null where it was chosen by the recovery, as the latest is, or none was restored. */
+/** The backup that a target names; null for `latest`, for `random`, and if no backup was restored. */
 export function restoredBackup(target: string): string | null {
   const name = / from backup ([^\s,]+)/.exec(target)?.[1] ?? null;
   return name === 'latest' || name === 'random' ? null : name;

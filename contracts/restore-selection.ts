@@ -1,6 +1,6 @@
 /** Options of a restore that are part of the public workflow inputs. They are here so that the library types need nothing from `activities/`. */
 
-/** Who restores: this recovery itself (`direct`), Velero, or each what it does as well as the other (`auto`). */
+/** Which engine restores: Rekindle (`direct`), Velero, or Rekindle for whatever it restores equally well (`auto`). */
 export type EngineChoice = 'auto' | 'direct' | 'velero';
 
 /** The operator's choices about the data of PVCs. */
@@ -11,7 +11,7 @@ export interface ClaimDataOptions {
   readonly replaceVolumes?: readonly string[];
 }
 
-/** A change that K10 makes to objects on their way. */
+/** A change that K10 applies to objects during the restore. */
 export interface KastenTransform {
   readonly name: string;
   readonly subject: { readonly [Field in 'group' | 'version' | 'resource' | 'name']?: string };
@@ -24,10 +24,10 @@ export interface KastenTransform {
   }[];
 }
 
-/** What is done with an object that is there already and differs from the saved one. */
+/** What to do with an existing object that differs from the saved one. */
 export type ExistingPolicy = 'keep' | 'update' | 'recreate';
 
-/** One rule of a Velero resource modifier, as its ConfigMap takes it. Namespaces are those of the backup. */
+/** One rule of a Velero resource modifier ConfigMap. Namespaces have their names in the backup. */
 export interface ResourceModifierRule {
   readonly conditions: {
     /** `deployments.apps`; a core kind without a dot: `services`. */
@@ -36,34 +36,37 @@ export interface ResourceModifierRule {
     readonly resourceNameRegex?: string;
     readonly labelSelector?: { readonly matchLabels?: Readonly<Record<string, string>> };
   };
-  /** JSON patches; values are JSON text where they are no strings. */
+  /** JSON patches. Values other than strings are JSON-encoded. */
   readonly patches?: readonly { readonly operation: string; readonly path: string; readonly value?: string }[];
   /** JSON merge patches, each YAML or JSON text. */
   readonly mergePatches?: readonly { readonly patchData: string }[];
 }
 
-/** What of a backup is restored, and how; shared with the restore into another cluster. */
+/** What to restore from a backup, and how. Shared by namespace-restore and cross-cluster-restore. */
 export interface RestoreSelection extends ClaimDataOptions {
-  /** Namespaces as the backup has them. Default: all of the backup. */
+  /** Namespaces by their names in the backup. Default: all. */
   readonly namespaces?: readonly string[];
-  /** Kinds as Velero names them: `deployments`, `statefulsets.apps`. Default: all but what controllers rebuild. */
+  /**
+   * Kinds as Velero names them: `deployments`, `statefulsets.apps`. Default: all except those that controllers
+   * recreate.
+   */
   readonly resources?: readonly string[];
-  /** A label selector as kubectl takes it: `app.kubernetes.io/tier=frontend`. */
+  /** A kubectl label selector: `app.kubernetes.io/tier=frontend`. */
   readonly selector?: string;
-  /** From the namespace in the backup to that in the cluster. */
+  /** Maps namespaces in the backup to namespaces in the cluster. */
   readonly namespaceMapping?: Readonly<Record<string, string>>;
   /** Default `keep`. */
   readonly existing?: ExistingPolicy;
-  /** Changes on the way, by Velero's resource modifiers. */
+  /** Velero resource modifiers to apply. */
   readonly modifiers?: readonly ResourceModifierRule[];
-  /** Kinds whose objects get the status back that they had; `*` is all. Default none: controllers write their own. */
+  /** Kinds whose `status` is restored; `*` means all. Default: none. */
   readonly restoreStatus?: readonly string[];
   /** Kinds whose failed Jobs and finished one-time objects are restored, and so run again. Default none. */
   readonly includeFinished?: readonly string[];
-  /** Who restores; default `auto`. */
+  /** Default `auto`. */
   readonly engine?: EngineChoice;
-  /** `server`: creations are tried as dry runs, too. */
+  /** `server`: also validate creations with server-side dry runs. */
   readonly validate?: 'server';
-  /** What a cancel does with what was created by then; default `take-back`. */
+  /** Whether a cancel deletes the objects created so far. Default `take-back`, which does. */
   readonly onCancel?: 'take-back' | 'leave';
 }

@@ -1,25 +1,24 @@
 import { quote } from '../lib/shell-quote.ts';
-/** The runbook of a cluster as it is stored beside the reports. */
+/** A cluster's runbook as it is stored in the artefact bucket. */
 export interface RunbookFiles {
   readonly cluster: string;
-  /** Hex SHA-256 of the file of the inventory that it was made from. */
+  /** Hex SHA-256 of the inventory file that it was generated from. */
   readonly inventorySha256: string;
   readonly markdown: string;
   readonly html: string;
 }
 
 /**
- * Of the newest stored runbook.
- *
- * - `current`   it was made from the inventory that the worker has
- * - `outdated`  it was made from another one
- * - `altered`   it is not as a worker stored it
- * - `missing`   none was ever stored
- * - `unknown`   the bucket could not be asked
+ * The state of the newest stored runbook.
+ * - `current`: generated from the worker's inventory.
+ * - `outdated`: generated from another inventory.
+ * - `altered`: modified since a worker stored it.
+ * - `missing`: none was stored.
+ * - `unknown`: the bucket could not be read.
  */
 export interface RunbookStanding {
   readonly state: 'current' | 'outdated' | 'altered' | 'missing' | 'unknown';
-  /** Where it is, or what is wrong and what to do. */
+  /** Its location, or the problem and the fix. */
   readonly detail: string;
 }
 

@@ -1,12 +1,12 @@
 import type { Slug } from './catalogue.ts';
 
-/** What the inventory says of task queues. */
+/** The task queue settings of the inventory. */
 export interface TaskQueues {
   readonly taskQueue: string;
   readonly ownQueues?: readonly string[] | undefined;
 }
 
-/** Where the recoveries, looks and lease of a cluster are started. What they start themselves stays on their queue. */
+/** The queue for a cluster's recoveries, read-only workflows and lease. Their children inherit it. */
 export function queueOf({ taskQueue, ownQueues = [] }: TaskQueues, cluster: string): string {
   return ownQueues.includes(cluster) ? `${taskQueue}/${cluster}` : taskQueue;
 }
@@ -15,7 +15,7 @@ export function queuesOf(queues: TaskQueues, clusters: readonly string[]): strin
   return [...new Set(clusters.map((cluster) => queueOf(queues, cluster)))];
 }
 
-/** Temporal serves 1 first and 5 last. What is not named here has its default, 3. Whatever the rest stands on comes first. */
+/** Temporal serves 1 first and 5 last; the default is 3. Lower layers of the cluster come first. */
 const priorityKeys: Readonly<Partial<Record<Slug, number>>> = {
   'etcd-restore': 1,
   'cluster-recovery': 2,

@@ -1,10 +1,9 @@
 /**
- * What a code stands for. A code names a reason that a person or a tool may branch on, so it never changes its meaning.
- *
- * - `kind: 'refusal'`  the recovery must not go on and nothing was changed: the result is `refused(code)`, never a failure.
- * - `kind: 'nothing-to-do'`  it was looked at, and nothing is wrong or missing: the result is `nothing-to-do(code)`, a success.
- * - `kind: 'failure'`  something broke; `retryable` says whether the same call may succeed later without a person.
- * - `next`             what the on-call engineer does about it, in one sentence.
+ * An entry in the code registry. Scripts branch on codes, so a code never changes its meaning.
+ * - `refusal`: the recovery must not proceed and changed nothing. The result is `refused`.
+ * - `nothing-to-do`: the assessment found nothing wrong. This is a success.
+ * - `failure`: an operation failed. `retryable` says whether it can succeed later without an operator.
+ * `next` is the advice for the on-call engineer.
  */
 export interface CodeEntry {
   readonly kind: 'refusal' | 'nothing-to-do' | 'failure';

@@ -1,3 +1,7 @@
+/**
+ * Error codes, the error class that carries them, and the version check of stored formats. Each domain has a table of
+ * codes and advice under `registry/`.
+ */
 import type { CodeEntry } from './code-entry.ts';
 import { codecCodes } from './registry/codec.ts';
 import { coreCodes } from './registry/core.ts';
@@ -8,7 +12,7 @@ import { serverCodes } from './registry/server.ts';
 import { veleroCodes } from './registry/velero.ts';
 import { volumeCodes } from './registry/volumes.ts';
 
-/** The one registry of codes; each domain keeps its own table under `registry/`. A test checks that the tables are disjoint. */
+/** A test checks that the tables are disjoint. */
 export const codes = {
   ...coreCodes,
   ...codecCodes,
@@ -22,7 +26,7 @@ export const codes = {
 
 export type Code = keyof typeof codes;
 
-/** Codes that say that nothing is wrong or missing. No refusal carries one, and no other code ends a run as `nothing-to-do`. */
+/** The only codes that end a run as `nothing-to-do`. A refusal never has one. */
 export type NothingToDoCode = { [C in Code]: (typeof codes)[C]['kind'] extends 'nothing-to-do' ? C : never }[Code];
 export type RefusalCode = Exclude<Code, NothingToDoCode>;
 

@@ -7,8 +7,8 @@ interface RekindleErrorOptions {
 }
 
 /**
- * The only error that leaves an adapter. `message` says what was asked of which target and what came back; it never carries a
- * secret, a manifest or raw command output, because it is written to Temporal's history.
+ * The only error that an adapter throws. `message` names the operation, the target and the response. It is written to
+ * Temporal's history, so it never contains a secret, a manifest or raw command output.
  */
 export class RekindleError extends Error {
   override readonly name = 'RekindleError';

@@ -2,7 +2,7 @@ import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 
-/** A recovery of the period, with the file of its report if it could be read. */
+/** A recovery in the period, with its report file if that could be read. */
 export interface CollectedRun {
   readonly listed: ListedRecovery;
   readonly report: (Pick<Report, 'dryRun' | 'requestedBy' | 'decisions'> & { plan: { hash: string } | null }) | null;
@@ -22,7 +22,7 @@ export interface EvidenceHead {
 
 export interface Period {
   readonly cluster: string;
-  /** ISO 8601; `to` is not part of it. */
+  /** ISO 8601; `to` is exclusive. */
   readonly from: string;
   readonly to: string;
 }
@@ -34,11 +34,11 @@ export interface EvidenceRun {
   readonly target: string;
   readonly startedAt: string;
   readonly endedAt: string | null;
-  /** `recovered`, `partial`, ...; of a run that broke off the status of its workflow. */
+  /** `recovered`, `partial`, ...; the workflow status if the run ended without a result. */
   readonly result: string;
   readonly requestedBy: string | null;
   readonly planHash: string | null;
-  /** What people decided, approvals among it. */
+  /** Approvals and other operator decisions. */
   readonly decisions: readonly { readonly at: string; readonly actor: string; readonly what: string }[];
   /** Null when the report could not be read; `limits` says why. */
   readonly report: { readonly file: string; readonly sha256: string; readonly source: ReportSource } | null;
@@ -53,22 +53,21 @@ export interface DrillQuarter {
   readonly recovered: number;
 }
 
-/** What an auditor gets of a period, beside the reports themselves. */
+/** The audit summary of a period. The reports are stored next to it. */
 export interface Evidence extends Period {
   readonly version: 1;
   readonly madeAt: string;
-  /** When drills are due by the inventory; null: it names no schedule. */
+  /** The drill schedule in the inventory; null if there is none. */
   readonly drillSchedule: string | null;
-  /** Every quarter that the period touches; one without a drill that recovered is a gap. */
+  /** Every quarter that overlaps the period. A quarter without a passed drill is a gap. */
   readonly drillsByQuarter: readonly DrillQuarter[];
   readonly runs: readonly EvidenceRun[];
   /** False when a source or a report could not be read or verified. */
   readonly complete: boolean;
-  /** What may be missing, in words. */
+  /** Messages about data that may be missing. */
   readonly limits: readonly string[];
 }
 
-/** Pure: the same runs give the same evidence. */
 export function evidenceOf(
   period: Period,
   runs: readonly CollectedRun[],

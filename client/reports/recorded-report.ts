@@ -75,7 +75,6 @@ export async function readRecordedReport(
   return null;
 }
 
-// A finished run as `list` and `show` present it, derived from its final report.
 
 export type FinalReport =
   | ({ readonly source: 'bucket' } & StoredReport)

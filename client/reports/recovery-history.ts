@@ -1,3 +1,7 @@
+/**
+ * Reads finished and running recoveries from Temporal and from the artefact bucket. `html/` renders their reports as
+ * self-contained pages.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
@@ -18,15 +22,18 @@ export type TemporalRuns = Pick<
   'list' | 'describe' | 'progress' | 'report' | 'reportMarkdown' | 'recordedReport' | 'result'
 >;
 
-/** How long the bucket may take when Temporal has a copy of the report, and how long it is then left alone. */
+/**
+ * Timeout for the bucket when Temporal has a copy of the report, and how long the bucket is skipped after a timeout.
+ */
 const bucketPatienceMs = 5_000;
 const bucketPauseMs = 30_000;
 /** After these errors the bucket may still have the report. */
 const notInTemporal: readonly string[] = ['unknown-recovery', 'unknown-run', 'unknown-namespace', 'unreachable'];
 
 /**
- * Every recovery, also after Temporal has deleted it. A running one is queried. A finished one is read from its report in the bucket, or else
- * from the copy in its Temporal history, and is never replayed: replay would show what today's code makes of it.
+ * Reads any recovery, even after Temporal has deleted it. A running one is queried. A finished one is read from its
+ * report in the bucket, or else from the copy in its history. It is never replayed, because replay would render it
+ * with the current code.
  */
 export class RecoveryHistory {
   readonly #temporal: TemporalRuns;

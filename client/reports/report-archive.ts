@@ -56,7 +56,7 @@ export class ReportArchive {
     return { entries: entries.sort(newestFirst), problems: [...problems.values()] };
   }
 
-  /** Only a verified report is cached: it never changes, whereas a missing or rejected one can be put right. */
+  /** Only a verified report is cached: it never changes, whereas a missing or rejected one can be fixed. */
   async read(recovery: RecoveryIdentity): Promise<StoredReport | null> {
     const id = `${recovery.workflowId}/${recovery.recoveryId}`;
     const cached = this.#reports.get(id);

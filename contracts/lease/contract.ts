@@ -1,22 +1,25 @@
+/**
+ * The contract of the lease workflow, which keeps recoveries from changing the same part of a cluster. A recovery
+ * acquires scopes, which are paths, and overlapping scopes conflict.
+ */
 import type { RecoveryIdentity } from '../recovery/identity.ts';
 
-/** The type of the lease workflow: one entity a cluster, which lives for ever and says who may act on what. */
+/** One long-lived workflow per cluster. */
 export const leaseWorkflowType = 'clusterLease';
 
-/** One lease a cluster, so that two recoveries of a cluster always ask the same one. */
 export function leaseWorkflowId(cluster: string): string {
   return `cluster-lease/${cluster}`;
 }
 
 /**
- * A run that was terminated or timed out leaves activities that learn of it with their next heartbeat, and then
- * give up their request. One heartbeat interval and this time after its end, nothing of it is under way any more.
+ * The activities of a terminated or timed-out run abort at their next heartbeat. One heartbeat interval plus this time
+ * after the run ended, none of its requests is in flight.
  */
 export const settleMs = 10_000;
 
-/** What the entity takes along through continue-as-new, and its only argument. */
+/** The workflow's only argument, carried through continue-as-new. */
 export interface LeaseState {
-  /** Of the format `lease-state`. */
+  /** Version of the `lease-state` format. */
   readonly version?: number;
   readonly cluster: string;
   readonly holdings: readonly Holding[];
@@ -27,26 +30,26 @@ export type LeaseWorkflow = (state: LeaseState) => Promise<void>;
 export interface AcquireRequest {
   readonly holder: RecoveryIdentity;
   readonly scopes: readonly string[];
-  /** Workflow ids of the recoveries that the holder is a part of: what they hold is not in its way. */
+  /** Workflow ids of the holder's ancestors, whose scopes do not conflict with it. */
   readonly within?: readonly string[];
 }
 
 export type AcquireAnswer =
   | { readonly granted: true }
-  /** `heldBy` is the workflow id of the first holder in the way. */
+  /** `heldBy` is the workflow id of the first conflicting holder. */
   | { readonly granted: false; readonly heldBy: string };
 
 export const acquireUpdateName = 'acquire';
 export const releaseUpdateName = 'release';
 export const holdingsQueryName = 'holdings';
 
-/** What a recovery holds: paths of which none may overlap with another holder's. */
+/** The scopes of one recovery. None may overlap with another holder's. */
 export interface Holding {
   readonly holder: RecoveryIdentity;
   readonly scopes: readonly string[];
 }
 
-/** Whether one path is the other or lies within it; the empty path is the whole cluster. Case matters. */
+/** Whether one path equals or contains the other. The empty path is the whole cluster. Case-sensitive. */
 export function overlaps(left: string, right: string): boolean {
   const [a, b] = [parts(left), parts(right)];
   const shorter = Math.min(a.length, b.length);
@@ -57,7 +60,7 @@ export function sameHolder(left: RecoveryIdentity, right: RecoveryIdentity): boo
   return left.workflowId === right.workflowId && left.recoveryId === right.recoveryId;
 }
 
-/** The holdings of others that stand in the way of the wanted scopes. `within`: workflow ids of those that hold for this one as well. */
+/** The holdings of others that overlap the wanted scopes. `within` lists the holder's ancestors. */
 export function conflicts(
   holdings: readonly Holding[],
   holder: RecoveryIdentity,
@@ -72,7 +75,7 @@ export function conflicts(
   );
 }
 
-/** The holdings with the scopes added to those that the holder has already. */
+/** Adds the scopes to those that the holder already has. */
 export function granted(
   holdings: readonly Holding[],
   holder: RecoveryIdentity,

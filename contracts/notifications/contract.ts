@@ -1,26 +1,30 @@
+/**
+ * The contract between a recovery and the workflow that delivers its notifications. Notices pass through Temporal's
+ * history, so they contain no address or secret.
+ */
 import { defineSignal } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../recovery/identity.ts';
 import type { RecoveryStatus } from '../recovery/result.ts';
 
-/** The type of the workflow that brings the notices of one recovery to people, and outlives it where a channel is down. */
+/** Delivers the notices of one recovery, and outlives the recovery while a channel is down. */
 export const notificationsWorkflowType = 'recoveryNotifications';
 
-/** One for each recovery: a later one of the same target has notices of its own. */
+/** One workflow per recovery, not per target. */
 export function notificationsWorkflowId({ recoveryId }: Pick<RecoveryIdentity, 'recoveryId'>): string {
   return `notifications/${recoveryId}`;
 }
 
 /**
- * - `approval`    a plan waits for a person
- * - `operator`    a step is out of retries and waits for a person
- * - `escalation`  nobody has answered one of these for a while
- * - `answered`    somebody has: whoever was woken may go back to sleep
- * - `ended`       the recovery is over
- *
- * Of a cluster, by the schedule `readiness`:
- * - `readiness`   something in it could not be recovered now
- * - `drill`       a drill is overdue
- * - `ready`       neither is so any more
+ * About a recovery:
+ * - `approval`: a plan needs approval.
+ * - `operator`: a step has exhausted its retries and needs a decision.
+ * - `escalation`: one of these is still unanswered.
+ * - `answered`: an operator has answered.
+ * - `ended`: the recovery has ended.
+ * About a cluster, from the `readiness` schedule:
+ * - `readiness`: something is not recoverable.
+ * - `drill`: a drill is overdue.
+ * - `ready`: both are resolved.
  */
 export const noticeKinds = [
   ...(['approval', 'operator', 'escalation', 'answered', 'ended'] as const),
@@ -28,25 +32,24 @@ export const noticeKinds = [
 ] as const;
 export type NoticeKind = (typeof noticeKinds)[number];
 
-/** What a channel may ask for. `problem`: ends after which somebody must act. */
+/** The events that a channel can subscribe to. `problem` is an end that needs action. */
 export const noticeWishes = ['approval', 'operator', 'ended', 'problem', 'readiness', 'drill'] as const;
 export type NoticeWish = (typeof noticeWishes)[number];
 
-/** What people are told at one moment of a recovery. It passes through the history, and never holds a secret. */
 export interface Notice {
-  /** The same in every attempt and on every channel: by it a receiver knows a repeat. */
+  /** The same in every attempt and on every channel, so that receivers can deduplicate. */
   readonly id: string;
   readonly kind: NoticeKind;
   /** ISO 8601 */
   readonly at: string;
   readonly recovery: NoticedRecovery;
-  /** One sentence that says it all. */
+  /** A one-sentence summary. */
   readonly title: string;
-  /** What whoever must decide needs to know, a line each. */
+  /** The details, one per line. */
   readonly lines: readonly string[];
-  /** Whether somebody must act. */
+  /** Whether an operator must act. */
   readonly urgent: boolean;
-  /** Null while it runs, and for a recovery that broke off. */
+  /** Null while the recovery runs, and if it ended without a result. */
   readonly result: RecoveryStatus | null;
 }
 
@@ -57,10 +60,10 @@ export interface NoticedRecovery extends RecoveryIdentity {
   readonly incident: string | null;
 }
 
-/** What the inventory says of whom to tell, without addresses and secrets: the worker looks a channel up by its name. */
+/** The inventory's notification settings without addresses and secrets. The worker looks a channel up by name. */
 export interface NotificationSettings {
   readonly channels: readonly Subscription[];
-  /** In the order in which people are called. */
+  /** In escalation order. */
   readonly escalation: readonly Escalation[];
 }
 
@@ -70,12 +73,12 @@ export interface Subscription {
 }
 
 export interface Escalation {
-  /** Seconds for which the recovery has stood still. */
+  /** How long the recovery has waited for an answer. */
   readonly afterSeconds: number;
-  /** Who is to be called and how, in one line. */
+  /** Whom to call and how, in one line. */
   readonly contact: string;
   readonly email: string | null;
-  /** Channels that reach this person; null for all that were asked before. */
+  /** Channels that reach this person; null means all channels that were already notified. */
   readonly channels: readonly string[] | null;
 }
 
@@ -85,13 +88,13 @@ export interface NotificationsInput {
   readonly first: Notice;
 }
 
-/** Whether a channel asked for such a notice. Pure. */
+/** Whether a channel subscribes to this notice. */
 export function wants({ on }: Subscription, { kind, urgent }: Pick<Notice, 'kind' | 'urgent'>): boolean {
   if (kind === 'ended') return on.includes('ended') || (urgent && on.includes('problem'));
   return kind !== 'escalation' && kind !== 'answered' && kind !== 'ready' && on.includes(kind);
 }
 
-/** Whether it is about a cluster, of which there is no recovery now. Pure. */
+/** Whether the notice is about a cluster's readiness rather than a recovery. */
 export function isOfCluster({ kind }: Pick<Notice, 'kind'>): boolean {
   return kind === 'readiness' || kind === 'drill' || kind === 'ready';
 }
@@ -103,10 +106,10 @@ export function isSuperseded(earlier: Pick<Notice, 'kind'>, notice: Pick<Notice,
   return notice.kind !== 'escalation';
 }
 
-/** To the notifications of a recovery: the next notice. */
+/** Sent to the notifications workflow. */
 export const noticeSignal = defineSignal<[Notice]>('notice');
 
-/** To the recovery: every channel was tried once for a notice, and what its report must say about that. */
+/** Sent to the recovery after one attempt on every channel. `lines` go into its timeline. */
 export interface Delivered {
   readonly recoveryId: string;
   readonly noticeId: string;

@@ -1,14 +1,15 @@
 /**
- * How a recovery knows that `rekindle server` has authenticated who acts. The server signs what it sends with a key that nobody else has; the
- * recovery checks it by the public key of the inventory. Whoever may write to Temporal, also with the codec keys, can name anybody, and sign for nobody. Pure.
+ * How a recovery verifies that `rekindle server` authenticated an actor. The server signs each message with its
+ * private key, and the recovery checks it with the public key in the inventory. A client with write access to
+ * Temporal, even with the codec keys, can claim any name but cannot sign.
  */
 
-/** `server`: it was authenticated there. `claimed`: whoever sent it says so. */
+/** `server`: authenticated by the server. `claimed`: stated by the sender, unverified. */
 export type ActorProof = 'server' | 'claimed';
 
 export type Verb = 'start' | 'approve' | 'decide' | 'pause' | 'resume' | 'cancel';
 
-/** The actor as a report names them: a name that nobody vouches for says so. */
+/** The actor as reports show it, with whether it was authenticated. */
 export function actorWithProof(actor: string, proof: ActorProof | undefined): string {
   if (proof === undefined) return actor;
   return `${actor} (${proof === 'server' ? 'authenticated' : 'claimed'})`;
@@ -30,11 +31,11 @@ export const serviceIssuer = 'service';
 /** Passed to a child recovery whose parent's requester lacks the proof that the inventory requires. */
 export const unverifiedAccount = { issuer: 'unverified', subject: 'unverified' } as const;
 
-/** What somebody does, as far as a signature must cover it: nothing of it can be exchanged. */
+/** The fields of an action that the signature covers. */
 export interface Act {
   readonly verb: Verb;
   readonly workflowId: string;
-  /** Null where it is not known when the server signs: then the signature counts for a few minutes only. */
+  /** Null if the server does not know it when signing. The signature is then valid for only a few minutes. */
   readonly recoveryId: string | null;
   readonly actor: string;
   readonly account?: Account | undefined;
@@ -44,7 +45,7 @@ export interface Act {
   readonly comment?: string | undefined;
 }
 
-/** A signature and when it was made: `<ISO 8601> <hex>`. */
+/** A signature and its time: `<ISO 8601> <hex>`. */
 export interface Signed {
   readonly at: string;
   readonly signature: string;
@@ -54,14 +55,14 @@ export function proofText({ at, signature }: Signed): string {
   return `${at} ${signature}`;
 }
 
-/** Null for what is no proof. */
+/** Null if the value is not a proof. */
 export function readProof(text: unknown): Signed | null {
   const [, at, signature] =
     typeof text === 'string' ? (/^(\d{4}-[\d:.T-]{10,25}Z) ([0-9a-f]{128})$/.exec(text) ?? []) : [];
   return at === undefined || signature === undefined ? null : { at, signature };
 }
 
-/** The text that is signed: no two acts have the same. */
+/** The signed text. It is different for any two actions. */
 export function signedText(act: Act, at: string): string {
   const { verb, workflowId, recoveryId, actor, decision, planHash, stepId, comment } = act;
   const fields = [verb, workflowId, recoveryId, actor, decision, planHash, stepId, comment, at];

@@ -1,38 +1,38 @@
 import type { Evidence } from './result.ts';
 
-/** One question about the place where a drill happens, or about what it left there. */
+/** One isolation or clean-up check of a drill. */
 export interface DrillFinding extends Pick<Evidence, 'outcome' | 'detail'> {
-  /** `production is out of reach`; the same in every drill. */
+  /** The name of the check. */
   readonly question: string;
 }
 
-/** A part of the recovery time, by the step that took it. */
+/** The duration of one step. */
 export interface DrillPhase {
   readonly id: string;
   readonly title: string;
   readonly seconds: number;
 }
 
-/** Something that a drill found and that somebody has to settle before the next one. */
+/** A problem to fix before the next drill. */
 export interface DrillProblem {
-  /** The same for the same problem in every drill of these two clusters. */
+  /** Stable across drills of the same two clusters. */
   readonly id: string;
   readonly severity: 'high' | 'medium' | 'low';
-  /** First contact of the cluster that was rehearsed; null: the inventory has none. */
+  /** The first contact of the source cluster; null if the inventory has none. */
   readonly owner: string | null;
   readonly code: string;
   readonly target: string;
   readonly message: string;
   readonly next: string;
-  /** Start of the first drill of an unbroken row that found it, ISO 8601. */
+  /** Start of the first of the consecutive drills that found it, ISO 8601. */
   readonly openSince: string;
 }
 
-/** What a drill is compared with: an earlier one of the same two clusters, by its stored report. */
+/** An earlier drill of the same two clusters, read from its stored report. */
 export interface EarlierDrill {
   readonly recoveryId: string;
   readonly startedAt: string;
-  /** Status of its result; `failed` where it broke off. */
+  /** The result status; `failed` if it ended without a result. */
   readonly status: string;
   readonly recoveryTimeSeconds: number | null;
   readonly recoveryPointSeconds: number | null;
@@ -40,31 +40,31 @@ export interface EarlierDrill {
   readonly problems: readonly Pick<DrillProblem, 'id' | 'openSince'>[];
 }
 
-/** What a drill has measured. Times are seconds; null where it never came to that. */
+/** A drill's measurements in seconds; null if it ended before they were taken. */
 export interface DrillMeasures {
-  /** Moment of the assumed disaster, ISO 8601: both times count from it. */
+  /** The time of the simulated disaster, ISO 8601. Both measures are relative to it. */
   readonly declaredAt: string | null;
-  /** From the assumed disaster to the last answer about the data. */
+  /** From the simulated disaster to the end of the data checks. */
   readonly recoveryTimeSeconds: number | null;
-  /** From the newest row that came back to the assumed disaster; where no row is known, from the start of the backup. */
+  /** From the newest restored row, or else from the start of the backup, to the simulated disaster. */
   readonly recoveryPointSeconds: number | null;
   readonly recoveryPointBasis: string | null;
 }
 
-/** The part of a report that only drills have. */
+/** The drill-specific part of a report. */
 export interface DrillReport extends DrillMeasures {
-  /** The cluster whose loss was rehearsed, and the one that it was rehearsed in. */
+  /** The cluster whose loss was simulated. `cluster` is the one that the drill ran in. */
   readonly source: string;
   readonly cluster: string;
   readonly backup: string | null;
   readonly isolation: readonly DrillFinding[];
-  /** Empty where nothing was made. */
+  /** Empty if nothing was created. */
   readonly cleanup: readonly DrillFinding[];
   readonly phases: readonly DrillPhase[];
-  /** The newest first. */
+  /** Newest first. */
   readonly previous: readonly EarlierDrill[];
   readonly problems: readonly DrillProblem[];
 }
 
-/** What the scenario knows by itself; phases and problems are read from the journal. */
+/** The part that the scenario records. Phases and problems come from the journal. */
 export type DrillRecord = Omit<DrillReport, 'phases' | 'problems'>;

@@ -1,16 +1,16 @@
 import { hashJson } from '../../lib/canonical-json.ts';
-/** Who acts: on every effect, on what is held, and in the lease. */
+/** Identifies a recovery on its changes, its holds and in the lease. */
 export interface RecoveryIdentity {
-  /** First-execution run id: the same over retries, resets of the worker and continue-as-new. Tags every effect. */
+  /** The first execution's run id, which is stable across retries, worker restarts and continue-as-new. */
   readonly recoveryId: string;
   readonly workflowId: string;
 }
 
-/** Temporal's SQL stores take workflow ids of 255 characters, and a schedule adds the time to those of its runs. */
+/** Temporal's SQL stores limit workflow ids to 255 characters, and a schedule appends a timestamp. */
 const longest = 200;
 const digestLength = 12;
 
-/** A workflow id that Temporal takes however long the names in it are; different ids stay different. Pure. */
+/** Shortens a workflow id to fit Temporal's limit. Different ids stay different. */
 export function boundedId(id: string): string {
   if (id.length <= longest) return id;
   return `${id.slice(0, longest - digestLength - 1)}-${hashJson(id).slice(0, digestLength)}`;

@@ -1,10 +1,7 @@
 import { z } from 'zod';
 import { label, line, paragraphs } from '../name-schemas.ts';
 
-/**
- * Fields that the input of every scenario takes; a scenario's own schema is `z.strictObject({...recoveryInputFields, ...})`.
- * For the edges (client, admission) only: workflow code never imports zod.
- */
+/** The input fields of every scenario. Only clients and admission use the schemas: workflow code never imports zod. */
 export const recoveryInputFields = {
   cluster: label('the name of a cluster of the inventory'),
   dryRun: z.boolean().optional().describe('End after the plan, with nothing changed.'),
@@ -29,7 +26,7 @@ export const recoveryInputFields = {
     .describe('The account of the requester. Set by `rekindle server`.'),
 };
 
-/** Those of a scenario that saves checkpoints. */
+/** The input fields of a scenario that saves checkpoints. */
 export const checkpointedInputFields = {
   ...recoveryInputFields,
   discardCheckpoint: z

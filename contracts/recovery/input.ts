@@ -1,60 +1,70 @@
+/**
+ * The contract that every recovery scenario shares: input, plan, messages, progress, result and report. Workflows, the
+ * CLI, the server and the library all use these types.
+ */
 import type { NotificationSettings } from '../notifications/contract.ts';
 import type { Account } from './actor-proof.ts';
 
-/** The options that every scenario takes beside its own; all optional except the cluster. */
+/** The options that every scenario takes in addition to its own. */
 export interface RecoveryInput {
   readonly cluster: string;
   readonly dryRun?: boolean;
   readonly approval?: 'automatic' | 'required';
-  /** Why the recovery was started, in the words of the person or alert. */
+  /** Why the recovery was started, from the requester or the alert. */
   readonly reason?: string;
   /** Identifier of the incident in the organisation's own tooling. */
   readonly incident?: string;
   /**
-   * Hash of the plan that was seen before, in a dry run: where the facts give another one, a person is asked. A recovery that is part of
-   * another, whose plan was approved with this one in it, asks nobody where they give the same.
+   * The plan hash from a dry run. If the new plan differs, it needs approval. A child recovery whose plan was approved
+   * as part of its parent's needs no approval if the hash matches.
    */
   readonly planHash?: string;
-  /** Id of the checkpoint of a lost run that is not to be taken over. */
+  /** The id of a lost run's checkpoint to discard instead of taking the run over. */
   readonly discardCheckpoint?: string;
-  /** Who started it; filled by the CLI and the API from the authenticated caller. */
+  /** Set by the CLI and the API from the authenticated caller. */
   readonly requestedBy?: string;
-  /** By which `rekindle server` shows that it has authenticated the requester; filled in by it. */
+  /** The signature with which `rekindle server` confirms the requester. */
   readonly requestProof?: string;
   /** The requester's account, for four-eyes approval. Set by `rekindle server`, and covered by `requestProof`. */
   readonly requesterAccount?: Pick<Account, 'issuer' | 'subject'>;
 }
 
-/** What admission resolved: the input with every default of the inventory filled in, and the settings of the run. */
+/** The input with the inventory's defaults applied, and the settings of the run. */
 export interface Admitted<I extends RecoveryInput> {
   readonly input: I & { readonly dryRun: boolean; readonly approval: 'automatic' | 'required' };
   readonly settings: RunSettings;
 }
 
 export interface RunSettings {
-  /** Public keys of the servers whose word on an actor counts. Absent where the inventory has none, and in runs of earlier releases. */
+  /**
+   * Public keys of the servers that authenticate actors. Absent if the inventory has none, and in runs of earlier
+   * releases.
+   */
   readonly actorKeys?: readonly string[];
-  /** Whether only an approval by an actor whom a server has authenticated counts. */
+  /** Whether an approver must be authenticated by a server. */
   readonly requireProof?: boolean;
-  /** Whom to tell. Absent where the inventory names no channel, and in runs that were admitted before there were any. */
+  /** Absent if the inventory has no channel, and in runs of earlier releases. */
   readonly notifications?: NotificationSettings;
-  /** Whether the worker can seal checkpoints. Absent without codec keys, and in runs that were admitted before there were any. */
+  /** Whether the worker can encrypt checkpoints. Absent without codec keys, and in runs of earlier releases. */
   readonly checkpoints?: true;
   readonly approvalTimeoutSeconds: number;
-  /** Whether the requester may not approve. Absent in runs that were admitted before there was such a rule. */
+  /** Whether the requester may not approve. Absent in runs of earlier releases. */
   readonly fourEyes?: boolean;
   /** Set with `fourEyes`. Absent in runs that were admitted before accounts were recorded: those compare names only. */
   readonly comparesAccounts?: true;
   readonly region: string;
-  /** Bucket of saved definitions and reports. */
+  /** The bucket for saved definitions and reports. */
   readonly artefactBucket: string;
   readonly targets: { readonly recoveryTimeSeconds: number | null; readonly recoveryPointSeconds: number | null };
   readonly contacts: readonly string[];
-  /** Where else copies of EBS snapshots are looked for; absent where the inventory names nothing. */
+  /** Other regions and accounts to search for copies of EBS snapshots. */
   readonly snapshotCopies?: { readonly regions: readonly string[]; readonly accounts: readonly string[] };
-  /** Namespaces for which the inventory names consistency checks. Absent in runs that were admitted before they were run. */
+  /** Namespaces that have consistency checks in the inventory. Absent in runs of earlier releases. */
   readonly checkedNamespaces?: readonly string[];
-  /** The inventory names and EKS names of the other clusters: what their tags name is not of this one. Absent in runs that were admitted before it was asked. */
+  /**
+   * The inventory and EKS names of the other clusters. Resources tagged with them belong to those clusters. Absent in
+   * runs of earlier releases.
+   */
   readonly otherClusters?: readonly string[];
   /** The name of the cluster in EKS; absent if the inventory has none. */
   readonly awsClusterName?: string;

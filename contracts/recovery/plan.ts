@@ -1,20 +1,20 @@
 import type { NothingToDoCode, RefusalCode } from '../../errors/codes.ts';
 
-/** What a step does to the world. `read` changes nothing. */
+/** The kind of change that a step makes. `read` changes nothing. */
 export type Effect = 'read' | 'create' | 'change' | 'delete';
 
 /** One line of a plan, as an operator reads and approves it. Data only: it is stored in the report. Its text is not hashed. */
 export interface PlanStep {
-  /** Stable and unique in the plan, kebab-case; decisions and the crash matrix name it. */
+  /** Stable, kebab-case and unique in the plan. Decisions and the crash matrix refer to it. */
   readonly id: string;
   readonly title: string;
-  /** What is acted on, in the field's own terms: `claim production/data-db-0`, `volume from snap-...`. */
+  /** The affected resource: `PVC production/data-db-0`. */
   readonly target: string;
   readonly effect: Effect;
-  /** How the step is taken back, or null when there is nothing to take back. */
+  /** The title of the rollback; null if there is none. */
   readonly undo: string | null;
   readonly expectedSeconds: number;
-  /** Why nothing before this step is reverted once it has begun; null for every other step. */
+  /** Why earlier steps are not rolled back once this step has begun; null for every other step. */
   readonly pointOfNoReturn: string | null;
 }
 
@@ -38,13 +38,13 @@ export function joinFixes(unmet: readonly Precondition[]): string | undefined {
   return [...new Set(unmet.flatMap(({ fix }) => fix ?? []))].join(' ') || undefined;
 }
 
-/** Data loss that the plan accepts. `seconds` is null when it cannot be known; then `basis` says why. */
+/** The data loss that the plan accepts. If it is unknown, `seconds` is null and `basis` says why. */
 export interface RecoveryPoint {
   readonly seconds: number | null;
   readonly basis: string;
-  /** What the recovery takes back, object by object as far as it is bounded; not part of the hash, since it grows while the plan waits. */
+  /** The changes that the recovery discards, as a bounded list. Not hashed, because it grows while the plan waits. */
   readonly losses?: readonly string[];
-  /** The plan itself takes nothing back: this is what a loss of the cluster would cost now, as a backup predicts it. */
+  /** The plan discards nothing. The value is what would be lost if the cluster failed now. */
   readonly ifLostNow?: true;
 }
 
@@ -53,11 +53,11 @@ export interface PlanDraft {
   readonly summary: string;
   readonly recoveryPoint: RecoveryPoint;
   readonly preconditions: readonly Precondition[];
-  /** What the operator must know before approving: what is destroyed, what is not brought back. */
+  /** What the approver must know, such as what is deleted or not restored. */
   readonly warnings: readonly string[];
-  /** Why a person must approve, whatever the policy says; absent: the policy decides. */
+  /** Why approval is required regardless of the policy; absent if the policy decides. */
   readonly approvalBecause?: string;
-  /** Each step asks for an approval of its own before it changes anything, so that nobody is asked for the whole. */
+  /** Each step asks for its own approval before it changes anything, so the plan as a whole needs none. */
   readonly approvedByStep?: true;
 }
 
@@ -65,13 +65,14 @@ export interface Plan extends PlanDraft {
   /** Hex SHA-256 of the data that decides what will be done, without display text. Equal hashes mean the same effects on the same targets. */
   readonly hash: string;
   readonly steps: readonly PlanStep[];
-  /** Sum of the steps' expected durations, seconds. */
+  /** The sum of the steps' expected durations. */
   readonly recoveryTimeSeconds: number;
 }
 
 /**
- * What a scenario's pure `decide(input, facts, now)` answers. `work` is all that the steps need; `Scenario.identify` selects what is hashed.
- * `refuse` is for what a person must look at; `nothing-to-do` only for a look that was complete and found nothing wrong or missing.
+ * The result of a scenario's pure `decide`. `work` is the data that the steps need; `Scenario.identify` selects what
+ * is hashed. `refuse` needs an operator's attention. `nothing-to-do` is only for a complete assessment that found
+ * nothing wrong.
  */
 export type Verdict<Work> =
   | { readonly kind: 'proceed'; readonly reason: string; readonly work: Work; readonly draft: PlanDraft }
@@ -79,7 +80,7 @@ export type Verdict<Work> =
       readonly kind: 'refuse';
       readonly code: RefusalCode;
       readonly message: string;
-      /** What a person does next in the state that was found; absent: what the code says fits every state that gives it. */
+      /** Advice for this state; absent if the code's general advice applies. */
       readonly next?: string;
     }
   | { readonly kind: 'nothing-to-do'; readonly code: NothingToDoCode; readonly message: string };

@@ -12,7 +12,7 @@ export type Phase =
   | 'reporting'
   | 'done';
 
-/** What a recovery waits for beside its own work; null when it runs. */
+/** What a blocked recovery is waiting for; null while it runs. */
 export type Standstill = 'paused' | 'needs-operator' | 'awaiting-approval' | 'awaiting-scope' | null;
 
 export type StepState = 'pending' | 'running' | 'done' | 'skipped' | 'failed' | 'undone' | 'left';
@@ -29,16 +29,16 @@ export interface StepProgress {
   detail: string;
 }
 
-/** One entry of the timeline, in order. `actor` is set where a person decided. */
+/** `actor` is set for an operator's action. */
 export interface TimelineEntry {
   readonly at: number;
   readonly what: string;
   readonly actor: string | null;
-  /** Who vouches for the actor; absent where none is set, and in runs of earlier releases. */
+  /** Whether the actor was authenticated. Absent without an actor, and in runs of earlier releases. */
   readonly actorProof?: ActorProof;
 }
 
-/** A step out of retries. Resolved by the `decide` update. */
+/** A step that has exhausted its retries. The `decide` Update resolves it. */
 export interface OperatorRequest {
   readonly stepId: string;
   readonly title: string;
@@ -53,7 +53,7 @@ export type Decision = 'retry' | 'skip' | 'abort';
 
 /** Something that a running recovery, or one of its child recoveries, is waiting for. */
 export interface Wait {
-  /** Of the recovery that waits. */
+  /** The recovery that is waiting. */
   readonly workflowId: string;
   /** The step, rollback or phase that it is in. */
   readonly step: string;
@@ -66,7 +66,7 @@ export interface Wait {
   readonly lastError?: string;
 }
 
-/** Answer of the `progress` query: all that `watch` and the API show. */
+/** The result of the `progress` query, which `watch` and the API show. */
 export interface Progress {
   readonly workflowId: string;
   readonly runId: string;
@@ -78,9 +78,9 @@ export interface Progress {
   readonly standstill: Standstill;
   readonly startedAt: number;
   readonly elapsedSeconds: number;
-  /** Remaining seconds by the plan's expectations; null before a plan or while a person is awaited. */
+  /** Estimated remaining time; null before there is a plan and while the recovery waits for an operator. */
   readonly etaSeconds: number | null;
-  /** By how much the running step is over what the plan expected; absent from earlier versions. */
+  /** How far the running step exceeds its estimate. Absent from workers of earlier releases. */
   readonly lateSeconds?: number;
   readonly plan: Plan | null;
   /** How often each plan was proposed, by hash; absent from workers of release 0.1.0. */

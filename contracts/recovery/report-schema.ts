@@ -1,4 +1,7 @@
-/** The report as others read it: published as `config/rekindle.report.schema.json`, and held to the type by the compiler. */
+/**
+ * The report schema, published as `config/rekindle.report.schema.json`. The compiler keeps it consistent with
+ * `Report`.
+ */
 import { z } from 'zod';
 import type { Report } from './report.ts';
 
@@ -167,6 +170,6 @@ export const reportSchema = z.object({
   drill: z.exactOptional(drill).describe('Of drills alone.'),
 }) satisfies z.ZodType<Report>;
 
-/** A field of the report that the schema lacks does not compile. */
+/** Fails to compile if the schema lacks a field of `Report`. */
 type Missing = Exclude<keyof Report, keyof z.output<typeof reportSchema>>;
 export const nothingMissing: [Missing] extends [never] ? true : Missing = true;

@@ -11,7 +11,7 @@ export interface ReportHead {
   readonly runId: string;
   readonly recoveryId: string;
   readonly requestedBy: string | null;
-  /** Who vouches for the requester; absent where nobody is named, and in older reports. */
+  /** Whether the requester was authenticated. Absent without a requester, and in older reports. */
   readonly requesterProof?: ActorProof;
   readonly reason: string | null;
   readonly incident: string | null;
@@ -19,7 +19,7 @@ export interface ReportHead {
   readonly contacts: readonly string[];
 }
 
-/** Measured and promised times, seconds; null where it never came to that. */
+/** Measured times and targets in seconds; null if not measured or not set. */
 export interface ReportTimes {
   readonly recoveryTimeSeconds: number | null;
   readonly recoveryTimePredictedSeconds: number | null;
@@ -29,36 +29,39 @@ export interface ReportTimes {
   readonly recoveryPointTargetSeconds: number | null;
 }
 
-/** What one layer of a cluster took, where a recovery brings back several. */
+/** One layer of a cluster recovery. */
 export interface ReportLayer {
   readonly layer: string;
-  /** `well`: nothing of it was lost. `open`: it was not brought back, or nobody came to it. */
+  /** `well`: nothing was lost. `open`: it was not recovered or not reached. */
   readonly outcome: 'well' | 'recovered' | 'partial' | 'open';
-  /** Seconds from the start of the whole to the proof of this layer; null where there is none, or nothing was lost. */
+  /**
+   * From the start of the cluster recovery to this layer's verification; null if it was not verified or nothing was
+   * lost.
+   */
   readonly recoveryTimeSeconds: number | null;
-  /** Seconds from its own start to its proof. */
+  /** From the layer's own start to its verification. */
   readonly ownSeconds: number | null;
   readonly recoveries: readonly ReportPart[];
 }
 
-/** A recovery that another one started; it has a report of its own. */
+/** A child recovery, which has its own report. */
 export interface ReportPart {
   readonly workflowId: string;
   readonly status: string;
   readonly recoveryTimeSeconds: number | null;
 }
 
-/** How far back the data of something lies that came back. */
+/** The data loss of one recovered resource. */
 export interface ReportPoint {
   readonly of: 'control plane' | 'claim' | 'namespace';
-  /** `shop/data-db-0` for a claim. */
+  /** `shop/data-db-0` for a PVC. */
   readonly name: string;
-  /** Null: not known, or it did not come back; `basis` says which. */
+  /** Null if unknown or not recovered; `basis` says which. */
   readonly seconds: number | null;
   readonly basis: string;
 }
 
-/** The record of one recovery: what an auditor and a post-mortem need. JSON; version grows with incompatible changes. */
+/** The record of one recovery, for audits and post-mortems. `version` increases with incompatible changes. */
 export interface Report extends ReportHead {
   readonly version: 1;
   readonly target: string;
@@ -74,33 +77,32 @@ export interface Report extends ReportHead {
   readonly problems: readonly Problem[];
   readonly undone: readonly string[];
   readonly left: readonly string[];
-  /** Of a recovery of several layers, from the ground up. */
+  /** Only for a cluster recovery, bottom layer first. */
   readonly layers?: readonly ReportLayer[];
-  /** Of the same: by claim and by namespace. */
+  /** Only for a cluster recovery: per PVC and per namespace. */
   readonly recoveryPoints?: readonly ReportPoint[];
   /** Keys of the restore points that were restored and verified. */
   readonly restoredFrom?: readonly string[];
-  /** Of drills alone. */
+  /** Only for a drill. */
   readonly drill?: DrillReport;
 }
 
-/** What a recovery reports to the one that started it, beside its result: enough for one report of the whole. Milliseconds since the epoch. */
+/** What a child recovery returns for its parent's report. Times are milliseconds since the epoch. */
 export interface PartReport {
   readonly startedAt: number;
-  /** Null: it never came to its verification. */
+  /** Null if it ended before verification. */
   readonly verifiedAt: number | null;
-  /** What the plan lost; null without a plan. */
+  /** The plan's data loss; null without a plan. */
   readonly recoveryPoint: { readonly seconds: number | null; readonly basis: string } | null;
   readonly timeline: readonly TimelineEntry[];
 }
 
 export type PartResult = RecoveryResult & { readonly report?: PartReport };
 
-/** It becomes an event in the history of the other one, so it is bounded: the latest entries, and the beginning of each. */
+/** The child's report becomes an event in the parent's history, so only the latest entries are kept, truncated. */
 const mostEntries = 100;
 const longestEntry = 400;
 
-/** Pure. */
 export function partReport({
   startedAt,
   verifiedAt,

@@ -1,6 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 
-/** A named thing that is not as it should be, and what a person does about it. */
+/** A resource that needs attention, with advice. */
 export interface Problem {
   readonly code: Code | string;
   readonly target: string;
@@ -9,8 +9,8 @@ export interface Problem {
 }
 
 /**
- * How a recovery ended. `planned` is the end of a dry run whose plan could be executed; `nothing-to-do` that of a run that looked at
- * everything and found nothing wrong or missing.
+ * How a recovery ended. `planned` ends a dry run whose plan is executable. `nothing-to-do` ends a run whose complete
+ * assessment found nothing wrong.
  */
 export type RecoveryResult =
   | { readonly status: 'recovered'; readonly summary: string }
@@ -30,7 +30,7 @@ export type RecoveryResult =
       readonly left: readonly string[];
     };
 
-/** What a recovery that ended says of it, without its status. Pure. */
+/** The details of a result, without its status. */
 export function detailOf(result: RecoveryResult): string {
   switch (result.status) {
     case 'recovered':
@@ -49,7 +49,7 @@ export function detailOf(result: RecoveryResult): string {
 
 export type RecoveryStatus = RecoveryResult['status'];
 
-/** Exit codes of `rekindle start --wait` and `watch` that left a recovery which still runs. */
+/** Exit codes of `rekindle start --wait` and `watch` when they return while the recovery still runs. */
 export const leftRunning = { person: 5, timeout: 6 } as const;
 
 /** Exit codes of `rekindle start --wait` and `watch`; 1 is a failure of the run or of the tool. */
@@ -63,23 +63,23 @@ export const exitCodes: Readonly<Record<RecoveryStatus, number>> = {
 };
 
 /**
- * Different claims; none implies the next. The last three are those of a drill: production was out of reach, the targets were met, nothing is
- * left of it.
+ * The kinds of verification check; none implies another. The last three are for drills: production was unreachable,
+ * the targets were met, and nothing was left behind.
  */
 export type Claim = 'restored' | 'bound' | 'ready' | 'consistent' | 'isolated' | 'in-time' | 'cleaned-up';
 
-/** One checked claim. `unknown` is not success: a check without an answer leaves the claim unproved. */
+/** The result of one check. `unknown` (inconclusive) is not a success. */
 export interface Evidence {
   readonly claim: Claim;
   readonly target: string;
   readonly outcome: 'proved' | 'disproved' | 'unknown';
-  /** What was seen, with ids, counts and versions; never a value of a Secret. */
+  /** What was observed, with ids, counts and versions. Never a Secret's value. */
   readonly detail: string;
-  /** The call that showed it, e.g. `GET persistentvolumeclaims`, `exec pg_isready`. */
+  /** The call that produced it, such as `GET persistentvolumeclaims` or `exec pg_isready`. */
   readonly source: string;
-  /** What a person does about it where it is not proved; default: check it by hand. */
+  /** Advice if the check did not pass; by default, to verify it manually. */
   readonly next?: string;
 }
 
-/** What a check came to, before it is said of which claim. */
+/** The outcome of a check, without its kind and target. */
 export type Judgement = Pick<Evidence, 'outcome' | 'detail' | 'next'>;

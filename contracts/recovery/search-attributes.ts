@@ -11,16 +11,22 @@ export const recoveryAttributes = {
   incident: defineSearchAttributeKey('RekindleIncident', SearchAttributeType.KEYWORD),
 } as const;
 
-/** Characters: the width of a keyword's column in Temporal's SQL stores. A value of more than 2 KiB is refused by any store. */
+/** The width of a keyword column in Temporal's SQL stores, in characters. Every store rejects values over 2 KiB. */
 export const longestKeyword = 255;
 
-/** A memo is limited like any payload, and each list of recoveries carries it. Characters of a target of 1,000 namespaces, and of a key. */
+/**
+ * A memo has the payload size limit and is returned in every listing. `target` (enough for 1,000 namespaces) and `key`
+ * are in characters.
+ */
 export const memoLimits = { target: 66_000, points: 2_000, key: 1_024 } as const;
 
-/** What a recovery adds to its memo, which is listed with it, encrypted, and not limited as a search attribute is. */
+/** A recovery's memo. Unlike search attributes, it is encrypted and can be long. */
 export interface ListedMemo {
-  /** The whole target, where the search attribute has only its beginning. */
+  /** The full target, if the search attribute is truncated. */
   readonly target?: string;
-  /** Keys of the restore points that it read (`contracts/restore-point-key.ts`); written once everything was proved. */
+  /**
+   * Keys of the restore points that were used (`contracts/restore-point-key.ts`). Written after all checks have
+   * passed.
+   */
   readonly restoredFrom?: readonly string[];
 }

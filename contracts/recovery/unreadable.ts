@@ -25,7 +25,7 @@ export function isCodecCause(code: unknown): code is (typeof codecCauses)[number
 
 export interface Unreadable {
   readonly cause: UnreadableCause;
-  /** One line for people, without a final period. */
+  /** One line for an operator, without a final period. */
   readonly detail: string;
 }
 

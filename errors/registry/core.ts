@@ -27,7 +27,7 @@ export const coreCodes = {
   'notification-refused': permanent(
     'Correct the channel below `notifications` of the inventory, and restart the worker; tell people yourself until then.',
   ),
-  // Common failures of the systems behind the adapters
+  // Failures of external systems
   'not-found': permanent('The object is gone; look at the report for its last known state.'),
   'object-too-large': permanent(
     'Somebody else wrote the named object, or it was damaged: look at it in the bucket, then name another.',

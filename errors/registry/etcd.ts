@@ -2,7 +2,7 @@ import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../c
 
 /** Codes of etcd members, snapshots and control-plane hosts. */
 export const etcdCodes = {
-  // Whether etcd is to be touched at all
+  // Assessment
   'etcd-out-of-reach': refusal(
     'EKS keeps etcd to itself: start again with `fallback: velero`, which restores the critical namespaces from a Velero backup.',
   ),
@@ -66,7 +66,7 @@ export const etcdCodes = {
     'The cluster is behind its newest snapshot: look at why before another backup; `force` takes it all the same.',
   ),
   'no-healthy-member': refusal('No member is fit for a snapshot: look at etcd, or run etcd-restore.'),
-  // Work on the hosts
+  // Steps on the hosts
   'static-pod-running': transient(
     'Check the kubelet on the named host (`journalctl -u kubelet`), or stop the container with `crictl stop`. Then decide `retry`.',
   ),
@@ -77,7 +77,8 @@ export const etcdCodes = {
   'etcd-not-healthy': transient(
     'Check the named member (`etcdctl endpoint status`, `crictl logs`), then decide `retry`.',
   ),
-  // One look may fall into an election or find a member busy: only what stays so for the length of the step is asked of a person.
+  // Retryable, because one check may coincide with an election or a busy member. An operator is asked only if it
+  // persists.
   'quorum-at-risk': transient(
     'Nothing was removed; the step is repeated for its time. If it stays so, bring another member back first, then decide `retry`.',
   ),

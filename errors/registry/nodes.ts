@@ -2,7 +2,7 @@ import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../c
 
 /** Codes of nodes, instances and Auto Scaling groups. */
 export const nodeCodes = {
-  // What is asked for
+  // Input
   'group-unknown': refusal('Name Auto Scaling groups of the region, in `autoScalingGroups` or in the inventory.'),
   'capacity-below-present': refusal(
     'This recovery only adds nodes: name only the groups that are to grow, or scale the group down yourself.',
@@ -11,7 +11,7 @@ export const nodeCodes = {
   'nodes-unhealthy': refusal(
     'No node is proved dead, so nothing was changed; the message says what a person can do for each one that is not well.',
   ),
-  // Proof of death
+  // Confirming that a node is dead
   'observer-suspected': refusal(
     'Nothing was changed. Look at the API server and at the network between it and the nodes: they are what all nodes share.',
   ),
@@ -28,7 +28,7 @@ export const nodeCodes = {
   'instance-state-unknown': permanent(
     'EC2 does not report the state of the instance, so it may still be running. Check AWS Health for a zone outage, and decide `retry` when `aws ec2 describe-instances --instance-ids` returns the instance.',
   ),
-  // Draining living nodes
+  // Draining live nodes
   'node-unknown': refusal('Name nodes as `kubectl get nodes` does.'),
   'node-not-drainable': refusal(
     'Name only living worker nodes of the groups; dead ones are found without being named.',

@@ -1,6 +1,6 @@
 import { type CodeEntry, refusal } from '../code-entry.ts';
 
-/** Why the HTTP API refuses a call. Nothing was changed by it. */
+/** Codes with which the HTTP API rejects a request. */
 export const serverCodes = {
   'caller-unknown': refusal(
     'Send a token that the server knows, as `authorization: Bearer ...`; whoever runs the server hands them out.',

@@ -1,8 +1,8 @@
 import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../code-entry.ts';
 
-/** Codes of lost volumes, claims and snapshots. */
+/** Codes of lost volumes, PVCs and snapshots. */
 export const volumeCodes = {
-  // What is asked for
+  // Input
   'namespace-unknown': refusal('Name a namespace of the cluster; `kubectl get namespaces` lists them.'),
   'claim-unknown': refusal('Name a claim that is there, that a workload asks for, or whose snapshots carry its name.'),
   'claim-never-bound': refusal(
@@ -11,7 +11,7 @@ export const volumeCodes = {
   'claim-names-foreign-volume': refusal(
     'Save the claim, delete it and create it again without `spec.volumeName`; its volume is that of another claim.',
   ),
-  // Proof of the loss
+  // Confirming the loss
   'volume-not-lost': nothingToDo(
     'Nothing was changed. If the data on it is lost all the same, start again with `force`.',
   ),
@@ -29,13 +29,13 @@ export const volumeCodes = {
   ),
   'volume-state-unknown': refusal('Look at the volume by hand. If it is lost, start again with `force`.'),
   'driver-unsupported': refusal('Recover the volume with the means of its own driver.'),
-  // Choice of the volume
+  // Choosing the volume
   'volume-ambiguous': refusal('Look at the named volumes and start again with the right one as `volumeId`.'),
   'volume-unknown': refusal('Name a volume that exists in the region and account of the cluster.'),
   'volume-shared': refusal(
     'Find out who uses the volume. To restore a snapshot and leave the volume as it is, start again with `force`.',
   ),
-  // Choice of the snapshot
+  // Choosing the snapshot
   'no-snapshot': refusal('Name a snapshot with `snapshotId`, or restore from a backup with namespace-restore.'),
   'snapshot-unknown': refusal('Name a snapshot that is there in the region and account of the cluster.'),
   'snapshot-ambiguous': refusal('Look at the named snapshots and start again with the right one as `snapshotId`.'),
@@ -45,7 +45,7 @@ export const volumeCodes = {
   'snapshot-foreign-cluster': refusal('If it is the right one all the same, name it with `snapshotId`.'),
   'snapshot-not-completed': refusal('Wait until the snapshot is completed, or name another with `snapshotId`.'),
   'snapshot-archived': refusal('Restore the snapshot from the archive tier, which takes hours, or name another.'),
-  // Place and workload
+  // Zone and workload
   'no-schedulable-zone': refusal('Make room for the pods in a zone, or name the `zone` that is to be used.'),
   'workload-not-quiescable': refusal(
     'Stop the named workload by hand so that nothing uses the claim, then start again.',
@@ -73,7 +73,7 @@ export const volumeCodes = {
   'volume-object-guarded': permanent(
     'Find out who guards the PersistentVolume, take the named finalizer off by hand, then decide `retry`.',
   ),
-  // Making the volume
+  // Creating the volume
   'client-token-burned': permanent('An earlier creation under this token failed; the recovery takes the next attempt.'),
   'snapshot-unusable': permanent('Choose another snapshot: start again with `snapshotId`.'),
   'zone-unusable': permanent('Choose another zone: start again with `zone`.'),

@@ -1,4 +1,7 @@
-/** Lets a recovery finish while the artefact bucket is unreachable (docs/survival.md). An operator must agree once for each run. */
+/**
+ * Lets a recovery finish while the artefact bucket is unreachable (docs/temporal-loss.md). An operator must agree once
+ * for each run.
+ */
 import { type ActivityOptions, ApplicationFailure, isCancellation, patched, workflowInfo } from '@temporalio/workflow';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { failureDetails, isBucketFailure } from '../../errors/advice.ts';

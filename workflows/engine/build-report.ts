@@ -53,7 +53,7 @@ export function buildReport(
 
 type Found = Pick<DrillProblem, 'severity' | 'code' | 'target' | 'message' | 'next'> & { readonly about: string };
 
-/** What the report says of a drill alone; null of any other recovery. Pure. */
+/** The drill section of a report; null for any other scenario. */
 export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal: JournalState): DrillReport | null {
   const { drill, startedAt } = journal;
   if (drill === undefined) return null;
@@ -66,7 +66,7 @@ export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal:
   return { ...drill, phases: phasesOf(journal), problems: [...new Map(problems.map((one) => [one.id, one])).values()] };
 }
 
-/** Claims that were not proved, what else went wrong, and why it was refused. */
+/** The refusal, the checks that did not pass, and all other problems. */
 function found({ evidence, problems, result }: JournalState): readonly Found[] {
   const open = evidence.filter(({ outcome }) => outcome !== 'proved');
   const unproved = open.map(
@@ -98,8 +98,8 @@ function found({ evidence, problems, result }: JournalState): readonly Found[] {
 }
 
 /**
- * Numbers, the name of the backup and ids of the run differ from drill to drill, and are no part of a problem. Twelve digits of a digest are
- * enough for the some hundred problems that a cluster can have.
+ * Counts, the backup name and run ids differ between drills, so they are not hashed. Twelve hex digits are enough for
+ * a few hundred problems.
  */
 function problemId(about: string, backup: string | null): string {
   const lasting = (backup === null ? about : about.replaceAll(backup, 'the backup'))
@@ -108,7 +108,7 @@ function problemId(about: string, backup: string | null): string {
   return hashJson(lasting).slice(0, 12);
 }
 
-/** Since when the drills before this one have found it without a break. */
+/** Since when consecutive earlier drills have reported the problem. */
 function openSince(id: string, previous: readonly EarlierDrill[]): string | null {
   return previous[0]?.problems.find((problem) => problem.id === id)?.openSince ?? null;
 }

@@ -2,9 +2,12 @@ import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts'
 import type { JournalState } from './journal.ts';
 import type { UndoRecord } from './undo-stack.ts';
 
-/** What a recovery takes along through continue-as-new, between two steps. JSON only; steps and checks are rebuilt from it. */
+/**
+ * The state that a recovery carries through continue-as-new, between two steps. JSON only; steps and checks are
+ * rebuilt from it.
+ */
 export interface ContinueAsNewState {
-  /** Of the format `recovery-state`. */
+  /** Version of the `recovery-state` format. */
   readonly version?: number;
   readonly journal: JournalState;
   readonly admitted: Admitted<RecoveryInput>;

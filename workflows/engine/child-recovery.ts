@@ -20,8 +20,8 @@ export interface ChildRecovery {
 }
 
 /**
- * Runs another recovery to its end, as a client would start it. It pauses and resumes with this one, and is cancelled with it; its own end is
- * awaited in any case. What people are asked there is asked here as well. `begun` is told its recovery id before anything else happens.
+ * Runs a child recovery and always waits for its end. The child is paused, resumed and cancelled with this recovery,
+ * and its questions are forwarded here. `begun` receives its recovery id as soon as it has started.
  */
 export async function runChildRecovery(
   { workflowType, workflowId, input, memo }: ChildRecovery,
@@ -44,7 +44,7 @@ export async function runChildRecovery(
   }
 }
 
-/** The child's end; until then it pauses and resumes with this recovery. */
+/** Waits for the child's result and forwards pause and resume to it. */
 async function followed(child: ChildWorkflowHandle<Recovery>, context: ScenarioContext): Promise<PartResult> {
   let over = false;
   const end = child.result().finally(() => {
@@ -58,7 +58,7 @@ async function followed(child: ChildWorkflowHandle<Recovery>, context: ScenarioC
       await child.signal(holdSignal, { by: paused ? null : context.workflowId, singleUse });
     }
   };
-  // A child that ends just now takes no signal, and a cancel ends the child, too: its end shows it.
+  // The signal fails if the child is just ending or was cancelled. Its result covers both cases.
   const [result] = await Promise.all([end, held().catch(() => {})]);
   return result;
 }

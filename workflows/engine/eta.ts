@@ -3,8 +3,8 @@ import type { JournalState } from './journal.ts';
 import type { Step } from './scenario.ts';
 
 /**
- * Remaining seconds; null without a plan, while a person is awaited, or at the end. A step that repeats by waves (`launch-1`,
- * `launch-2`, ...) is expected to take what those before it took; any other what the plan says. Pure.
+ * Remaining seconds; null without a plan, while blocked, and at the end. A step that repeats in waves (`launch-1`,
+ * `launch-2`, ...) is estimated from the earlier waves, and any other step from the plan.
  */
 export function etaSeconds(state: JournalState, now: number): number | null {
   if (state.plan === null || state.standstill !== null || state.result !== null) return null;
@@ -24,7 +24,7 @@ export function etaSeconds(state: JournalState, now: number): number | null {
   }, 0);
 }
 
-/** By how many seconds the running step is late against its expectation; 0 where it is in time, or nothing runs. Pure. */
+/** Seconds by which the running step exceeds its estimate, or 0. */
 export function lateSeconds(state: JournalState, now: number): number {
   if (state.plan === null || state.standstill !== null || state.result !== null) return 0;
   const planned = new Map(state.plan.steps.map(({ id, expectedSeconds }) => [id, expectedSeconds]));
@@ -42,7 +42,10 @@ function meanOf(values: readonly number[] | undefined): number | null {
   return values === undefined ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** Of each step over the drills that came to their last question, seconds: one that missed its target is the most informative. Pure. */
+/**
+ * The median duration of each step in seconds, over the drills that measured a recovery time, including those that
+ * missed their target.
+ */
 export function medians(drills: readonly EarlierDrill[]): Readonly<Record<string, number>> {
   const found = new Map<string, number[]>();
   const measured = drills.filter(({ recoveryTimeSeconds }) => recoveryTimeSeconds !== null);
@@ -59,7 +62,7 @@ function median(all: readonly number[]): number {
   return Math.ceil(sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? upper) + upper) / 2);
 }
 
-/** What drills have measured is expected of a step, before what the scenario assumes. Pure. */
+/** Replaces a step's estimate with the duration that drills measured. */
 export function asRehearsed(step: Step, measured: Readonly<Record<string, number>> = {}): Step {
   return { ...step, expectedSeconds: measured[step.id] ?? step.expectedSeconds };
 }

@@ -11,13 +11,13 @@ export interface Execution {
   readonly journal: Journal;
   readonly gate: Gate;
   readonly undo: UndoStack;
-  /** Called between steps with everything settled; may continue as new. */
+  /** Called between steps, when nothing is in flight. May continue as new. */
   readonly betweenSteps: () => Promise<void>;
-  /** Called before each step, and with null after the last; null where the run saves no checkpoints. */
+  /** Called before each step, and with null after the last. Null if the run saves no checkpoints. */
   readonly checkpoints: { before(step: Step | null): Promise<void> } | null;
 }
 
-/** Runs the steps that are not yet done, in order, then puts back what was suspended. */
+/** Runs the remaining steps in order, then restores everything that was suspended. */
 export async function executeSteps(steps: readonly Step[], execution: Execution): Promise<void> {
   const { journal, gate, undo, checkpoints } = execution;
   for (const step of steps) {
@@ -48,7 +48,10 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
   }
 }
 
-/** A cancel that came while the last step settled must not begin another step, least of all a point of no return. */
+/**
+ * After a cancel that arrived while the last step was finishing, no further step may begin, above all no point of no
+ * return.
+ */
 function stopWhenCancelled(): void {
   if (CancellationScope.current().consideredCancelled) throw new CancelledFailure('cancelled between two steps');
 }
@@ -57,7 +60,7 @@ function allowedFor(step: Step): readonly Decision[] {
   return step.skippable ? ['retry', 'skip', 'abort'] : ['retry', 'abort'];
 }
 
-/** Runs until it succeeds or an operator decides otherwise; null when skipped. */
+/** Runs until it succeeds or an operator skips or aborts it. Returns null if skipped. */
 export async function untilSettled<T>(
   id: string,
   title: string,

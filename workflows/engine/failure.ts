@@ -7,11 +7,11 @@ export interface FailureFacts {
   readonly code: Code;
   readonly message: string;
   readonly next: string;
-  /** Whether the code ends a run that has changed nothing, as a refusal or because there is nothing to do. */
+  /** Whether the code ends a run as `refused` or `nothing-to-do`. */
   readonly ends: boolean;
 }
 
-/** Reads the registered code out of what an activity call threw. A time-out without an inner cause is `unavailable`. */
+/** Extracts the registered code from an activity's error. A timeout without a cause is `unavailable`. */
 export function failureFacts(error: unknown): FailureFacts {
   const inner = innermost(error);
   const code = codeOf(inner);
@@ -22,7 +22,7 @@ export function failureFacts(error: unknown): FailureFacts {
   return { code, message, next: advice ?? entry.next, ends: entry.kind !== 'failure' };
 }
 
-/** Temporal's own words name none of its limits: what the activity reported last says more. */
+/** Temporal's message does not say which timeout expired, so name it and add the last heartbeat. */
 function timedOut({ timeoutType, lastHeartbeatDetails: seen }: TimeoutFailure): string {
   const last = typeof seen === 'string' && seen !== '' ? `; the last that was seen: ${seen}` : '';
   return `${overrun[timeoutType ?? ''] ?? 'it did not end in its time'}${last}`;
@@ -51,15 +51,15 @@ function codeOf(error: unknown): Code {
 }
 
 /**
- * Thrown by a step that ends the recovery without asking a person: everything is taken back as after a cancel. A code that is a refusal makes the
- * result `refused`, any other `partial`. For what nobody waits for, such as a drill: a real recovery asks.
+ * Thrown by a step to end the recovery and roll back without asking an operator. A refusal code gives `refused`, and
+ * any other code `partial`. Only for unattended runs such as drills.
  */
 export class EndedByStep extends Error {
   override readonly name = 'EndedByStep';
   readonly code: Code;
   readonly target: string;
   readonly next: string;
-  /** What was checked until then. */
+  /** The checks completed so far. */
   readonly evidence: readonly Evidence[];
 
   constructor({ code, target, message, next = entryOf(code).next, evidence = [] }: EndOfStep) {

@@ -14,8 +14,8 @@ import type { Evidence, Problem, RecoveryResult } from '../../contracts/recovery
 import { shownLine } from '../../lib/shown-text.ts';
 
 /**
- * Everything a recovery knows of itself, as JSON: it is shown by queries, becomes the report, and travels through
- * continue-as-new. Times are milliseconds since the epoch, workflow time.
+ * The state of a recovery, as JSON. Queries show it, the report is built from it, and it is carried through
+ * continue-as-new. Times are workflow time in milliseconds since the epoch.
  */
 export interface JournalState {
   phase: Phase;
@@ -37,17 +37,17 @@ export interface JournalState {
   restoredFrom?: readonly string[];
   /** What the outcome check covers; absent if the scenario has none. */
   outcomeScope?: OutcomeScope;
-  /** Of drills alone. */
+  /** Only for a drill. */
   drill?: DrillRecord;
-  /** Ids of the messages that were taken. */
+  /** Ids of the messages already processed. */
   takenMessages?: string[];
-  /** How many notices were given to the notifications; absent: none. */
+  /** The number of notices sent; absent means none. */
   notices?: number;
-  /** Proofs that were used: each counts for one act. Absent: none. */
+  /** Signatures already used. Each is valid once. */
   proofs?: string[];
   /** How often each plan was proposed, by hash. */
   planRounds?: Record<string, number>;
-  /** Absent: the run has never saved any. */
+  /** Absent if the run has never saved one. */
   checkpoints?: 'kept' | 'given-up';
   /** The checkpoints could not be read: a lost run may have left the target half changed. */
   lostRunUnknown?: true;
@@ -55,13 +55,13 @@ export interface JournalState {
   bucketOutageAccepted?: true;
   /** One sentence for each thing that was saved outside the artefact bucket. */
   savedElsewhere?: readonly string[];
-  /** The recovery id that the effects carry, where they were taken over from a lost run. */
+  /** After a takeover: the recovery id on the changed resources. */
   effectsOf?: string;
 }
 
-/** Longest timeline kept; a mass recovery names waves, not nodes, so this is never met by design. */
+/** A large recovery logs waves, not nodes, so this limit should never be reached. */
 const timelineLimit = 2_000;
-/** Entries up to which lines from outside are taken: however many come, what the recovery itself has to say finds room. */
+/** External notes are accepted only below this length, which leaves room for the recovery's own entries. */
 const heardLimit = 500;
 const longestHeard = 2_000;
 
@@ -85,7 +85,7 @@ export function newJournal(now: number): JournalState {
   };
 }
 
-/** Writes the journal; notifies its listener after each change so that details and attributes follow. */
+/** Writes the journal and calls the listener after each change. */
 export class Journal {
   readonly state: JournalState;
   readonly #now: () => number;
@@ -104,7 +104,7 @@ export class Journal {
     return this.#now();
   }
 
-  /** Has the listener look again, after a change of something else that it shows. */
+  /** Calls the listener after a change outside the journal. */
   refresh(): void {
     this.#changed();
   }
@@ -139,7 +139,7 @@ export class Journal {
     return entry;
   }
 
-  /** What is noted of an actor while `work` runs, which is synchronous, has this proof. */
+  /** Attaches the proof to every actor entry that the synchronous `work` writes. */
   provedBy<T>(proof: ActorProof, work: () => T): T {
     this.#proof = proof;
     try {
@@ -149,7 +149,7 @@ export class Journal {
     }
   }
 
-  /** A line from outside, kept once however often it is sent. What is none is ignored: an error would end the recovery. */
+  /** Adds an external note, once. Invalid input is ignored, because an error would end the recovery. */
   hear(line: unknown): void {
     if (typeof line !== 'string' || line.length > longestHeard || this.state.timeline.length >= heardLimit) return;
     const what = shownLine(line).trim();
@@ -218,7 +218,7 @@ function ofThisRun(): CurrentStep {
   return globalThis as CurrentStep;
 }
 
-/** Names what the recovery is doing; each activity that starts from now on carries it as its summary in the Temporal UI. */
+/** Sets the summary that the Temporal UI shows for every activity scheduled from now on. */
 export function doing(what: string): void {
   ofThisRun().rekindleStep = what;
   reportWait(null);

@@ -11,7 +11,10 @@ export interface Listed {
   readonly incident: string | null;
 }
 
-/** What Temporal's list says of a recovery without asking a worker. Only changes are written: each write is an event of the history. */
+/**
+ * Writes the search attributes, which Temporal can list without a worker. Each write is a history event, so only
+ * changes are written.
+ */
 export class Listing {
   #written = '';
   #target = '';
@@ -35,7 +38,7 @@ export class Listing {
   }
 }
 
-/** Records the restore points that a recovery has proved, by their keys. */
+/** Records the keys of the restore points that the recovery verified. */
 export function listRestoredFrom(points: readonly string[]): void {
   if (points.length === 0 || !patched('restored-from-in-memo')) return;
   upsertMemo({ restoredFrom: points } satisfies ListedMemo);

@@ -2,19 +2,19 @@ import type { Approval, OperatorDecision } from '../../contracts/recovery/messag
 import type { PartQuestion, Question } from '../../contracts/recovery/questions.ts';
 import { requireAllowed, requireFitting } from './steering/gate.ts';
 
-/** Stands between the workflow id of a part and the step that is parked there; no id and no step has it. */
+/** Separates a child's workflow id from its step id. Neither can contain it. */
 const border = '#';
 
-/** An answer for a part, in the words that the part itself knows. */
+/** An answer for a child recovery, with the child's own step id. */
 export interface ForPart<Answer> {
   readonly workflowId: string;
-  /** `since` when it was asked. */
+  /** `since` identifies the question. */
   readonly answer: Answer & { readonly since?: number };
 }
 
 /**
- * The recoveries that this one started and that still run, and what people are asked there. Whoever looks at the whole sees these
- * questions as its own, the oldest first, and may answer them there.
+ * Tracks running child recoveries and their pending questions. The parent shows these as its own, oldest first, and
+ * accepts answers for them.
  */
 export class Parts {
   readonly #open = new Map<string, Question | null>();
@@ -27,7 +27,7 @@ export class Parts {
     this.#open.delete(workflowId);
   }
 
-  /** Whether it changes what people are asked. What another workflow says is of no interest. */
+  /** Records a child's question. Returns false if the sender is not a running child. */
   hear(said: unknown): said is PartQuestion {
     const { from, question } = (said ?? {}) as Partial<PartQuestion>;
     if (typeof from !== 'string' || question === undefined || !this.#open.has(from)) return false;
@@ -35,12 +35,12 @@ export class Parts {
     return true;
   }
 
-  /** The question that has waited longest, with the name of its part; null while there is none. */
+  /** The oldest pending question, labelled with its child; null if there is none. */
   get question(): Question | null {
     return this.#questions().sort((left, right) => left.shown.since - right.shown.since)[0]?.shown ?? null;
   }
 
-  /** Null where no part asks for the approval of that plan. Throws a sentence for the sender where it may not be given so. */
+  /** Null if no child awaits approval of that plan. Throws a message for the sender if the approval is invalid. */
   approval(approval: Approval): ForPart<Approval> | null {
     for (const { workflowId, asked } of this.#questions()) {
       if (asked.kind !== 'approval' || asked.plan.hash !== approval.planHash) continue;
@@ -50,7 +50,7 @@ export class Parts {
     return null;
   }
 
-  /** Null where no part asks about that step. Throws a sentence for the sender where the decision is not allowed. */
+  /** Null if no child waits at that step. Throws a message for the sender if the decision is not allowed. */
   decision(decision: OperatorDecision): ForPart<OperatorDecision> | null {
     for (const { workflowId, asked, shown } of this.#questions()) {
       if (asked.kind !== 'decision' || shown.kind !== 'decision' || shown.request.stepId !== decision.stepId) continue;
@@ -61,7 +61,7 @@ export class Parts {
     return null;
   }
 
-  /** It has an answer under way. If the part does not take it, it asks again. */
+  /** Clears the question while the answer is forwarded. A child that rejects the answer asks again. */
   answered({ workflowId }: { readonly workflowId: string; readonly answer: unknown }): void {
     if (this.#open.has(workflowId)) this.#open.set(workflowId, null);
   }
@@ -73,7 +73,7 @@ export class Parts {
   }
 }
 
-/** How the whole names a step of a part. */
+/** The id under which a parent shows a child's step. */
 export function stepOfPart(workflowId: string, stepId: string): string {
   return `${workflowId}${border}${stepId}`;
 }

@@ -14,15 +14,15 @@ import { haveSameSteps, identifyWork, plannedBy } from './plan-of.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
-/** How a recovery stands to the plan of another one that started it. */
+/** How a recovery relates to its parent's plan. */
 export interface PartOfPlan {
-  /** Whether another recovery started it at all. Nobody who merely starts recoveries can bring that about. */
+  /** Whether it has a parent. A client cannot fake this. */
   readonly isPart: boolean;
-  /** The other plan was agreed to with all its parts and with what they lose, whatever they find. */
+  /** The parent's approval covers this recovery and its data loss, whatever its plan is. */
   readonly agreed: boolean;
 }
 
-/** Assess and plan, and ask until the plan that is approved is the plan that the facts still give. */
+/** Assesses, plans and asks for approval, until a fresh assessment gives the approved plan. */
 export async function planAndApprove<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
   admitted: Admitted<Input>,
@@ -55,7 +55,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     if (approved !== null) run.journal.note('The facts drifted from the approved plan: planned again');
     run.journal.adopt(plan);
     run.journal.note(`Reason: ${verdict.reason}`);
-    // Before the end of a dry run: it shows how the real one would end.
+    // Checked before a dry run ends, so that it shows how the real run would end.
     if (unmet !== null) return { result: run.ending('precondition-unmet', unmet.message, unmet.next) };
     if (admitted.input.dryRun) return { result: { status: 'planned', planHash: plan.hash, summary: draft.summary } };
     const { planHash: seen } = admitted.input;
@@ -122,7 +122,7 @@ function isSamePlan(approved: PlanHashes, planned: PlanHashes): boolean {
   return planned.shown === approved.shown || (!planned.isReplayed && planned.current === approved.current);
 }
 
-/** A plan from the present state would misread what a lost run left half done, and only a person can rule that out. */
+/** A new plan could misread the half-finished changes of a lost run, and only an operator can rule that out. */
 function despiteUnknownRun(draft: PlanDraft): PlanDraft {
   const doubt =
     "the checkpoints in the artefact bucket could not be read: make sure that no earlier run for this target was lost with Temporal's store. While the bucket is unreachable, definitions are saved in the workflow history instead";
@@ -130,7 +130,7 @@ function despiteUnknownRun(draft: PlanDraft): PlanDraft {
   return { ...draft, approvalBecause };
 }
 
-/** Whether a person must agree to the plan; `because` is what `approvalBecause` says of it. */
+/** Whether the plan needs an operator's approval. `because` is the reason that the data loss or the scenario gives. */
 export function mustAsk(
   { input }: Pick<Admitted<RecoveryInput>, 'input'>,
   draft: PlanDraft,
@@ -143,7 +143,9 @@ export function mustAsk(
   return input.approval === 'required' || (because !== null && patched('recovery-point-asks'));
 }
 
-/** Calls until it succeeds; what is registered as a refusal or as nothing to do becomes a result, anything else out of retries waits for an operator. */
+/**
+ * Calls until it succeeds. A refusal or nothing-to-do code becomes the result; any other error waits for an operator.
+ */
 export async function attempt<T>(
   run: RecoveryRun,
   id: string,

@@ -29,7 +29,7 @@ function identifyStep({ id, effect, undo, pointOfNoReturn }: PlanStep) {
   return { id, effect, hasUndo: undo !== null, isPointOfNoReturn: pointOfNoReturn !== null };
 }
 
-/** What a scenario found, and for which input. */
+/** A scenario's input and the facts that it found. */
 export interface Assessment<Input extends RecoveryInput, Facts> {
   readonly input: Input;
   readonly facts: Facts;
@@ -43,12 +43,11 @@ export function identifyWork<Input extends RecoveryInput, Facts, Work, Memory>(
   return scenario.identify === undefined ? work : scenario.identify(work, facts, input);
 }
 
-/** What a scenario would do by the facts, as `agree` asks for it and `foresee` returns it. */
 export interface Planned {
   readonly plan: Plan;
-  /** Why a person must agree whatever the policy says; null: the policy decides. */
+  /** Why approval is required regardless of the policy; null if the policy decides. */
   readonly because: string | null;
-  /** The blocking preconditions that are not met; null: there is none. */
+  /** The unmet blocking preconditions; null if there are none. */
   readonly unmet: { readonly message: string; readonly next: string | undefined } | null;
 }
 
@@ -79,7 +78,7 @@ function planLine(step: Step): PlanStep {
   };
 }
 
-/** Why a person must look at the plan whatever the policy says; null: the policy decides. Pure. */
+/** Why approval is required regardless of the policy; null if the policy decides. */
 export function approvalBecause(
   { approvalBecause: own, recoveryPoint }: PlanDraft,
   targetSeconds: number | null,

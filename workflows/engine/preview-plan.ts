@@ -14,8 +14,8 @@ export type Foreseen =
   | { readonly kind: 'refused'; readonly code: Code; readonly message: string; readonly next: string };
 
 /**
- * Assesses and plans a scenario within another recovery, as the scenario's own run would; changes nothing. A plan that only a person could
- * let pass, such as one for many dead nodes, says so in `approvalBecause`. `look` is given the facts that the plan was made from.
+ * Assesses and plans a scenario inside another workflow, without changing anything. A plan that is only allowed with
+ * approval, such as one for many dead nodes, says so in `approvalBecause`. `look` receives the assessed facts.
  */
 export async function previewPlan<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,

@@ -11,10 +11,9 @@ import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { failureFacts } from './failure.ts';
 import { doing } from './journal.ts';
 
-/** What is looked at now, in words. */
 const lookingAtQuery = defineQuery<string>(lookingAtName);
 
-/** Runs a workflow that only looks and is no recovery: it holds no lease, needs no approval, and says what it looks at while it does. */
+/** Runs a read-only workflow, which holds no lease, needs no approval, and reports what it is checking. */
 export async function runReadOnlyWorkflow<Found>(
   see: (report: (what: string) => void) => Promise<Found>,
 ): Promise<Found> {
@@ -34,7 +33,7 @@ export async function runReadOnlyWorkflow<Found>(
   }
 }
 
-/** By which the look marks what it must write for a moment, such as a request for a file. */
+/** The identity on the temporary objects of a read-only workflow, such as a Velero DownloadRequest. */
 export function ownIdentity(): RecoveryIdentity {
   const { workflowId, firstExecutionRunId: recoveryId } = workflowInfo();
   return { workflowId, recoveryId };

@@ -37,7 +37,7 @@ import { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 import { problemsOf } from './verify.ts';
 
-/** One running recovery: its journal, its gate, its scope of cancellation, and what the outside sees of them. */
+/** One running recovery: its journal, gate and cancellation scope, and the views of them that clients query. */
 export class RecoveryRun {
   readonly identity: RecoveryIdentity;
   readonly journal: Journal;
@@ -46,13 +46,13 @@ export class RecoveryRun {
   readonly messages: TakenMessages;
   readonly announcements: Announcements;
   readonly acting: Acting;
-  /** Cancelled by the `cancel` update; also cancelled when the workflow is. */
+  /** Cancelled by the `cancel` Update and by workflow cancellation. */
   readonly scope = new CancellationScope();
   undo: UndoStack | null = null;
   checkpoints: Checkpoints | null = null;
   scopes: readonly string[] = [];
   settings: RunSettings | null = null;
-  /** What the scenario adds to the report; set once it has something to add. */
+  /** The scenario's additions to the report. */
   addition: () => ReportAddition = () => ({});
   readonly #parts = new Parts();
   readonly #listing = new Listing();
@@ -94,7 +94,7 @@ export class RecoveryRun {
     this.#publish();
   }
 
-  /** Who vouches for the requester. A part of another recovery was started by that, which nobody can pretend. */
+  /** Whether the requester is authenticated. A child recovery always is, because a client cannot fake a parent. */
   requesterProof(): ActorProof {
     const { requestedBy: actor = '', requesterAccount: account, requestProof } = this.#input;
     if (workflowInfo().parent !== undefined) return 'server';
@@ -123,7 +123,7 @@ export class RecoveryRun {
         reportWait(detail);
         const running = this.journal.state.steps.find(({ state }) => state === 'running');
         if (running !== undefined) this.journal.detail(running.id, detail);
-        // Reported in a loop, it is one entry.
+        // A repeated message is one entry.
         else if (this.journal.state.timeline.at(-1)?.what !== detail) this.journal.note(detail);
       },
       record: (drill, target = this.journal.state.target) => {
@@ -133,7 +133,7 @@ export class RecoveryRun {
     };
   }
 
-  /** Asks a person for a plan, by default for that of the recovery; null once it is approved, else why it may not be carried out. */
+  /** Waits for approval of a plan, by default the recovery's own. Returns null if approved, else the refusal. */
   async askFor(plan?: Plan): Promise<{ readonly code: Code; readonly message: string } | null> {
     const { approvalTimeoutSeconds: seconds = 0 } = this.settings ?? {};
     const approval = await this.gate.approval(seconds, this.#getFourEyes(), plan);
@@ -142,14 +142,14 @@ export class RecoveryRun {
     return { code: 'approval-rejected', message: `rejected by ${approval.actor}` };
   }
 
-  /** The end of a run that changes nothing: what the code stands for decides whether it is a refusal. */
+  /** The result of a run that changed nothing. The code determines whether it is a refusal. */
   ending(code: Code, message: string, next: string = entryOf(code).next): RecoveryResult {
     const status = entryOf(code).kind === 'nothing-to-do' ? 'nothing-to-do' : 'refused';
     this.journal.note(`${status === 'refused' ? 'Refused' : 'Nothing to do'}: ${code}: ${message}`);
     return { status, reason: code, message, next };
   }
 
-  /** The end of a run by one of its steps, after everything was taken back. */
+  /** The result of a run that a step ended, after the rollback. */
   endedBy({ code, target, message, next, evidence }: EndedByStep): RecoveryResult {
     const { state } = this.journal;
     const stopped = state.steps.find((step) => step.state === 'running');
@@ -228,7 +228,7 @@ export class RecoveryRun {
     return buildReport(head, this.journal.state, targets, Date.now(), this.addition());
   }
 
-  /** The result; with what the one report of the whole needs, where another recovery started this one. */
+  /** The result, plus the data for the parent's report if there is a parent. */
   forStarter(result: RecoveryResult): PartResult {
     if (workflowInfo().parent === undefined) return result;
     const { startedAt, verifiedAt, plan, timeline } = this.journal.state;
@@ -266,7 +266,7 @@ export class RecoveryRun {
     };
   }
 
-  /** What people are asked in a part is waited for by the whole. */
+  /** A parent is blocked while one of its children waits for an operator. */
   #standstill(): Standstill {
     const { standstill } = this.journal.state;
     const { question } = this.answers;
@@ -287,7 +287,7 @@ export class RecoveryRun {
     };
   }
 
-  /** Called at each change of the journal. */
+  /** Called on each journal change. */
   #publish(): void {
     this.answers.changed();
     this.announcements.changed();

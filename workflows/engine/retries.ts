@@ -14,10 +14,9 @@ export interface CallOptions extends ActivityOptions {
 }
 
 /**
- * Options of activities by what they do. The worker heartbeats for every activity, so that a killed worker is noticed
- * within `heartbeatTimeout`, whatever the activity's own time.
- *
- * Every effect waits for the settlement of a cancelled activity: an undo must never race with the effect that it takes back.
+ * Shared by all activity options. The worker heartbeats for every activity, so a killed worker is noticed within
+ * `heartbeatTimeout`. Cancellation waits for the activity to finish, so that a rollback never races with the change
+ * that it reverts.
  */
 const noticed = {
   // `interceptors/heartbeat-timeout.ts` replaces it with the configured timeout.
@@ -27,10 +26,13 @@ const noticed = {
   inFlightMs: 20_000,
 } as const satisfies CallOptions;
 
-/** The first retry comes at once, since it is also what hands on the work of a killed worker. The fifth comes after six seconds. */
+/**
+ * The first retry is almost immediate, because it also moves a killed worker's task to another worker. The fifth comes
+ * after 6 s.
+ */
 const backoff = { initialInterval: '100 milliseconds', backoffCoefficient: 2.5 } as const;
 
-/** Reads: quick, harmless, and repeated for as long as an API server restart takes. */
+/** Reads: retried long enough to outlast an API server restart. */
 export const reading: CallOptions = {
   ...noticed,
   inFlightMs: 0,
@@ -39,10 +41,10 @@ export const reading: CallOptions = {
   retry: { ...backoff, maximumInterval: '10 seconds' },
 };
 
-/** Reads of a look that is no recovery: one outlasts a restart of the API server, while here a minute of silence is the answer. */
+/** Reads in a read-only workflow, where one minute without a response is reported as a finding. */
 export const soon: ActivityOptions = { ...reading, scheduleToCloseTimeout: '1 minute' };
 
-/** Effects: one observe-then-act call. Five minutes outlast a throttling burst and a restart; then a person is asked. */
+/** Changes: one idempotent call. Five minutes outlast a throttling burst or a restart; then an operator is asked. */
 export const changing: ActivityOptions = {
   ...noticed,
   startToCloseTimeout: '2 minutes',
@@ -50,7 +52,7 @@ export const changing: ActivityOptions = {
   retry: { ...backoff, maximumInterval: '10 seconds' },
 };
 
-/** Waits: poll inside one activity with heartbeats; the bound is the domain's, given at the call. */
+/** Waits: one activity polls and heartbeats until the caller's limit. */
 export function waiting(limitSeconds: number): ActivityOptions {
   return {
     ...noticed,
@@ -65,10 +67,10 @@ export function writingInBulk(limitSeconds: number): CallOptions {
   return { ...waiting(limitSeconds), inFlightMs: 65_000 };
 }
 
-/** Undo: as an effect, but more patient, because nobody is better placed to do it later. */
+/** Rollbacks: like changes, but retried for longer, because nothing repeats them later. */
 export const undoing: ActivityOptions = { ...changing, scheduleToCloseTimeout: '10 minutes' };
 
-/** An answer, or why there is none: a question without an answer ends no look at the rest. */
+/** The result of a read, or why it failed. One failed read does not stop the rest of an assessment. */
 export type Asked<Answer> =
   | { readonly kind: 'answer'; readonly answer: Answer }
   | { readonly kind: 'silence'; readonly because: string; readonly next: string };
@@ -83,11 +85,11 @@ export async function asked<Answer>(ask: () => Promise<Answer>): Promise<Asked<A
   }
 }
 
-/** The activities that the lifecycle itself calls. */
+/** The activities that the engine itself calls. */
 export const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
 export const { acquireScopes } = proxyActivities<CoordinationActivities>(changing);
 export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing);
-/** Without its answer a person is asked, so it must outlast a burst of throttling. */
+/** A failure makes approval mandatory, so the retries must outlast a throttling burst. */
 export const { findLostRun } = proxyActivities<CheckpointActivities>(withBucketRetries(reading));
 export const { saveCheckpoint } = proxyActivities<CheckpointActivities>(withBucketRetries(changing));
 

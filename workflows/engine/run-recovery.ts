@@ -1,3 +1,7 @@
+/**
+ * The engine runs every scenario through one lifecycle: assess, plan, approve, execute, verify, report. A scenario
+ * supplies only the domain logic, as defined in `scenario.ts`.
+ */
 import {
   ApplicationFailure,
   allHandlersFinished,
@@ -32,12 +36,12 @@ import { UndoStack } from './undo-stack.ts';
 import { problemsOf, verifyAll } from './verify.ts';
 
 /**
- * The lifecycle that every scenario shares: assess, plan, approve, execute, verify, report. What must hold:
- * 1. Nothing is changed before a plan was made, and, where approval is required, before that very plan was approved.
- * 2. Every undo is registered before its step; every put-back runs at any end.
- * 3. A cancel, from whatever side, ends in a declared state and a result, never in a bare cancellation.
- * 4. A step out of retries waits for a person; it never ends the run by itself.
- * 5. Handlers are registered before the first await and finished before the end.
+ * Invariants:
+ * 1. Nothing changes before there is a plan and, if approval is required, before that exact plan is approved.
+ * 2. A rollback is registered before its step, and every `put-back` runs however the run ends.
+ * 3. Any cancel ends with a result that states what was rolled back and what was left.
+ * 4. A step that exhausts its retries waits for an operator. It never ends the run by itself.
+ * 5. Handlers are registered before the first await and finish before the run ends.
  */
 export async function runRecovery<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
@@ -79,7 +83,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     if (lost !== null && 'result' in lost) return lost.result;
     taken = lost;
     if (taken === null) {
-      // Only a workflow starts children, so nobody who merely starts recoveries gets around the approval by this.
+      // Only a workflow can start a child, so a client cannot use this to bypass approval.
       const isPart = workflowInfo().parent !== undefined;
       const agreed = await planAndApprove(scenario, admitted, run, {
         isPart,
@@ -113,7 +117,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     const refused = await claimScopes(scenario.scopes(work), run);
     if (refused !== null) return refused;
   }
-  // Only with the scopes in hand are the effects of a lost run this one's to undo.
+  // A lost run's changes may be rolled back only after this run has acquired the scopes.
   run.undo = undo;
   if (run.journal.state.checkpoints !== undefined) {
     const opening = carry === undefined ? openingOf(run, admitted.input, work, taken) : {};
@@ -166,9 +170,9 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
 
 async function claimScopes(scopes: readonly string[], run: RecoveryRun): Promise<RecoveryResult | null> {
   const { leased: cluster } = run;
-  // What changes nothing in the cluster is in nobody's way.
+  // A run without scopes changes nothing in the cluster and needs no lease.
   if (scopes.length === 0) return null;
-  // From here on the scopes are released at the end, also when the answer to the claim was lost.
+  // Set first, so that the scopes are released even if the reply is lost.
   run.scopes = scopes;
   const answer = await attempt(run, 'scope', 'Claim of the scope', () =>
     acquireScopes({ cluster, scopes: [...scopes], holder: run.identity, ...withinOthers() }),
@@ -178,14 +182,14 @@ async function claimScopes(scopes: readonly string[], run: RecoveryRun): Promise
   return run.ending('scope-held', `${answer.value.heldBy} works on an overlapping part of ${cluster}`);
 }
 
-/** The recoveries that started this one: what they hold, they hold for their parts. */
+/** The ancestors of this recovery, whose scopes do not conflict with it. */
 function withinOthers(): { readonly within?: readonly string[] } {
   const { parent, root } = workflowInfo();
   const ids = new Set([parent, root].flatMap((one) => one?.workflowId ?? []));
   return ids.size === 0 ? {} : { within: [...ids] };
 }
 
-/** The end of a run that was cancelled, aborted or broken: undoes what may be undone, then closes. */
+/** Rolls back and closes a run that was cancelled, aborted or failed. */
 async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryResult> {
   run.journal.enter('undoing');
   const { checkpoints } = run;

@@ -13,28 +13,28 @@ import { type BucketOutage, noBucketOutage } from './bucket-outage.ts';
 export interface ScenarioContext extends RecoveryIdentity {
   readonly settings: RunSettings;
   readonly bucketOutage: BucketOutage;
-  /** Who started the recovery; null where nobody said. */
+  /** Null if the requester is unknown. */
   readonly requestedBy: string | null;
   /** Input fields for a child recovery, so that four-eyes approval applies there to the same person. */
   requester?(): Pick<RecoveryInput, 'requestedBy' | 'requesterAccount'>;
-  /** Whether another recovery started this one: what lies beyond this one's own part is looked at there. */
+  /** Whether this is a child recovery. The parent then checks everything outside the child's scope. */
   readonly isPart: boolean;
-  /** Whether a person holds the recovery: steps that start recoveries of their own hand it on. */
+  /** Whether an operator has paused the recovery. Steps forward this to their child recoveries. */
   paused(): boolean;
-  /** Called before a step starts a recovery of its own, and at its end: in between people are asked here what is asked there. */
+  /** Call at the start and end of a child recovery. In between, its questions are shown here. */
   partBegun(workflowId: string): void;
   partEnded(workflowId: string): void;
-  /** Has a person approve what a step is going to do, where it was not known for the plan. Null once it is approved, else why it is not. */
+  /** Waits for approval of a plan that a step created later. Returns null if approved, else the refusal. */
   approvalOf(plan: Plan): Promise<{ readonly code: Code; readonly message: string } | null>;
-  /** The plan as people read and approved it; null before there is one. */
+  /** The approved plan; null before there is one. */
   plan(): Plan | null;
-  /** One line shown live under the running step, and in the timeline where none runs; never a secret. */
+  /** Shows one line under the running step, or in the timeline if no step runs. Never a secret. */
   report(detail: string): void;
-  /** Puts into the report what only a drill has; the last word counts. `target`: what is acted on, where the input did not say it. */
+  /** Sets the drill section of the report; the last call wins. `target` replaces the recovery's target. */
   record(drill: DrillRecord, target?: string): void;
 }
 
-/** For a look that starts nothing, asks nobody, and is no recovery. */
+/** The context of a read-only workflow, which starts no child and asks no operator. */
 export const onlyLooking: Pick<
   ScenarioContext,
   'requestedBy' | 'isPart' | 'paused' | 'partBegun' | 'partEnded' | 'approvalOf' | 'plan' | 'record' | 'bucketOutage'
@@ -50,40 +50,37 @@ export const onlyLooking: Pick<
   record: () => {},
 };
 
-/** What the report of a scenario has beyond that of the others. */
+/** Scenario-specific additions to the report. */
 export interface ReportAddition extends Partial<Pick<Report, 'layers' | 'recoveryPoints'>> {
-  /** What happened in the recoveries that it started. */
+  /** The events of its child recoveries. */
   readonly timeline?: readonly TimelineEntry[];
-  /** What was lost in the end, where the plan could not know it. */
+  /** The actual data loss, if the plan could not know it. */
   readonly recoveryPoint?: RecoveryPoint;
 }
 
 /**
- * How an effect is taken back.
- *
- * - `revert`: makes the effect undone; dropped once a point of no return has begun.
- * - `put-back`: something that was suspended or held; always run, at success, cancel and abort alike.
- *
- * `run` must be safe when the step's effect never happened and when it was already taken back.
+ * The rollback of a step. `run` must be safe if the step had no effect or was already rolled back.
+ * - `revert`: reverts the change. Skipped once a point of no return has begun.
+ * - `put-back`: restores something that was suspended. Always runs: on success, cancel and abort.
  */
 export interface StepUndo {
   readonly kind: 'revert' | 'put-back';
   readonly title: string;
-  /** Returns one line on the state it left; as `left` where the effect could not be taken back. */
+  /** Returns one line on the resulting state, as `left` if the change could not be reverted. */
   run(): Promise<string | { readonly left: string }>;
 }
 
-/** A step of execution: the plan's line plus how to do it. */
+/** A plan step with its implementation. */
 export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   readonly undo: StepUndo | null;
   readonly pointOfNoReturn?: string;
-  /** Whether an operator may decide `skip` when the step is out of retries. */
+  /** Whether an operator may decide `skip` after the step has exhausted its retries. */
   readonly skippable: boolean;
-  /** Does the step; safe to run again from its start. Returns one line for the timeline. */
+  /** Must be idempotent. Returns one line for the timeline. */
   run(): Promise<string>;
 }
 
-/** One check of the verification. A check that throws leaves its claim `unknown`. */
+/** One verification check. If it throws, its outcome is `unknown`. */
 export interface Check {
   readonly claim: Claim;
   readonly target: string;
@@ -91,18 +88,20 @@ export interface Check {
 }
 
 /**
- * A scenario from facts to checks. The engine owns the lifecycle; the scenario owns the domain.
- *
- * What must hold: `assess` changes nothing; `decide` is pure; `steps` and `verify` are functions of their arguments alone, because
- * they are called again after continue-as-new with `work` and `memory` that went through JSON.
+ * The domain logic of a scenario; the engine owns the lifecycle. `assess` changes nothing and `decide` is pure.
+ * `steps` and `verify` depend only on their arguments, because they are called again after continue-as-new, with
+ * `work` and `memory` restored from JSON.
  */
 export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   readonly slug: Slug;
-  /** Saves checkpoints, by which another run finishes it when Temporal's store is lost. For scenarios that must not stay half done. */
+  /**
+   * Saves checkpoints, so that another run can finish it if Temporal's store is lost. For scenarios that must not stay
+   * half done.
+   */
   readonly checkpointed?: true;
-  /** What the recovery acts on, for people: `claim production/data-db-0`. */
+  /** The display name of the target: `PVC production/data-db-0`. */
   target(input: Input): string;
-  /** The cluster that is acted on, whose lease is taken. Default: the one that the input names as `cluster`. */
+  /** The cluster that is changed and leased. Default: the input's `cluster`. */
   actsOn?(input: Input): string;
   assess(admitted: Admitted<Input>, context: ScenarioContext): Promise<Facts>;
   decide(admitted: Admitted<Input>, facts: Facts, now: number): Verdict<Work>;
@@ -116,7 +115,7 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * extensions: `namespaces/production/claims/data-db-0`, `nodes`, or `` (the whole cluster).
    */
   scopes(work: Work): readonly string[];
-  /** What steps learn while running (ids of created things); JSON only. */
+  /** The initial state that steps update, such as the ids of created resources. JSON only. */
   memory(work: Work): Memory;
   steps(work: Work, memory: Memory, context: ScenarioContext): readonly Step[];
   verify(work: Work, memory: Memory, context: ScenarioContext): readonly Check[];
@@ -125,9 +124,12 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * null where no application is at stake, as in a backup. Pure.
    */
   outcomeScope?(input: Input, facts: Facts, work: Work | null): OutcomeScope | null;
-  /** Keys of the restore points that were read (`contracts/restore-point-key.ts`); asked once everything is proved. Pure. */
+  /**
+   * Keys of the restore points that were used (`contracts/restore-point-key.ts`). Called after all checks have passed.
+   * Pure.
+   */
   restoredFrom?(work: Work, memory: Memory): readonly string[];
-  /** Pure. `startedAt`: of the recovery, milliseconds since the epoch. */
+  /** Pure. `startedAt` is the start of the recovery in milliseconds since the epoch. */
   report?(work: Work, memory: Memory, startedAt: number): ReportAddition;
 }
 

@@ -5,22 +5,22 @@ import type { Journal } from './journal.ts';
 import { doing } from './journal.ts';
 import type { Step, StepUndo } from './scenario.ts';
 
-/** Serializable part: which steps registered an undo, and whether a point of no return has begun. */
+/** The serializable state: the steps with a registered rollback, and whether a point of no return has begun. */
 export interface UndoRecord {
   registered: string[];
   committed: string | null;
 }
 
-/** Runs something to its end although the recovery is cancelled. */
+/** Runs a function to completion even if the recovery is cancelled. */
 type Shield = (run: () => Promise<void>) => Promise<void>;
 const uncancelled: Shield = (run) => CancellationScope.nonCancellable(run);
 
 /**
- * Undos in the order of registration. What must hold:
- * 1. A step's undo is registered before the step begins.
- * 2. Once a point of no return has begun no `revert` runs; its title is reported as left.
- * 3. Every registered `put-back` runs exactly once more at the end, whatever the end is.
- * 4. A failed undo is reported as left, and the others still run.
+ * The registered rollbacks. Invariants:
+ * 1. A step's rollback is registered before the step begins.
+ * 2. Once a point of no return has begun, no `revert` runs. Each is reported as left.
+ * 3. Every registered `put-back` runs once at the end, however the run ends.
+ * 4. A failed rollback is reported as left, and the others still run.
  * 5. A rollback starts only after the requests of abandoned attempts have expired.
  */
 export class UndoStack {
@@ -36,7 +36,7 @@ export class UndoStack {
     this.#journal = journal;
   }
 
-  /** From here on the step may have had its effect. */
+  /** After this call the step may have had its effect. */
   begin(step: Step): void {
     if (step.pointOfNoReturn !== undefined) this.commit(step.pointOfNoReturn);
     this.register(step);
@@ -50,7 +50,7 @@ export class UndoStack {
     this.record.committed ??= reason;
   }
 
-  /** The put-backs that are still to run, latest first. */
+  /** The pending `put-back` rollbacks, latest first. */
   putBacks(): readonly { readonly step: Step; readonly undo: StepUndo }[] {
     return this.#latestFirst().filter(({ undo }) => undo.kind === 'put-back');
   }
@@ -59,7 +59,7 @@ export class UndoStack {
     this.record.registered = this.record.registered.filter((id) => id !== step.id);
   }
 
-  /** Takes everything back that may be taken back. Never throws; a cancelled scope does not stop it. */
+  /** Rolls back as much as possible. Never throws, and ignores cancellation. */
   async unwind(): Promise<void> {
     delayForAbandonedAttempts();
     for (const { step, undo } of this.#latestFirst()) {

@@ -12,8 +12,8 @@ interface Outcome {
 }
 
 /**
- * Runs every check, all at once. A check without an answer is `unknown`, never a success. With a gate, a failed login waits for an
- * operator: `retry` repeats the affected checks, and `skip` leaves them `unknown`.
+ * Runs all checks concurrently. A check that throws is `unknown`. With a gate, a failed login waits for an operator:
+ * `retry` repeats the affected checks, and `skip` leaves them `unknown`.
  */
 export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<readonly Evidence[]> {
   let outcomes = await Promise.all(checks.map(verifyOne));
@@ -42,7 +42,7 @@ async function verifyOne(check: Check): Promise<Outcome> {
   }
 }
 
-/** One problem for each claim that is not proved. Pure. */
+/** One problem for each check that did not pass. */
 export function problemsOf(evidence: readonly Evidence[]): Problem[] {
   return evidence
     .filter(({ outcome }) => outcome !== 'proved')

@@ -1,8 +1,11 @@
+/**
+ * Each subfolder is one scenario, named by its slug. This file loads their contracts and input schemas for the CLI,
+ * the API, schedules and admission.
+ */
 import type { z } from 'zod';
 import { catalogue, type Slug, slugs } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 
-/** A scenario as everybody sees it who is no workflow: how to check its input, and what to start under which id. */
 export interface StartableScenario {
   readonly slug: Slug;
   readonly summary: string;
@@ -12,16 +15,16 @@ export interface StartableScenario {
   workflowId(input: RecoveryInput): string;
 }
 
-/** What `contract.ts` and `input-schema.ts` of each scenario export beside their types. A unit test holds every scenario to it. */
+/** The exports of each scenario's `contract.ts` and `input-schema.ts`. A unit test enforces them. */
 type Contract = Pick<StartableScenario, 'workflowType' | 'workflowId'>;
 interface InputSchema {
   readonly inputSchema: z.ZodType;
 }
 
-/** Every scenario of the catalogue, in its order. Never imported by workflow code, which has no schemas. */
+/** In catalogue order. Workflow code must not import this, because it loads zod. */
 export const scenarios: readonly StartableScenario[] = await Promise.all(slugs.map(load));
 
-/** Admission checks an input once more by these: a recovery may also be started from the Temporal UI. */
+/** Admission validates the input again, because a recovery can also be started from the Temporal UI. */
 export const inputSchemas = Object.fromEntries(scenarios.map(({ slug, schema }) => [slug, schema])) as Readonly<
   Record<Slug, z.ZodType>
 >;

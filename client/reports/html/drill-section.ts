@@ -5,7 +5,7 @@ import { type Html, html, withCode } from './html.ts';
 import { badge, section, table } from './page.ts';
 import { duration, outcomeBadge, resultBadge, utc } from './words.ts';
 
-/** What only a drill has to say; nothing of any other recovery. */
+/** Empty unless the report is of a drill. */
 export function drillSection({ drill, startedAt, times, result }: Report): Html | '' {
   if (drill === undefined) return '';
   const { isolation, cleanup, previous, problems } = drill;
@@ -19,7 +19,7 @@ export function drillSection({ drill, startedAt, times, result }: Report): Html 
   ]}`;
 }
 
-/** Recovery time and data loss from drill to drill, as pictures and in words. */
+/** Recovery time and data loss across drills, as charts and a table. */
 export function drillTrends(drills: readonly EarlierDrill[], times: Report['times']): Html {
   return html`${[
     trend('trend-time', 'Recovery time', valuesOf(drills, 'recoveryTimeSeconds'), times.recoveryTimeTargetSeconds),
@@ -28,7 +28,7 @@ export function drillTrends(drills: readonly EarlierDrill[], times: Report['time
   ]}`;
 }
 
-/** The oldest first. */
+/** Oldest first. */
 function valuesOf(
   drills: readonly EarlierDrill[],
   field: 'recoveryTimeSeconds' | 'recoveryPointSeconds',
@@ -89,8 +89,8 @@ const top = 28;
 const floor = height - 22;
 
 /**
- * A value over drills, the oldest first, as bars against the target. Places are percentages, letters have their own size, as in the picture of a
- * timeline. A table beside it must say the same.
+ * A bar chart of one measure across drills, oldest first, with the target as a line. Positions are percentages and the
+ * font size is fixed, so it scales to any width. For accessibility, the caller must add a table with the same data.
  */
 export function trend(id: string, title: string, measured: readonly Measured[], target: number | null): Html {
   if (measured.length === 0) return html`<p>${title}: no drill has measured it yet.</p>`;
@@ -109,7 +109,7 @@ ${measured.map(({ at, seconds }, index) => {
   const late = target !== null && seconds > target;
   const crowded = measured.length > 6;
   const named = !crowded || index === 0 || index === measured.length - 1;
-  // Below a thin bar at the right edge the date would be cut off: it ends there.
+  // Right-aligned, because the date under a thin last bar would be clipped.
   const day = crowded && index > 0 ? html`x="100%" text-anchor="end"` : html`x="${x}%"`;
   return html`<rect class="${late ? 'bad' : 'work'}" x="${x}%" y="${y(seconds).toFixed(1)}" width="${band.bandwidth().toFixed(2)}%" height="${Math.max(1, floor - y(seconds)).toFixed(1)}" rx="2" />${named ? html`<text class="tick" ${day} y="${height - 6}">${at.slice(2, 10)}</text>` : ''}\n`;
 })}${target === null ? '' : html`<line class="target" x1="0" x2="100%" y1="${y(target).toFixed(1)}" y2="${y(target).toFixed(1)}" />`}</svg>

@@ -3,7 +3,7 @@ import { html } from './html.ts';
 import { type Badge, badge, list, page, section, table, warning } from './page.ts';
 import { resultBadge, unverifiedBadge, utc } from './words.ts';
 
-/** The evidence of a period as a page that links the reports beside it. Pure. */
+/** The audit evidence of a period as a page that links to the reports next to it. */
 export function evidencePage(evidence: Evidence): string {
   const { cluster, from, to, madeAt, drillSchedule, drillsByQuarter, runs, complete, limits } = evidence;
   const title = `Evidence of recoveries of ${cluster}`;

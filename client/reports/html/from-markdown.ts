@@ -3,8 +3,8 @@ import { type Html, html, type Shown } from './html.ts';
 import { table } from './page.ts';
 
 /**
- * Markdown in the look of the other pages. The library only parses: every text goes through `html`, so markup in it is shown and never acted on, and
- * only links within the page are links. Pure.
+ * Renders Markdown in the style of the other pages. The library only parses: all text goes through `html`, so embedded
+ * markup is escaped, and only links within the page become links.
  */
 export function fromMarkdown(text: string): Html {
   return html`${shownAll(Lexer.lex(text))}`;
@@ -56,12 +56,12 @@ function listOf({ ordered, start, items }: Tokens.List): Html {
   return ordered ? html`<ol start="${start}">${all}</ol>\n` : html`<ul>${all}</ul>\n`;
 }
 
-/** `html` makes one line of any value. */
+/** Keeps line breaks, which `html` would collapse. */
 function lines(text: string): Shown {
   return text.split('\n').map((line, index) => (index === 0 ? line : html`\n${line}`));
 }
 
-/** As GitHub makes it, so that the same links work in both forms. */
+/** Matches GitHub's anchors, so that links work in both Markdown and HTML. */
 function anchorOf(heading: string): string {
   return heading
     .toLowerCase()

@@ -1,6 +1,10 @@
+/**
+ * An escaping HTML template. The other files of this folder use it to render reports, indexes and readiness as
+ * self-contained pages.
+ */
 import { shownLine } from '../../../lib/shown-text.ts';
 
-/** Markup of our own making. Nothing that was parsed can be one, so a text from outside is never taken for markup. */
+/** Trusted markup. Parsed input can never be an instance, so external text is never treated as markup. */
 export class Html {
   readonly text: string;
 
@@ -11,14 +15,14 @@ export class Html {
 
 export type Shown = string | number | Html | readonly Shown[];
 
-/** HTML of our own words, with each value that is put in escaped for text and for quoted attributes. It is the only maker of `Html`. */
+/** Template tag that escapes each value for text and quoted attributes. Nothing else creates `Html`. */
 export function html(words: TemplateStringsArray, ...values: readonly Shown[]): Html {
   return new Html(words.reduce((text, word, index) => text + escaped(values[index - 1] ?? '') + word));
 }
 
-/** A line in which spans between backticks are shown as code, as reports write names of objects and commands. */
+/** Renders spans between backticks as code. */
 export function withCode(text: string): Html {
-  // Every other part was between two backticks; a last one without its pair stays as it was written.
+  // Odd parts are between two backticks. An unpaired last backtick stays literal.
   const parts = text.split('`');
   const paired = parts.length % 2 === 1 ? parts : [...parts.slice(0, -2), parts.slice(-2).join('`')];
   return html`${paired.map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : html`${part}`))}`;

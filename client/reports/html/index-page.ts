@@ -7,10 +7,10 @@ import { judgedTimes, type TimedReport } from './judged-times.ts';
 import { type Badge, badge, page, section, table, warning } from './page.ts';
 import { duration, resultBadge, unverifiedBadge, utc } from './words.ts';
 
-/** As much of a report as the index shows. */
+/** The report fields that the index shows. */
 export interface IndexedReport extends TimedReport, Pick<Report, 'recoveryId' | 'startedAt' | 'dryRun'> {}
 
-/** A listed run, with its report if it could be read, and the address of the page of it. */
+/** A listed run, with its report if that could be read, and the URL of its page. */
 export interface IndexedRun {
   readonly listed: ListedRecovery;
   readonly report: IndexedReport | null;
@@ -20,13 +20,13 @@ export interface IndexedRun {
 export interface IndexHead {
   readonly cluster: string;
   readonly madeAt: string;
-  /** There may be more runs than these. */
+  /** The limit at which the list was truncated; null if it is complete. */
   readonly cutAt: number | null;
   /** Why runs may be missing. */
   readonly problems?: readonly string[];
 }
 
-/** The index as a file of its own. Pure. */
+/** The index as a standalone file. */
 export function indexPage(head: IndexHead, runs: readonly IndexedRun[]): string {
   return page(indexTitle(head), recoveryIndex(head, runs));
 }
@@ -35,7 +35,7 @@ export function indexTitle({ cluster }: Pick<IndexHead, 'cluster'>): string {
   return `Recoveries of ${cluster}`;
 }
 
-/** Several recoveries of a cluster on one page: how they ended, how long they took, what was lost. Pure. */
+/** The recoveries of a cluster with their results, durations and data loss. */
 export function recoveryIndex(head: IndexHead, runs: readonly IndexedRun[]): Html {
   const { madeAt, cutAt, problems = [] } = head;
   const verified = runs.filter(({ listed }) => listed.unverified === undefined);
@@ -45,7 +45,7 @@ export function recoveryIndex(head: IndexHead, runs: readonly IndexedRun[]): Htm
 ${problems.map(warning)}${runs.length === 0 ? html`<p>There are none.</p>` : [drillTrend(verified), shareSection(shares(verified.map(({ listed }) => listed))), runSection(runs)]}`;
 }
 
-/** How long recoveries take and how much they lose, from drill to drill; nothing where there were none. */
+/** Recovery time and data loss across drills; empty if there are no drills. */
 function drillTrend(runs: readonly IndexedRun[]): Html | '' {
   const found = runs.flatMap(({ listed, report }) =>
     report?.drill === undefined || report.dryRun ? [] : [{ listed, ...report, drill: report.drill }],
@@ -110,7 +110,7 @@ function runSection(runs: readonly IndexedRun[]): Html {
   );
 }
 
-/** The verdict only where there is one: a column of "no target set" hides those that were missed. */
+/** Shows only met and missed targets: a column full of "no target" would hide the missed ones. */
 function judged(measured: string, verdict: Badge): Shown {
   return verdict.tone === 'good' || verdict.tone === 'bad' ? html`${measured} ${badge(verdict)}` : measured;
 }
@@ -122,17 +122,17 @@ function stateOf({ result, status, unverified }: ListedRecovery): Badge {
   return { mark: '✗', word: `Broke off: ${status.replaceAll('_', ' ')}`, tone: 'bad' };
 }
 
-/** How many recoveries of a scenario brought everything back, of those that set out to. */
+/** The success rate of a scenario. */
 export interface Share {
   readonly scenario: string;
   readonly recovered: number;
   readonly of: number;
 }
 
-/** Ends that say nothing of whether a recovery succeeds: nothing was to be recovered, or only a plan was asked for. */
+/** These results say nothing about whether a recovery succeeds. */
 const uncounted: readonly (string | null)[] = ['planned', 'nothing-to-do'];
 
-/** Those that still run are left out; those that broke off count as not recovered. By name of the scenario. */
+/** Sorted by scenario. Running recoveries are excluded; those that ended without a result count as failures. */
 export function shares(runs: readonly Pick<ListedRecovery, 'scenario' | 'result' | 'status'>[]): readonly Share[] {
   const counted = runs.filter(({ result, status }) => status !== 'running' && !uncounted.includes(result));
   const scenarios = [...new Set(counted.map(({ scenario }) => scenario))].sort();

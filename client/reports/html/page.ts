@@ -1,6 +1,6 @@
 import { type Html, html, type Shown, withCode } from './html.ts';
 
-/** Every pair of text and ground has a contrast of at least 4.5 to 1, in both schemes (WCAG 2.2, 1.4.3). */
+/** Every text and background pair has a contrast of at least 4.5:1 in both colour schemes (WCAG 2.2, 1.4.3). */
 export const style = html`
 :root { color-scheme: light dark; --ground: #fff; --card: #f5f6f8; --text: #1b1f24; --quiet: #545d68; --line: #c9ced6; --link: #0b57b0;
   --good: #14652c; --bad: #ab1d1d; --warn: #7d4a00; --plain: #3f4854; --bar: #2f6fbd; --wait: #9aa4b1; --bar-bad: #c23b3b; }
@@ -63,10 +63,10 @@ svg.share { width: 8rem; max-width: 100%; margin: .25rem 0; }
 }
 `;
 
-/** By this we know a file that we wrote and may write again. */
+/** Identifies a file that Rekindle wrote and may overwrite. */
 export const generator = '<meta name="generator" content="Rekindle" />';
 
-/** A whole page that needs nothing else: no script, no font, no picture from elsewhere, and a policy that allows none. */
+/** A self-contained page. Its content security policy forbids scripts and external fonts and images. */
 export function page(title: string, body: Html): string {
   return html`<!doctype html>
 <html lang="en">
@@ -97,8 +97,8 @@ ${content}
 }
 
 /**
- * A table whose rows become cards on a narrow screen, each value with the name of its column. The roles say again what the elements mean,
- * since browsers forget it of a table that is laid out as something else. The first cell names its row.
+ * A table whose rows become cards on a narrow screen. The explicit ARIA roles are needed because browsers drop table
+ * semantics when `display` changes. The first cell is the row header.
  */
 export function table(caption: string, columns: readonly string[], rows: readonly (readonly Shown[])[]): Html {
   const cells = (row: readonly Shown[]) =>
@@ -120,7 +120,7 @@ export function list(items: readonly Shown[]): Html {
   return html`<ul>${items.map((item) => html`<li>${item}</li>\n`)}</ul>\n`;
 }
 
-/** A mark, a word and a colour: whoever does not see one of them has the others. */
+/** A symbol, a word and a colour, so that the state does not depend on any one of them. */
 export interface Badge {
   readonly mark: '✓' | '✗' | '?' | '!' | '–';
   readonly word: string;

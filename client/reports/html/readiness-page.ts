@@ -16,7 +16,7 @@ const outcomes: Readonly<Record<Outcome, Badge>> = {
   unknown: { mark: '?', word: 'unknown', tone: 'warn' },
 };
 
-/** Whether clusters could be recovered, for people who run no command. Pure. */
+/** The readiness of clusters as a standalone page. */
 export function readinessPage(clusters: readonly ClusterReadiness[]): string {
   return page(
     'Readiness for recovery',

@@ -10,7 +10,7 @@ import { badge, list, page, section, table, warning } from './page.ts';
 import { timelineSection } from './timeline.ts';
 import { count, duration, outcomeBadge, resultBadge, sentence, utc } from './words.ts';
 
-/** One recovery as a page for people who were not there. Pure: the same report gives the same page. */
+/** One recovery as a standalone page. The same report always gives the same page. */
 export function reportPage(report: Report, warnings: readonly string[] = []): string {
   const title = `${report.slug}: ${report.target || report.cluster}`;
   return page(
@@ -111,7 +111,7 @@ function identity(report: Report): Html {
   );
 }
 
-/** What happened, in one paragraph for somebody who was not there. */
+/** A one-paragraph summary of the recovery. */
 function story(report: Report): Html {
   const { result, times, startedAt, endedAt } = report;
   const who = report.requestedBy ?? 'somebody unknown';
@@ -151,7 +151,7 @@ function ended(result: RecoveryResult): Html {
   }
 }
 
-/** Each text by itself, so that the code of one never reaches into the next. */
+/** Formats each text separately, so that an unpaired backtick cannot reach into the next. */
 function told(text: string): Html {
   return withCode(sentence(text));
 }
@@ -165,7 +165,6 @@ function checks({ evidence }: Report): string {
 
 const blank = html`<span class="fill">to be filled in</span>`;
 
-/** The template of a post-mortem with all that the report knows; the rest is for people to write. */
 function postMortem(report: Report): Html {
   const { times, problems, contacts, timeline } = report;
   const known: readonly (readonly [string, Shown])[] = [
@@ -203,7 +202,7 @@ function people({ requestedBy, decisions }: Report): string {
   return [...new Set(names)].join(', ');
 }
 
-/** The plan as it was approved, or would have been: whoever was asked saw this. */
+/** The plan as the approver saw it. */
 function planSection({ plan, decisions }: Report): Html {
   if (plan === null) return section('plan', 'Plan', html`<p>It never came to a plan.</p>`);
   const approved = decisions.findLast(({ what }) => what.startsWith(`Approved plan ${plan.hash.slice(0, 12)}`));

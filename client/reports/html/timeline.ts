@@ -5,7 +5,7 @@ import { type Html, html, withCode } from './html.ts';
 import { type Badge, badge, section, table } from './page.ts';
 import { duration, utc } from './words.ts';
 
-/** The phases and steps that took time, in order: waiting for a person is apart from work. */
+/** The phases and steps in order. Waiting for approval is shown separately from work. */
 export function barsOf(report: Report): readonly Bar[] {
   const start = Date.parse(report.startedAt);
   const steps = report.steps.filter((step) => step.startedAt !== null);
@@ -26,7 +26,7 @@ export function barsOf(report: Report): readonly Bar[] {
   ].filter(({ from, to }) => Number.isFinite(from) && Number.isFinite(to) && to >= from);
 }
 
-/** From the plan to the answer of a person, for each plan that was asked about. */
+/** One bar for each plan, from its proposal to the approval or rejection. */
 function approvals({ timeline }: Report): Bar[] {
   return timeline.flatMap(({ what, actor, at }, index) => {
     if (actor === null || !/^(Approved|Rejected) plan /.test(what)) return [];
@@ -44,7 +44,7 @@ function bar(name: string, from: number, to: number, kind: Bar['kind']): Bar {
   return { name, from, to, kind };
 }
 
-/** One line of the picture; times in milliseconds since the epoch. */
+/** One row of the chart; times in milliseconds since the epoch. */
 export interface Bar {
   readonly name: string;
   readonly from: number;
@@ -52,19 +52,19 @@ export interface Bar {
   readonly kind: 'work' | 'wait' | 'bad';
 }
 
-/** More than anybody reads in a picture; the table beside it has all. */
+/** The table next to the chart lists all rows. */
 const mostBars = 60;
-/** What fits beside each other on a phone of 390 px at 13 px a letter. */
+/** Fits a 390 px screen at a 13 px font. */
 const longestLabel = 50;
-/** Of the picture's width: what takes no time is still seen. */
+/** Minimum bar width as a fraction of the chart, so that an instant step stays visible. */
 const narrowest = 0.006;
 const rowHeight = 40;
 const axisHeight = 22;
 const mostMarks = 4;
 
 /**
- * Bars over time as SVG. Places are percentages and letters have their own size, so it is as readable on a phone as on a desk. The bars
- * carry their names; a table beside the picture must say the same, since a reader of the page sees one picture here.
+ * A Gantt chart as SVG. Positions are percentages and the font size is fixed, so it scales to any width. Screen
+ * readers see one image, so the caller must add a table with the same data.
  */
 export function gantt(title: string, bars: readonly Bar[]): Html {
   const drawn = bars.slice(0, mostBars);
@@ -89,7 +89,7 @@ ${marks(seconds).map((at) => {
 `;
 }
 
-/** Where the axis is marked, seconds from its start; the last mark leaves room for its own text. */
+/** Axis ticks in seconds from the start. The last tick leaves room for its label. */
 export function marks(seconds: number): number[] {
   const ticks = scaleUtc()
     .domain([0, seconds * 850])
@@ -104,7 +104,7 @@ function cut(label: string): string {
   return letters.length <= longestLabel ? label : `${letters.slice(0, longestLabel - 1).join('')}…`;
 }
 
-/** The picture, the same in words, the steps beside their plan, and everything that was recorded. */
+/** The chart, its table, the steps and the event log. */
 export function timelineSection(report: Report): Html {
   const bars = barsOf(report);
   const events = report.timeline.map(({ at, what, actor }) => [utc(at), withCode(what), actor ?? 'Rekindle']);
@@ -141,7 +141,7 @@ export function stateBadge(state: string): Html {
   return badge(Object.hasOwn(states, state) ? states[state as StepState] : { mark: '?', word: state, tone: 'warn' });
 }
 
-/** What was done, beside what the plan expected: the difference is what a post-mortem asks for. */
+/** Actual and planned duration of each step. */
 function stepsTable({ steps, plan }: Report): Html {
   if (steps.length === 0) return html`<p>No step was begun.</p>`;
   return table(

@@ -2,12 +2,12 @@ import type { Evidence, RecoveryResult } from '../../../contracts/recovery/resul
 import { duration as plainDuration } from '../../../lib/text.ts';
 import type { Badge } from './page.ts';
 
-/** `3 min 05 s`, in spaces at which no line is broken. */
+/** `3 min 05 s`, with non-breaking spaces. */
 export function duration(seconds: number): string {
   return plainDuration(seconds).replaceAll(' ', '\u00a0');
 }
 
-/** `2026-12-24 08:05:10 UTC`, of an ISO 8601 text or of milliseconds. */
+/** `2026-12-24 08:05:10 UTC`, from ISO 8601 or milliseconds. */
 export function utc(at: string | number): string {
   const date = new Date(at);
   return Number.isNaN(date.getTime()) ? 'an unknown time' : `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
@@ -30,7 +30,7 @@ const badges: Readonly<Record<RecoveryResult['status'], Badge>> = {
   cancelled: { mark: '!', word: 'Cancelled', tone: 'warn' },
 };
 
-/** Null and what a later version may add are no success. */
+/** Null, and any status that a later release adds, is not shown as a success. */
 export function resultBadge(status: string | null): Badge {
   if (status === null) return { mark: '?', word: 'No result', tone: 'warn' };
   return Object.hasOwn(badges, status)
@@ -48,7 +48,7 @@ export function outcomeBadge(outcome: string): Badge {
   return Object.hasOwn(outcomes, outcome) ? outcomes[outcome as Evidence['outcome']] : outcomes.unknown;
 }
 
-/** For a run whose stored report cannot be verified or read: its result is only a claim. */
+/** For a run whose stored report cannot be verified or read, so its result cannot be trusted. */
 export function unverifiedBadge(status: string | null): Badge {
   return { mark: '?', word: status === null ? 'Report unreadable' : `Not verified (${status})`, tone: 'warn' };
 }

@@ -1,8 +1,9 @@
 /**
- * What a recovery records outside Temporal, so that another run can finish it (docs/survival.md). What must hold:
- * 1. No step that changes anything begins before the checkpoint says so: whoever takes over repeats at most one of them.
- * 2. The checkpoint says when undoing has begun: nobody goes forward from effects that were taken back.
- * 3. A run that was superseded neither goes on nor undoes anything: its effects belong to its successor.
+ * Checkpoints record a recovery outside Temporal, so that another run can finish it (docs/temporal-loss.md).
+ * Invariants:
+ * 1. A checkpoint is saved before each step that changes anything, so a successor repeats at most one such step.
+ * 2. The checkpoint records the start of a rollback, so a successor never continues from reverted changes.
+ * 3. A superseded run neither continues nor rolls back: its changes belong to its successor.
  */
 import { ApplicationFailure } from '@temporalio/workflow';
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
@@ -20,7 +21,7 @@ import type { Step } from '../scenario.ts';
 import type { UndoRecord } from '../undo-stack.ts';
 
 export interface Basis {
-  /** The recovery id that the effects carry: that of the run which made the plan. */
+  /** The recovery id on the changed resources, which is that of the run that created the plan. */
   readonly effectsOf: string;
   readonly input: RecoveryInput;
   readonly plan: Plan;
@@ -29,7 +30,7 @@ export interface Basis {
 }
 
 export interface Position {
-  /** How many steps are through. Unless the run is undoing, the next one may have begun. */
+  /** The number of finished steps. Unless the run is rolling back, the next one may have begun. */
   readonly through: number;
   readonly skipped: readonly string[];
   readonly undoing: boolean;
@@ -38,7 +39,7 @@ export interface Position {
   readonly problems: readonly Problem[];
 }
 
-/** Goes with the first checkpoint of a run. */
+/** Saved only with the first checkpoint of a run. */
 export type Opening = Pick<SaveCheckpointInput, 'basis' | 'supersedes'>;
 
 interface Run extends Pick<Execution, 'gate' | 'journal'> {
@@ -78,12 +79,15 @@ export class Checkpoints {
     return this.#superseded;
   }
 
-  /** Whether the first checkpoint is behind it. Continue-as-new waits for that: it does not carry the basis. */
+  /** Whether the first checkpoint has been saved. Continue-as-new waits for it, because it does not carry the basis. */
   get opened(): boolean {
     return this.#opening.basis === undefined || this.#run.journal.state.checkpoints !== 'kept';
   }
 
-  /** Before a step, or with null after the last. One that cannot be saved waits for an operator, who may go on without any. */
+  /**
+   * Call before each step, and with null after the last. If saving fails, an operator may continue without
+   * checkpoints.
+   */
   async before(step: Step | null): Promise<void> {
     const { journal, gate } = this.#run;
     const harmless = step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined;

@@ -24,8 +24,9 @@ export interface TakenOver {
 const title = 'Search for a lost run';
 
 /**
- * Offers to finish the run that had this workflow id when Temporal's store was lost; null where there is none. A person is always asked: only
- * a person can know that the other Temporal is gone, and that nobody has repaired anything by hand since.
+ * Offers to finish the run that had this workflow id when Temporal's store was lost; null if there is none. Approval
+ * is always required: only an operator can confirm that the old Temporal is gone and that nothing was repaired
+ * manually since.
  */
 export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
@@ -63,7 +64,7 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
   return { result: run.ending('scope-held', alive) };
 }
 
-/** Puts the run where the lost one stood. Throws where that one was undoing, so that this one goes the same way. */
+/** Resumes at the lost run's position. Throws if that run was rolling back, so that this one completes the rollback. */
 export function resume({ from, position }: TakenOver, steps: readonly Step[], undo: UndoStack, run: RecoveryRun): void {
   run.journal.state.problems.push(...position.problems);
   if (position.undoing) throw new AbortRequested(`lost run ${from}`, 'it had begun to undo its steps');
@@ -71,14 +72,14 @@ export function resume({ from, position }: TakenOver, steps: readonly Step[], un
   if (begun !== undefined) undo.begin(begun);
 }
 
-/** A run that has taken over hands on the original plan, so that it can be taken over in its turn. */
+/** A successor saves the original plan again, so that it can be taken over too. */
 export function openingOf(run: RecoveryRun, input: RecoveryInput, work: unknown, taken: TakenOver | null): Opening {
   if (taken !== null) return { basis: JSON.stringify(taken.basis), supersedes: taken.from };
   const { plan, outcomeScope } = run.journal.state;
   return { basis: JSON.stringify({ effectsOf: run.identity.recoveryId, input, plan, work, outcomeScope }) };
 }
 
-/** A bucket that does not answer must not prevent a recovery that can do without it; `agree` asks a person. */
+/** An unreachable bucket must not block the recovery. The plan then requires approval. */
 async function firstLook(run: RecoveryRun, settings: RunSettings): Promise<FoundCheckpoint | null> {
   run.journal.enter('assessing');
   doing(title);
@@ -126,11 +127,11 @@ function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
     const steps = scenario.steps(work as Work, scenario.memory(work as Work), context);
     return haveSameSteps(planOf(scenario.slug, work, plan, steps), plan);
   } catch {
-    return false; // the work has a shape that this release does not know
+    return false; // the plan data has a shape that this release does not know
   }
 }
 
-/** The lost run's plan, with a hash that covers how far it came. Pure. */
+/** The lost run's plan, with a hash that also covers its position. */
 function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undoing }: Position): Plan {
   const rest = plan.steps.slice(through);
   const what = undoing ? 'finish undoing it' : `continue at ${rest[0]?.id ?? 'its verification'}`;

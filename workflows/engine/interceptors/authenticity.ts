@@ -7,12 +7,12 @@ import type { Code } from '../../../errors/codes.ts';
 import { getCurrentCluster, setCurrentCluster } from '../journal.ts';
 import { answerTo, markedArguments } from './run-mark.ts';
 
-/** Anybody who could start these would hold scopes, or write to people in our name. */
+/** An unauthenticated start of these could hold scopes or send notifications in Rekindle's name. */
 const onlyFromUs: readonly string[] = [leaseWorkflowType, notificationsWorkflowType];
 
 /**
- * Where codec keys are configured, a workflow acts only on what was encrypted for it. The one exception is the input of a scenario, which
- * an operator may write in the Temporal UI by hand: it is admitted by its schema, and what follows from it is planned and approved.
+ * With codec keys, a workflow acts only on payloads that were encrypted for it. The exception is a scenario's input,
+ * which an operator may type in the Temporal UI: it is validated by its schema, then planned and approved.
  */
 export function interceptors(): WorkflowInterceptors {
   return {
@@ -24,7 +24,7 @@ export function interceptors(): WorkflowInterceptors {
           if (onlyFromUs.includes(workflowType)) demandAuthentic(`the start of ${workflowType}`, [first]);
           demandAuthentic('the state that a recovery takes along', rest);
           if (rest.length > 0 && workflowInfo().continuedFromExecutionRunId === undefined) {
-            // It holds an approved plan: one that was kept from an earlier run must not begin another.
+            // The state contains an approved plan, so a recorded copy must not start a new run.
             throw refusal('the state that a recovery takes along', 'this run continues no other');
           }
           const given = fromAnybody(first);
@@ -35,7 +35,7 @@ export function interceptors(): WorkflowInterceptors {
         },
         async handleSignal(input, next) {
           const because = firstDistrusted(input.args);
-          // An error would end the recovery, and anybody could send one.
+          // Any client can send a signal, and an error here would end the recovery.
           if (because !== null) log.warn(`the signal ${input.signalName} was ignored: ${because}`);
           else await next(input);
         },
@@ -63,7 +63,7 @@ export function interceptors(): WorkflowInterceptors {
   };
 }
 
-/** An approval may come from the Temporal UI, since it names its recovery and its plan: sent anywhere else, it approves nothing. */
+/** An approval may come from the Temporal UI, because it names its recovery and plan and is useless anywhere else. */
 function messageOf({ name, args }: { readonly name: string; readonly args: unknown[] }): unknown[] {
   const message = name === approveUpdate.name ? args.map(fromCodecServer) : args;
   demandAuthentic(`the update ${name}`, message);

@@ -5,14 +5,14 @@ function ofThisRun(): { rekindlePage?: () => string } {
   return globalThis as { rekindlePage?: () => string };
 }
 
-/** Names the function that renders this run's page in the Temporal UI. It must change nothing: it runs within a query. */
+/** Registers the renderer of this run's page in the Temporal UI. It runs in a query, so it must not change state. */
 export function showInTemporalUi(render: () => string): void {
   ofThisRun().rekindlePage = render;
 }
 
 /**
- * Renders the page when the UI asks for it. Rendering it at each change of the journal took a quarter of a workflow's processor time. The SDK's
- * own queries bypass `handleQuery`, so the activation that brings the query is intercepted instead.
+ * Renders the page only when the UI requests it; rendering on every journal change costs a quarter of the workflow's
+ * CPU time. The SDK's built-in queries bypass `handleQuery`, so the activation is intercepted instead.
  */
 export function interceptors(): WorkflowInterceptors {
   return {

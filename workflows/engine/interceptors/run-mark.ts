@@ -1,15 +1,15 @@
 import { hashJson } from '../../../lib/canonical-json.ts';
 
 /**
- * Goes with what a workflow and its activities say to each other, encrypted like it. The codec binds payloads to a workflow id, which a later
- * execution may have as well: without the mark, somebody who may write to Temporal could have an activity run again with what an earlier run gave it, or
- * answer for one with what it said then. Pure.
+ * Binds activity inputs and results to one run, inside the encrypted payload. The codec binds payloads only to a
+ * workflow id, which later runs reuse. Without this marker, a client with write access to Temporal could replay an
+ * earlier run's activity input or result.
  */
 interface InputMark {
   readonly 'rekindle.io/run': string;
-  /** Run id of the first execution: the same after a reset, which replays answers. */
+  /** The first execution's run id. It survives a reset, which replays results. */
   readonly first: string;
-  /** Digest of the input, so that the mark of one cannot go with another. */
+  /** A digest of the input, so that the marker cannot be moved to another input. */
   readonly input: string;
   /** The cluster that the workflow acts on. It chooses the IAM role, so it travels here: a header would not be authenticated. */
   readonly cluster?: string;
@@ -25,7 +25,7 @@ export interface Execution {
   readonly firstExecutionRunId: string;
 }
 
-/** The arguments of an activity with the mark of the run that schedules it. */
+/** Appends the marker of the scheduling run to an activity's arguments. */
 export function markedArguments(
   { runId, firstExecutionRunId }: Execution,
   args: readonly unknown[],
@@ -37,14 +37,14 @@ export function markedArguments(
 
 export interface UnmarkedArguments {
   readonly args: unknown[];
-  /** `none`: nobody said for which run they are. */
+  /** `none`: the arguments have no marker. */
   readonly writtenFor: 'this run' | 'another run' | 'none';
   readonly cluster?: string | undefined;
-  /** The result with the mark of who asked. */
+  /** Marks the result for the calling run. */
   answer(value: unknown): unknown;
 }
 
-/** The arguments without the mark, and what it says. */
+/** Separates the marker from the arguments and checks it. */
 export function unmarkedArguments(runId: string, given: readonly unknown[]): UnmarkedArguments {
   const mark = given.at(-1);
   if (!has(mark, 'rekindle.io/run')) return { args: [...given], writtenFor: 'none', answer: (value) => value };
@@ -58,7 +58,9 @@ export function unmarkedArguments(runId: string, given: readonly unknown[]): Unm
   };
 }
 
-/** What an activity answered; null when it answered another execution. One without a mark was answered before there were marks. */
+/**
+ * Unwraps an activity's result; null if it belongs to another execution. Results of earlier releases have no marker.
+ */
 export function answerTo({ firstExecutionRunId }: Execution, result: unknown): { readonly value: unknown } | null {
   if (!isMarkedResult(result)) return { value: result };
   const { 'rekindle.io/answers': first, value } = result;

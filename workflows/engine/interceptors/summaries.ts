@@ -1,7 +1,10 @@
 import type { WorkflowInterceptors } from '@temporalio/workflow';
 import { currentStep } from '../journal.ts';
 
-/** Puts the running step's title on every activity, so that the Temporal UI's event list reads as the plan does. */
+/**
+ * Sets the running step's title as the summary of every activity, so that the Temporal UI's event list follows the
+ * plan.
+ */
 export function interceptors(): WorkflowInterceptors {
   return {
     outbound: [

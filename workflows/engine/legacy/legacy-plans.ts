@@ -14,7 +14,7 @@ export function isReplayingLegacyPlan(): boolean {
   return !patched('plan-hash-covers-data');
 }
 
-/** The plan that release 0.1.0 makes from these activity results; null if it makes none. */
+/** The plan that release 0.1.0 creates from these activity results; null if it creates none. */
 export function findLegacyPlan(
   slug: string,
   admitted: Admitted<RecoveryInput>,

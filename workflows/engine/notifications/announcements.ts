@@ -16,30 +16,30 @@ import { failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 import { handNotice } from './hand-notice.ts';
 
-/** The report waits so long for a first word of the channels about the end; the recovery itself is over by then. */
+/** How long the report waits for the delivery status of the final notice. */
 const lastWordMs = 2_000;
 
 export interface Announced {
   readonly recovery: NoticedRecovery;
   readonly dryRun: boolean;
   readonly approvalTimeoutSeconds: number;
-  /** The plan that a person is asked about: that of the recovery, or of a part of it. */
+  /** The plan that awaits approval, of this recovery or of a child. */
   readonly asked: Plan | null;
-  /** Undefined where the inventory names no channel, and in runs of releases without notifications. */
+  /** Undefined if the inventory has no channel, and in runs of releases without notifications. */
   readonly settings: NotificationSettings | undefined;
 }
 
 /**
- * Notifies people of a recovery. What must hold:
- * 1. Nothing in the recovery waits for a channel: a workflow of its own, which survives it, brings notices to people.
- * 2. A notice that was handed over is in Temporal's store, so it is lost with nothing but that.
- * 3. Without settings no command is sent: runs of earlier releases replay as they were.
+ * Creates the notices of a recovery. Invariants:
+ * 1. The recovery never waits for a channel: a separate workflow, which outlives it, delivers the notices.
+ * 2. Once handed over, a notice is as durable as Temporal's store.
+ * 3. Without settings no command is issued, so runs of earlier releases replay unchanged.
  */
 export class Announcements {
   readonly #journal: Journal;
   readonly #about: () => Announced;
   #standstill: Standstill = null;
-  /** Entries of the timeline when the last question was asked. */
+  /** The length of the timeline when the last question was asked. */
   #askedAt = 0;
   #handedOver: Promise<void> = Promise.resolve();
   readonly #unanswered = new Set<string>();
@@ -49,7 +49,7 @@ export class Announcements {
     this.#about = about;
   }
 
-  /** Called at each change of the journal: that a person is awaited, or no longer, is news. */
+  /** Called on each journal change. Notifies when the recovery starts or stops waiting for an operator. */
   changed(): void {
     const { standstill, operatorRequest, timeline } = this.#journal.state;
     const before = this.#standstill;
@@ -68,7 +68,9 @@ export class Announcements {
     }
   }
 
-  /** Of a part of another recovery people hear only if it had a question: the parent announces its end. */
+  /**
+   * A child recovery announces its end only if it has sent a notice before. Otherwise the parent's notice covers it.
+   */
   ended(result: RecoveryResult | null): void {
     const asked = (this.#journal.state.notices ?? 0) > 0;
     if (this.#about().dryRun || (workflowInfo().parent !== undefined && !asked)) return;
@@ -76,19 +78,19 @@ export class Announcements {
     this.#tell(endNotice(result, failure));
   }
 
-  /** Every channel was tried once for a notice. */
+  /** Records the result of the first delivery attempt on every channel. */
   delivered({ recoveryId, noticeId, lines }: Delivered): void {
     if (recoveryId !== this.#about().recovery.recoveryId || !Array.isArray(lines)) return;
     for (const line of lines) this.#journal.hear(line);
     this.#unanswered.delete(noticeId);
   }
 
-  /** Once every notice so far is in Temporal's store. */
+  /** Resolves once all notices so far are in Temporal's store. */
   handedOver(): Promise<void> {
     return this.#handedOver;
   }
 
-  /** Waits a moment for what the channels say, so that the report can include it. */
+  /** Waits briefly for the delivery status, so that the report can include it. */
   async settled(): Promise<void> {
     await this.#handedOver;
     if (this.#unanswered.size === 0 || (await condition(() => this.#unanswered.size === 0, lastWordMs))) return;
@@ -109,7 +111,7 @@ export class Announcements {
     const now = Date.now();
     const about = `${recovery.scenario}: ${recovery.target || recovery.cluster} on ${recovery.cluster}`;
     const notice: Notice = {
-      // After a reset the same count comes again, with another notice.
+      // The time keeps the id unique after a reset, which repeats the count.
       id: `${recovery.recoveryId}-${before + 1}-${now.toString(36)}`,
       at: new Date(now).toISOString(),
       recovery,
@@ -125,14 +127,14 @@ export class Announcements {
   }
 }
 
-/** What a notice says by itself; who it is about is added by the recovery. */
+/** The content of a notice, without its recovery. */
 export type NoticeText = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent' | 'result'>;
 
-/** A message on a phone: what does not fit is on the page that it links to. */
+/** Limits for a phone screen. The linked page has the rest. */
 const mostLines = 12;
 const longestLine = 400;
 
-/** What a plan destroys and loses comes first: it is what the approval is about. Pure. */
+/** Lists data loss and deletions before warnings. */
 export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: number): NoticeText {
   const destroyed = plan.steps
     .filter(({ effect }) => effect === 'delete')
@@ -184,7 +186,7 @@ function answeredNotice({ what, actor }: TimelineEntry): NoticeText {
   };
 }
 
-/** `failure`: why a recovery without a result broke off. */
+/** `failure` is the cause if the recovery ended without a result. */
 export function endNotice(result: RecoveryResult | null, failure: string | null): NoticeText {
   const text = { kind: 'ended', urgent: needsSomebody(result), result: result?.status ?? null } as const;
   if (result === null) return { ...text, title: 'broke off', lines: bounded([failure ?? 'no reason is known']) };
@@ -202,7 +204,7 @@ const words: Readonly<Record<RecoveryResult['status'], string>> = {
   cancelled: 'cancelled',
 };
 
-/** Whether what was lost may still be lost, and nobody has decided that it be so. */
+/** Whether the outage may persist without an operator having accepted that. */
 function needsSomebody(result: RecoveryResult | null): boolean {
   switch (result?.status) {
     case 'recovered':
@@ -218,7 +220,7 @@ function needsSomebody(result: RecoveryResult | null): boolean {
   }
 }
 
-/** `last` is kept in any case. */
+/** Truncates the lines. `last` is always kept. */
 function bounded(lines: readonly string[], last: readonly string[] = []): string[] {
   const kept = lines.slice(0, mostLines - last.length);
   const more = lines.length - kept.length;

@@ -15,8 +15,8 @@ import {
 } from '../../../contracts/notifications/contract.ts';
 
 /**
- * Gives a notice to the workflow that brings those of its recovery to people. `open`: that is begun, unless it is there already, as after a reset.
- * Afterwards the notice is in Temporal's store.
+ * Durably hands a notice to the recovery's notifications workflow. With `open` it starts that workflow, unless it
+ * already runs, as after a reset.
  */
 export async function handNotice(notice: Notice, settings: NotificationSettings, open: boolean): Promise<void> {
   const { workflowId, recoveryId } = notice.recovery;

@@ -3,7 +3,7 @@ import type { Progress, StepProgress } from '../../../contracts/recovery/progres
 import { markdown, markdownLine } from '../../../lib/shown-text.ts';
 import { resultLine, table } from './markdown.ts';
 
-/** Steps that the page shows at once, and how many of them lie behind the current one. */
+/** The number of steps shown, and how many of them precede the current one. */
 const mostSteps = 40;
 const stepsBehind = 10;
 
@@ -17,7 +17,7 @@ const marks: Readonly<Record<string, string>> = {
   left: '■',
 };
 
-/** The live page of the Temporal UI: an operator must be able to follow and steer a recovery from it alone. Pure. */
+/** The recovery's live page in the Temporal UI, with its progress and the commands that control it. */
 export function renderDetails(progress: Progress): string {
   const { plan, operatorRequest: parked } = progress;
   const lines = [
@@ -64,7 +64,7 @@ export function renderDetails(progress: Progress): string {
   if (progress.steps.length > 0) {
     const { first, steps } = aroundTheCurrent(progress.steps);
     const rows = steps.map((step) => [
-      // In a narrow column the mark would stand alone on a line.
+      // A non-breaking space keeps the symbol next to the state.
       `${marks[step.state] ?? ''}\u00a0${step.state}`,
       step.title,
       step.target,
@@ -97,13 +97,13 @@ function aroundTheCurrent(all: readonly StepProgress[]): {
   return { first, steps: all.slice(first, first + mostSteps) };
 }
 
-/** Before there are steps the timeline is all that shows what is waited for. */
+/** During the assessment, only the timeline shows what the recovery waits for. */
 function latest({ phase, timeline }: Progress): string {
   const last = timeline.at(-1);
   return phase === 'assessing' && last !== undefined ? `: ${last.what}` : '';
 }
 
-/** Within a paragraph, which breaks its lines at spaces: the page cuts the lines of a block off. */
+/** Inline code wraps at spaces, whereas the UI clips code blocks. */
 function example(value: unknown): string {
   return `\`${JSON.stringify(value, null, 1).replaceAll(/\n */g, ' ')}\``;
 }

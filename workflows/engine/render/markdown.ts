@@ -1,7 +1,7 @@
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/shown-text.ts';
 
-/** Lines of a Markdown table. Cells are made safe: none can end its row or bring Markdown of its own. */
+/** The lines of a Markdown table. Cells are escaped, so they cannot end the row or inject Markdown. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string[] {
   const line = (cells: readonly string[]) => `| ${cells.map(cell).join(' | ')} |`;
   return [line(header), `|${header.map(() => ':---').join('|')}|`, ...rows.map(line)];
@@ -11,7 +11,7 @@ function cell(text: string): string {
   return markdownLine(text).replaceAll('|', '\\|');
 }
 
-/** One bold sentence on how it ended. */
+/** The result in one line, starting with its label in bold. */
 export function resultLine(result: RecoveryResult | null): string {
   if (result === null) return '**Running.**';
   switch (result.status) {

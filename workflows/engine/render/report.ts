@@ -6,7 +6,7 @@ import type { Report } from '../../../contracts/recovery/report.ts';
 import { markdown, markdownLine } from '../../../lib/shown-text.ts';
 import { resultLine, table } from './markdown.ts';
 
-/** The report as Markdown, ending in a post-mortem template with all that is known filled in. Pure. */
+/** The report as Markdown, ending in a prefilled post-mortem template. */
 export function renderReport(report: Report): string {
   return [
     markdown`# ${report.slug}: ${report.target || report.cluster}`,
@@ -125,10 +125,10 @@ function seconds(value: number | null): string {
   return value === null ? 'unknown' : `${Math.round(value * 10) / 10} s`;
 }
 
-/** Earlier drills that a reader compares with; the report as JSON has all. */
+/** The JSON report lists all earlier drills. */
 const mostEarlier = 8;
 
-/** What only a drill has to say: where it happened, what it measured beside earlier ones, and whether it is gone. Pure. */
+/** The drill sections: isolation, open problems, comparison with earlier drills, and clean-up. */
 export function drillLines(drill: DrillReport | undefined, startedAt: string): string[] {
   if (drill === undefined) return [];
   const { isolation, cleanup, previous, problems } = drill;
@@ -179,7 +179,7 @@ function formatMeasuredSeconds(value: number | null): string {
   return value === null ? 'not measured' : `${Math.round(value)} s`;
 }
 
-/** Where several layers came back: when each was there again, and how far back the data of each claim and namespace lies. Pure. */
+/** For a cluster recovery: the recovery time of each layer, and the data loss of each PVC and namespace. */
 export function layerSections({ layers = [], recoveryPoints = [] }: Report): string[] {
   const times = layers.map(({ layer, outcome, recoveryTimeSeconds, ownSeconds, recoveries }) => [
     layer,

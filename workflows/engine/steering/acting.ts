@@ -12,17 +12,17 @@ import { stepOfPart } from '../parts.ts';
 type Message = Acted &
   Partial<Pick<Approval, 'planHash'> & Pick<OperatorDecision, 'stepId'>> & { readonly decision?: string };
 
-/** Decisions about this very recovery. The others may be signed by a server that has not looked at it. */
+/** Signatures for these must name the recovery id. The server signs other actions without looking it up. */
 const named: readonly Verb[] = ['approve', 'decide'];
 
-/** Who acts on a recovery, and who vouches for it. Each proof counts once: one that was seen in the history is worth nothing. */
+/** Authenticates the actor of each message. A signature is valid once, so one copied from the history is useless. */
 export class Acting {
   readonly #identity: RecoveryIdentity;
   readonly #journal: Journal;
   readonly #settings: () => RunSettings | null;
   readonly #whole: RecoveryIdentity | null;
 
-  /** @param whole - the recovery that started this one; null for none */
+  /** @param whole - the parent recovery, or null */
   constructor(
     identity: RecoveryIdentity,
     journal: Journal,
@@ -35,7 +35,7 @@ export class Acting {
     this.#settings = settings;
   }
 
-  /** Throws a sentence for the sender of an approval that the inventory does not let count. */
+  /** Throws a message for the sender if the inventory requires a signed approval and this one is not. */
   demandProof(approval: Approval): void {
     if (this.#settings()?.requireProof !== true || approval.decision !== 'approve') return;
     if (this.#proofOf('approve', approval) === 'server') return;
@@ -45,7 +45,7 @@ export class Acting {
     );
   }
 
-  /** Does what the message asks; what `work` notes before it waits says who vouches for the actor. */
+  /** Runs `work`. Timeline entries that it writes before its first await record whether the actor was authenticated. */
   by<T>(verb: Verb, message: Message, work: () => T): T {
     const proof = this.#proofOf(verb, message);
     const { state } = this.#journal;
@@ -61,7 +61,7 @@ export class Acting {
       ...{ verb, workflowId, actor, account, decision, planHash, stepId, comment },
       recoveryId: named.includes(verb) ? recoveryId : null,
     };
-    // People may have answered at the recovery that started this one.
+    // The answer may have been signed for the parent recovery.
     const there: Act | null =
       this.#whole === null || act.recoveryId === null
         ? null
@@ -78,7 +78,10 @@ export class Acting {
   }
 }
 
-/** For acts that name no recovery: long enough for clocks that differ, too short to keep one for the next recovery. */
+/**
+ * Validity of a signature that names no recovery: long enough for clock skew, too short for reuse in the next
+ * recovery.
+ */
 const freshMs = 5 * 60_000;
 
 /**
@@ -99,6 +102,6 @@ function verified(signature: string, text: Uint8Array, key: string): boolean {
   try {
     return ed25519.verify(hexToBytes(signature), text, hexToBytes(key));
   } catch {
-    return false; // what is no point of the curve signs nothing
+    return false; // the key or signature is not a point on the curve
   }
 }

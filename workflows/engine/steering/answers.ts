@@ -1,8 +1,9 @@
 /**
- * What people answer to a recovery: to itself, or to one that it started. A part tells whoever started it what people are asked there, and
- * takes the answers that come back that way. What must hold:
- * 1. An answer is checked where it is given, so that the person hears at once what is wrong with it, and once more where it is taken.
- * 2. One that is not taken is named in the timeline, and the question is asked again: it is never lost in between.
+ * Routes approvals and decisions to this recovery or to a child. A child forwards its questions to its parent and
+ * accepts the answers from there. Invariants:
+ * 1. An answer is validated where it is given, so that the sender gets any error at once, and again where it is
+ * applied.
+ * 2. A rejected answer is noted in the timeline and the question is asked again.
  */
 import { CancellationScope, getExternalWorkflowHandle, patched, workflowInfo } from '@temporalio/workflow';
 import type { Approval, OperatorDecision, SingleUse } from '../../../contracts/recovery/messages.ts';
@@ -26,7 +27,7 @@ export class Answers {
     this.#journal = journal;
   }
 
-  /** What a person is asked now, here or in a part; null while nobody is. */
+  /** The pending question of this recovery or of a child; null if there is none. */
   get question(): Question | null {
     return this.#gate.question ?? this.#parts.question;
   }
@@ -63,7 +64,7 @@ export class Answers {
     return said;
   }
 
-  /** A part asks something else, or nothing any more. */
+  /** Handles a child's signal that its question has changed. */
   hear(said: unknown): void {
     if (!this.#parts.hear(said)) return;
     const { from, question } = said;
@@ -77,7 +78,7 @@ export class Answers {
     }
   }
 
-  /** An answer that was given to the recovery that started this one. An error would end the recovery. */
+  /** Applies an answer that the parent forwarded. It must not throw, because that would end the recovery. */
   async take(answer: PartAnswer): Promise<void> {
     try {
       if (answer.since !== undefined && answer.since !== this.question?.since) {
@@ -105,7 +106,7 @@ export class Answers {
     this.#tell(question);
   }
 
-  /** What is noted is noted before the first wait, while it is known who vouches for the actor. */
+  /** Writes the timeline entry before the first await, while the actor's proof is still set. */
   async #hand(handed: ForPart<PartAnswer>, what: string): Promise<void> {
     const { workflowId, answer } = handed;
     this.#parts.answered(handed);
@@ -113,7 +114,9 @@ export class Answers {
     await getExternalWorkflowHandle(workflowId).signal(answerSignal, answer);
   }
 
-  /** Whoever started this one may have ended since, or be of a version that does not listen: then people answer here. */
+  /**
+   * Forwards the question to the parent. If the parent has ended or does not handle the signal, operators answer here.
+   */
   #tell(question: Question | null): void {
     const { parent, workflowId: from } = workflowInfo();
     if (parent === undefined || !patched('questions-are-passed-on')) return;
@@ -131,21 +134,21 @@ interface Marked {
 }
 
 /**
- * Whoever may read the Temporal namespace can record an encrypted message and send it again; without a key they cannot change it. So a
- * message names its recovery and its purpose, and is taken once. One without a mark is from a client of an earlier version, from the
- * Temporal UI, or was sent where no codec keys are configured.
+ * Replay protection. A client that can read the Temporal namespace can resend an encrypted message but cannot change
+ * it, so each message names its recovery and purpose and is accepted once. `singleUse` is absent from earlier clients,
+ * from the Temporal UI, and without codec keys.
  */
 export class TakenMessages {
   readonly #recoveryId: string;
   readonly #ids: string[];
 
-  /** `ids` grows with every message, and is to be kept with the recovery. */
+  /** `ids` is appended to, and must be stored with the recovery. */
   constructor(recoveryId: string, ids: string[]) {
     this.#recoveryId = recoveryId;
     this.#ids = ids;
   }
 
-  /** Why the message must not act, as a sentence for its sender; null: it may. `name`: as what it arrived. */
+  /** Why the message is rejected, or null. `name` is the Update or signal that delivered it. */
   objection(name: string, { singleUse }: Marked): string | null {
     if (singleUse === undefined) return null;
     const { recoveryId, message, id } = singleUse;

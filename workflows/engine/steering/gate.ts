@@ -1,3 +1,7 @@
+/**
+ * Handles operator messages: approve, decide, pause, resume and cancel. The gate blocks the recovery, and the other
+ * files authenticate and route the messages.
+ */
 import { condition } from '@temporalio/workflow';
 import { type Account, serviceIssuer, unverifiedAccount } from '../../../contracts/recovery/actor-proof.ts';
 import type { Acted, Approval, OperatorDecision } from '../../../contracts/recovery/messages.ts';
@@ -8,13 +12,16 @@ import { shownLine } from '../../../lib/shown-text.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 
-/** Where a recovery waits for people: pause, approval, a step out of retries. Deterministic; validators are synchronous. */
+/**
+ * Blocks a recovery while it is paused, awaits approval, or needs a decision. Deterministic; validators are
+ * synchronous.
+ */
 export class Gate {
   readonly #journal: Journal;
   readonly #until: typeof condition;
   #pausedBy: string | null = null;
   #approval: Approval | null = null;
-  /** The plan that waits for its approval. */
+  /** The plan that awaits approval. */
   #awaited: Extract<Question, { kind: 'approval' }> | null = null;
   #decision: OperatorDecision | null = null;
 
@@ -37,14 +44,14 @@ export class Gate {
     this.#journal.note('Resumed', actor);
   }
 
-  /** What a person is asked here; null while nobody is. */
+  /** The pending question; null if there is none. */
   get question(): Question | null {
     if (this.#awaited !== null) return this.#awaited;
     const { operatorRequest: request } = this.#journal.state;
     return request === null ? null : { kind: 'decision', since: request.since, request };
   }
 
-  /** Returns at once unless paused; then waits for the resume. */
+  /** Waits while the recovery is paused. */
   async pass(): Promise<void> {
     if (!this.paused) return;
     this.#journal.stand('paused');
@@ -52,7 +59,7 @@ export class Gate {
     this.#journal.stand(null);
   }
 
-  /** Throws a sentence for the sender when the approval does not fit what is asked now. */
+  /** Throws a message for the sender if the approval does not match the pending question. */
   checkApproval(approval: Approval): void {
     const { standstill, phase } = this.#journal.state;
     requireWords(approval);
@@ -69,7 +76,7 @@ export class Gate {
     );
   }
 
-  /** Waits for the approval of a plan, by default the one in the journal; null when the time is over. */
+  /** Waits for approval of a plan, by default the one in the journal. Returns null on timeout. */
   async approval(
     timeoutSeconds: number,
     fourEyes: FourEyes | null,
@@ -104,7 +111,7 @@ export class Gate {
     );
   }
 
-  /** Parks until an operator decides. `abort` throws AbortRequested; the others are returned. */
+  /** Waits for an operator's decision. `abort` throws AbortRequested; the others are returned. */
   async park(stepId: string, title: string, error: unknown, allowed: readonly Decision[]): Promise<'retry' | 'skip'> {
     const { code, message, next } = failureFacts(error);
     this.#decision = null;
@@ -128,7 +135,7 @@ export class Gate {
   }
 }
 
-/** Throws a sentence for the sender unless the approval is one of the plan that is asked for, by somebody who may give it. */
+/** Throws a message for the sender unless the approval is for this plan and from a permitted approver. */
 export function requireFitting(
   approval: Approval,
   { plan, fourEyes }: Pick<Extract<Question, { kind: 'approval' }>, 'plan' | 'fourEyes'>,
@@ -143,7 +150,7 @@ export function requireFitting(
   if (decision === 'approve' && fourEyes !== null) checkFourEyes(approval, fourEyes);
 }
 
-/** Throws a sentence for the sender unless the decision is about the parked step, and one that it allows. */
+/** Throws a message for the sender unless the decision is for the waiting step and allowed there. */
 export function requireAllowed({ decision, stepId }: OperatorDecision, request: OperatorRequest): void {
   if (stepId !== request.stepId) {
     throw new Error(`stepId: got ${JSON.stringify(stepId)}, the parked step is "${request.stepId}"`);
@@ -155,7 +162,7 @@ export function requireAllowed({ decision, stepId }: OperatorDecision, request: 
 
 const longest = { actor: 200, comment: 2_000 };
 
-/** Who acts and what they say goes into the timeline and every report, so both are texts of a bounded length. */
+/** The actor and the comment go into the timeline and the report, so both must be strings of bounded length. */
 export function requireWords(acted: unknown): asserts acted is Acted {
   const { actor, comment } = (acted ?? {}) as { readonly actor?: unknown; readonly comment?: unknown };
   if (typeof actor !== 'string' || shownLine(actor).trim() === '') {

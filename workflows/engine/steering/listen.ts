@@ -35,7 +35,7 @@ export interface Listened {
   readonly announcements: { delivered(answer: Delivered): void };
 }
 
-/** Registers every handler; called before the first await of the workflow. Each update answers with a sentence for the sender. */
+/** Registers every handler. Call it before the workflow's first await. Each Update returns a message for the sender. */
 export function listen(recovery: Listened): void {
   const { gate, answers, messages, acting } = recovery;
   const stillOpen = (acted: Acted) => {

@@ -39,7 +39,7 @@ export async function assess(
     Object.values(saved).flatMap((volumes) => volumes ?? []),
   );
   const facts = { policy, health, installation, standing, saved, completedSnapshots };
-  // Runs that began before the other tools were asked go on without them.
+  // Runs of earlier releases did not query other backup tools.
   if (!patched('cluster-backup-copies')) return facts;
   const { claims, namespaces } = standing;
   return { ...facts, copies: await seeCopies({ place, velero: true, settings, claims, saved, namespaces }) };
@@ -58,7 +58,7 @@ async function assessKasten(
   return { policy, runs: await Promise.all(runs) };
 }
 
-/** Of the snapshots of EC2 that backups name, those that EC2 has as completed. */
+/** The EBS snapshots of these volumes that EC2 reports as completed. */
 async function completed(region: string, volumes: readonly SavedVolume[]): Promise<string[]> {
   const snapshotHandles = snapshotsOf(volumes);
   if (snapshotHandles.length === 0) return [];

@@ -1,16 +1,19 @@
+/**
+ * Backs up a cluster with Velero or Kasten K10 according to a policy in the inventory. It verifies the backup's
+ * content and reports every unprotected PVC.
+ */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** A Velero backup of a cluster by a policy of the inventory, and the Schedule that repeats it. */
 export interface ClusterBackupInput extends RecoveryInput {
-  /** Name of a policy of the inventory; default `default`, which is there also when the inventory has none. */
+  /** The name of a backup policy. Default `default`, which exists even if the inventory defines none. */
   readonly policy?: string;
-  /** `shop/data`: this claim is restored from the new backup as a test, whatever the policy says. */
+  /** A PVC (`shop/data`) to test-restore from the new backup, regardless of the policy. */
   readonly restoreTest?: string;
 }
 
 export const workflowType = 'clusterBackup';
 
-/** One backup of a cluster by the same policy at a time: the id is the cluster and the policy. */
+/** One backup per cluster and policy at a time. */
 export function workflowId({ cluster, policy = 'default' }: Pick<ClusterBackupInput, 'cluster' | 'policy'>): string {
   return `cluster-backup/${cluster}/${policy}`;
 }

@@ -10,10 +10,10 @@ import { pointsOf } from '../../shared/restore-points/points.ts';
 import { coveringBackups } from '../../shared/velero/coverage.ts';
 import type { BackupFacts } from './model.ts';
 
-/** Named in one condition; `rekindle backups` has all of them. */
+/** Per precondition. `rekindle backups` lists all. */
 const mostNamed = 20;
 
-/** What would be lost of the claims over all tools, as it stands before the backup. None where nobody was asked. Pure. */
+/** The protection of PVCs across all tools before the backup. Empty if the tools were not queried. */
 export function copyConditions({ standing, copies, saved, health }: BackupFacts): readonly Precondition[] {
   if (standing === null || copies === undefined) return [];
   const locations = { kind: 'answer', answer: health.locations } as const;
@@ -40,7 +40,7 @@ export function copyConditions({ standing, copies, saved, health }: BackupFacts)
   ];
 }
 
-/** Which tool holds the objects of each namespace. Pure. */
+/** Which tool backs up the objects of each namespace. */
 export function toolConditions({ standing, copies }: BackupFacts): readonly Precondition[] {
   if (standing === null || copies === undefined) return [];
   const { kasten } = copies;
@@ -69,7 +69,7 @@ export function toolConditions({ standing, copies }: BackupFacts): readonly Prec
 
 const componentLabel = 'app.kubernetes.io/component';
 
-/** Volumes that live on one node or server and have no snapshots. Names of Velero's volume policies. */
+/** Volume types without snapshots, as Velero's volume policies name them. */
 const withoutSnapshots = ['local', 'hostPath', 'nfs', 'cephfs', 'glusterfs'] as const;
 export function volumePolicyName(policy: string): string {
   return `rekindle-volumes-${policy}`;
@@ -79,7 +79,7 @@ export function scheduleName(policy: string): string {
   return `rekindle-${policy}`;
 }
 
-/** Spec of a Backup by the policy, and the template of its Schedule. Pure. */
+/** The spec of the policy's Backup, which is also the template of its Schedule. */
 export function backupSpec(
   { name, namespaces, excludedComponents, ttlHours, moveSnapshotData }: BackupPolicyFacts,
   location: string,
@@ -105,7 +105,7 @@ export function backupSpec(
   };
 }
 
-/** Velero takes one location of each provider; of several the first by name, so that a repeat says the same. */
+/** Velero accepts one location per provider. The first by name is chosen, so that the result is stable. */
 function onePerProvider(locations: VeleroInstallation['volumeLocations']): string[] {
   const chosen = new Map<string, string>();
   for (const { name, provider } of [...locations].sort((one, other) => one.name.localeCompare(other.name))) {
@@ -115,9 +115,9 @@ function onePerProvider(locations: VeleroInstallation['volumeLocations']): strin
 }
 
 /**
- * Velero's volume policy, JSON, which is YAML: the first condition that fits a volume decides. What has no snapshots is saved by
- * its files where that is wanted and can be done, and left out elsewhere: a backup that is told to do what cannot be done ends
- * PartiallyFailed. Pure.
+ * Velero's volume policy as JSON, which is valid YAML. The first matching condition wins. Volumes without snapshots
+ * get a file system backup if that is wanted and possible, and are skipped otherwise, because an impossible action
+ * makes the backup PartiallyFailed.
  */
 export function volumePolicy(policy: BackupPolicyFacts, installation: VeleroInstallation): string {
   const files = policy.fileSystemVolumes && installation.nodeAgent !== null;

@@ -18,7 +18,7 @@ import {
 } from './copy-conditions.ts';
 import type { BackupFacts, BackupWork, ClaimRoute, KastenWork } from './model.ts';
 
-/** What is backed up and how, or why Velero is not trusted with it. Pure. */
+/** Plans the backup, or refuses if Velero is unhealthy. Pure. */
 export function decide(
   { input: { cluster, restoreTest }, settings: { region } }: Admitted<ClusterBackupInput>,
   facts: BackupFacts,
@@ -126,7 +126,7 @@ function draft(
   };
 }
 
-/** The coverage report as it stands before the backup: with the plan, and no part of its hash, because ages grow. */
+/** Coverage before the backup. It is not hashed, because ages grow. */
 function coverageCondition(coverage: NamespaceCoverage): Precondition {
   const { namespace, backup, overdueSince, unprotected } = coverage;
   return {
@@ -154,12 +154,11 @@ export function identifyPlan(work: BackupWork | KastenWork): unknown {
   return { ...work, claims: work.claims.map(({ why: _why, ...claim }) => claim) };
 }
 
-/** Whether a policy takes a namespace. */
 function inScope(policy: Pick<BackupPolicyFacts, 'namespaces'>, namespace: string): boolean {
   return policy.namespaces === null || policy.namespaces.includes(namespace);
 }
 
-/** The claims that the policy is meant to save. */
+/** The PVCs that the policy covers. */
 export function claimsInScope(policy: BackupPolicyFacts, claims: readonly ScopeClaim[]): readonly ScopeClaim[] {
   return claims.filter(
     ({ namespace, component }) =>
@@ -167,7 +166,7 @@ export function claimsInScope(policy: BackupPolicyFacts, claims: readonly ScopeC
   );
 }
 
-/** How Velero, as it is installed, is going to save a claim. Pure. */
+/** How this Velero installation will back up a PVC. */
 export function routeOf(claim: ScopeClaim, installation: VeleroInstallation, fileSystemVolumes: boolean): ClaimRoute {
   const { namespace, name, volume } = claim;
   const to = (route: ClaimRoute['route'], why: string | null = null): ClaimRoute => ({ namespace, name, route, why });
@@ -180,7 +179,7 @@ export function routeOf(claim: ScopeClaim, installation: VeleroInstallation, fil
 
 type BackedBy = NonNullable<ScopeClaim['volume']>['backedBy'];
 
-/** With the CSI feature every CSI volume goes that way; without it the plugin of AWS takes those of EBS. */
+/** With EnableCSI, every CSI volume gets a CSI snapshot. Without it, the AWS plugin snapshots EBS volumes. */
 function snapshotMethod(backedBy: BackedBy, { csiFeature }: VeleroInstallation): 'csi-snapshot' | 'native-snapshot' {
   return backedBy.kind === 'csi' && csiFeature ? 'csi-snapshot' : 'native-snapshot';
 }

@@ -11,48 +11,48 @@ import type {
 import type { Asked } from '../../engine/retries.ts';
 import type { CopyFacts } from '../../shared/restore-points/found-point.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface BackupFacts {
   readonly policy: BackupPolicyFacts;
   readonly health: VeleroHealth;
-  /** Null when Velero cannot be trusted now: nothing more was asked. */
+  /** Null if Velero is unhealthy. Nothing else is queried then. */
   readonly installation: VeleroInstallation | null;
   readonly standing: BackupStanding | null;
-  /** How the newest backups saved their volumes, by backup; null where its account could not be read. */
+  /** The volume info of the newest backups, by backup name; null if it could not be read. */
   readonly saved: Readonly<Record<string, readonly SavedVolume[] | null>>;
-  /** Snapshots of EC2 that are there and completed. */
+  /** Ids of completed EBS snapshots. */
   readonly completedSnapshots: readonly string[];
-  /** Copies of volumes by all tools; absent where nothing more was asked. */
+  /** Volume copies across all tools; absent if they were not queried. */
   readonly copies?: CopyFacts;
 }
 
-/** For a policy that K10 carries out: the cluster itself first, then the one that imports. */
+/** For a K10 policy. `runs` has the cluster itself first, then the importing cluster. */
 export interface KastenFacts {
   readonly policy: BackupPolicyFacts;
   readonly runs: readonly { readonly cluster: string; readonly policy: string; readonly seen: Asked<KastenPoints> }[];
 }
 
-/** All that the steps need; JSON. */
+/** The plan data that the steps need. JSON. */
 export interface BackupWork {
   readonly cluster: string;
   readonly region: string;
   readonly veleroNamespace: string;
   readonly policy: string;
-  /** The names of the Backups of this run begin so; the attempt follows. */
+  /** The prefix of this run's Backup names. */
   readonly backupPrefix: string;
   readonly spec: Readonly<Record<string, unknown>>;
   readonly volumePolicy: { readonly name: string; readonly text: string };
-  /** The policy's Schedule; `spec` null: there must be none. */
+  /** The policy's Schedule. If `spec` is null, the Schedule must not exist. */
   readonly schedule: { readonly name: string; readonly spec: Readonly<Record<string, unknown>> | null };
-  /** Namespaces that the policy names: the backup must hold something of each. */
+  /** The namespaces that the policy names. The backup must contain objects of each. */
   readonly namespaces: readonly string[];
-  /** Claims that must be in the backup. */
+  /** PVCs that must be in the backup. */
   readonly claims: readonly ClaimRoute[];
-  /** For so long a last good copy is kept; absent: it expires like any other. */
+  /** How long to keep a last good copy; absent if it expires normally. */
   readonly keepHours?: number;
-  /** `claim` null: the one whose turn it is. Absent: none is tested. */
+  /** A null `claim` means the least recently tested PVC. Absent if no test runs. */
   readonly restoreTest?: { readonly claim: string | null };
-  /** Each claim must have a copy in another region that is no older. */
+  /** Each PVC must have a copy in another region that is at most this old. */
   readonly offsiteHours?: number;
   /** The bucket that must have object lock. */
   readonly locked?: { readonly region: string; readonly bucket: string };
@@ -72,29 +72,29 @@ export interface KastenWork extends Pick<BackupWork, 'policy' | 'namespaces'> {
   readonly runs: readonly KastenRun[];
 }
 
-/** How a claim is going to be saved, decided before the backup. */
+/** How a PVC will be backed up. */
 export interface ClaimRoute {
   readonly namespace: string;
   readonly name: string;
   readonly route: 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
-  /** Why there is none. */
+  /** The reason if `route` is `none`. */
   readonly why: string | null;
 }
 
-/** What the steps learn. */
+/** State that the steps update. */
 export interface BackupMemory {
-  /** Counts the Backups of this run, from 1: one that a restart of Velero gave up is followed by another. */
+  /** Counts this run's Backups from 1. A Backup that a Velero restart abandoned is retried. */
   attempt: number;
   outcome: BackupOutcome | null;
-  /** Snapshots of EC2 that are there and completed, of those that the backup names. */
+  /** The backup's EBS snapshots that are completed. */
   completedSnapshots: readonly string[];
-  /** Claims that the backup has nothing of because they were deleted since the plan, as `namespace/name`. */
+  /** PVCs (`namespace/name`) that are not in the backup because they were deleted after planning. */
   gone: readonly string[];
-  /** Absent where no test was due. */
+  /** Absent if no test was due. */
   tested?: RestoreTest;
   /** Whether the test may have created its scratch namespace. */
   staged?: true;
-  /** Of K10: when the backup began, and how each run ended. */
+  /** For K10: when the backup began, and how each run ended. */
   startedAt?: string;
   runs?: Record<number, ActionState>;
 }

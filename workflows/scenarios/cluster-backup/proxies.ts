@@ -7,15 +7,15 @@ import type { VeleroActivities } from '../../../activities/velero/api/contract.t
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
-/** Limits of the waits, seconds, each with its reason. */
+/** Timeouts in seconds. */
 export const limits = {
-  /** A server that runs answers within a second or two, unless it is busy with a large backup. */
+  /** A running Velero server responds within 2 s, unless it is busy with a large backup. */
   health: 15,
-  /** One look of the wait: after it the run says how far the backup is. */
+  /** One polling round, after which the run reports the backup's progress. */
   look: 15,
-  /** Velero's own limit for what its plugins do after a backup. */
+  /** Velero's own timeout for asynchronous plugin operations. */
   backup: 4 * 3_600,
-  /** A first snapshot of a large volume takes hours; a day-to-day one, minutes. */
+  /** The first snapshot of a large volume takes hours; an incremental one takes minutes. */
   snapshots: 4 * 3_600,
 } as const;
 
@@ -29,7 +29,7 @@ export const { findSnapshots } = proxyActivities<Ec2Activities>(reading);
 export const { ensureVolumePolicy, ensureBackupSchedule, keepLastCopies, recordRestoreTest } =
   proxyActivities<BackupActivities>(changing);
 export const { createBackup } = proxyActivities<VeleroActivities>(changing);
-/** Not repeated by Temporal: the next look is the repeat, and says what was seen in between. */
+/** Not retried by Temporal: the workflow polls again and reports progress in between. */
 export const { waitBackup } = proxyActivities<VeleroActivities>({
   ...waiting(limits.look + margin),
   retry: { maximumAttempts: 1 },

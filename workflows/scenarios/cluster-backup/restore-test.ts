@@ -1,4 +1,7 @@
-/** One claim a day is restored from the new backup into a scratch namespace, mounted, and removed again. Readiness reads the result. */
+/**
+ * Once a day, one PVC is restored from the new backup into a scratch namespace, mounted and deleted. Readiness reads
+ * the result.
+ */
 import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Staging } from '../../../activities/volume-staging/contract.ts';
 import { asked } from '../../engine/retries.ts';
@@ -13,7 +16,7 @@ import { check, savedClaims } from './safeguards.ts';
 /** Less than a day, so that a daily backup that ends early is still tested. */
 const restMs = 20 * 3_600_000;
 
-/** The claim whose test lies furthest back; null where one of them was tested today. Pure; `now` in milliseconds since the epoch. */
+/** The least recently tested PVC; null if any PVC was tested today. `now` is in milliseconds since the epoch. */
 export function nextSample(claims: readonly string[], tests: readonly RestoreTest[], now: number): string | null {
   const times = new Map(tests.map(({ claim, at }) => [claim, Date.parse(at)] as const).filter(([, at]) => at <= now));
   const last = (claim: string) => times.get(claim) ?? 0;
@@ -44,7 +47,7 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
     let unreadable = '';
     if (memory.tested === undefined) {
       const saved = savedClaims(memory);
-      // A backup also holds the PersistentVolumes of namespaces outside of its policy.
+      // A backup also contains the PVs of namespaces outside its policy.
       const own = work.claims.map(pathOf).filter((one) => saved.has(one));
       const stored = restoreTest.claim === null ? await readRestoreTests({ cluster, veleroNamespace }) : [];
       unreadable = stored.flatMap((one) => ('unreadable' in one ? `; ${one.unreadable}` : [])).join('');
@@ -57,7 +60,7 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
         );
       if (claim === null) return `no test is due${unreadable}`;
       const backup = memory.outcome?.backup.name ?? '';
-      // A test that cannot be made must not park the run: that would hold up the next backup.
+      // A test that cannot run must not wait for an operator, because that would block the next backup.
       const tried = await asked(() => attempt(backup, saved.get(claim)));
       const found = tried.kind === 'answer' ? tried.answer : ({ outcome: 'unknown', detail: tried.because } as const);
       memory.tested = { claim, backup, at: new Date().toISOString(), ...found };
@@ -77,14 +80,14 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
   ];
 }
 
-/** Or why it cannot be tested. */
+/** Returns a message if the PVC cannot be tested. */
 async function stagingOf(
   cluster: string,
   backup: string,
   { namespace, claim, method, moved, handle }: SavedVolume,
 ): Promise<Staging | string> {
   const shape = await readClaimShape({ cluster, namespace, claim });
-  // Files of a local volume go into an emptyDir: a test must not use up a spare disk.
+  // Files of a local volume are restored into an emptyDir, so that a test does not use up a spare disk.
   const where = { claim, volume: shape?.volume ?? null, like: null, zones: [] };
   if (method !== 'file-system') {
     if (shape === null || handle === null)

@@ -1,4 +1,4 @@
-/** What a policy asks beyond one good backup: that the last copy stays, that one lies elsewhere, that the bucket can lock it. */
+/** Optional policy requirements: keeping the last good copy, a copy in another region, and Object Lock. */
 
 import { sleep } from '@temporalio/workflow';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
@@ -16,7 +16,7 @@ export type Judged = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 
 const mostNamed = 20;
 
-/** The usable copies in the new backup, by `namespace/claim`. Pure. */
+/** The usable copies in the new backup, by `namespace/name` of the PVC. */
 export function savedClaims({ outcome, completedSnapshots }: BackupMemory): ReadonlyMap<string, SavedVolume> {
   const usable = outcome?.volumes.filter(
     (one) => unsavedBecause(one, outcome.backup.name, completedSnapshots) === null,
@@ -85,7 +85,7 @@ export function requiredChecks(work: BackupWork, memory: BackupMemory): Check[] 
   return checks;
 }
 
-/** Velero asks for no lock itself: only a default retention protects what it writes. Pure. */
+/** Velero sets no lock itself, so only a default retention protects its objects. */
 export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<typeof readBucketProtection>>): Judged {
   if (objectLock && retentionDays !== undefined)
     return { outcome: 'proved', detail: `new objects are locked for ${retentionDays} days` };
@@ -96,7 +96,6 @@ export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<type
   };
 }
 
-/** Pure. */
 export function judgeOffsite(
   claims: readonly string[],
   { points, exposed, exposedOmitted, unread }: Pick<ClusterBackups, 'points' | 'exposed' | 'exposedOmitted' | 'unread'>,
@@ -106,7 +105,7 @@ export function judgeOffsite(
     ({ usable, domain, ageSeconds }) => usable && domain === 'elsewhere' && (ageSeconds ?? Infinity) <= hours * 3_600,
   );
   const safe = new Set(young.map(({ claim }) => claim));
-  // Their copies there may be those of another claim.
+  // The remote copies of an exposed PVC may belong to another PVC of the same name.
   for (const { claim } of exposed) safe.delete(claim);
   const lacking = claims.filter((claim) => !safe.has(claim));
   const detail = `${claims.length - lacking.length} of ${claims.length} claims have one that was made within ${hours} h`;
@@ -124,9 +123,9 @@ const firstPauseMs = 5_000;
 const longestPauseMs = 60_000;
 
 /**
- * Of the snapshots that the backup names, those that EC2 has as completed, once none is pending any more or the limit is over.
- * CreateSnapshot answers as soon as EC2 has begun the copy, and Velero's plugin does not wait for its end: right after a backup a
- * snapshot of a volume with much new data is `pending`, for minutes or hours.
+ * Waits until none of the backup's EBS snapshots is pending, or until the timeout, and returns the completed ones.
+ * Velero's plugin does not wait for CreateSnapshot to finish, so a snapshot can stay `pending` for hours after the
+ * backup.
  */
 export async function settledSnapshots(
   region: string,
@@ -147,7 +146,7 @@ export async function settledSnapshots(
   }
 }
 
-/** The snapshots of EC2 among the handles, each once, in an order of their own. Pure. */
+/** The distinct EBS snapshot ids of the volumes, sorted. */
 export function snapshotsOf(volumes: readonly SavedVolume[]): string[] {
   return ebsSnapshots(volumes.map(({ handle }) => handle));
 }

@@ -18,10 +18,10 @@ import {
 import { restoreTestStep } from './restore-test.ts';
 import { keepStep, settledSnapshots } from './safeguards.ts';
 
-/** Backups of one run: a second restart of Velero in one backup is no accident any more. */
+/** Repeated Velero restarts during one backup point to a persistent problem. */
 const mostAttempts = 3;
 
-/** The name of an attempt's Backup: a repeat finds its own object, another run never has the same. */
+/** Deterministic for one attempt, so that a retry finds its Backup, and unique across runs. */
 function backupName({ backupPrefix }: BackupWork, recoveryId: string, attempt: number): string {
   return `${backupPrefix}-${recoveryId.slice(0, 13)}-${attempt}`;
 }
@@ -72,7 +72,7 @@ export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioC
         const outcome = await readBackupOutcome({ ...place, name });
         memory.outcome = outcome;
         memory.completedSnapshots = await settledSnapshots(work.region, outcome.volumes, context);
-        // Claims come and go between the plan and the backup: one that the backup lacks may be there no more.
+        // A PVC that is missing from the backup may have been deleted after planning.
         if (notHeld(work.claims, outcome.volumes).length > 0) {
           memory.gone = goneSince(
             work.claims,
@@ -88,7 +88,7 @@ export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioC
   ];
 }
 
-/** One that a restarted server gave up is followed by another, under another name. */
+/** If a Velero restart abandons the Backup, another one is created under a new name. */
 async function takeBackup(work: BackupWork, memory: BackupMemory, context: ScenarioContext): Promise<string> {
   const { cluster, veleroNamespace, policy, spec } = work;
   const { recoveryId, workflowId } = context;
@@ -107,16 +107,13 @@ async function takeBackup(work: BackupWork, memory: BackupMemory, context: Scena
   }
 }
 
-/** Claims of the plan that the backup has nothing of. Pure. */
+/** The planned PVCs that are not in the backup. */
 export function notHeld(claims: readonly ClaimRoute[], volumes: readonly SavedVolume[]): readonly ClaimRoute[] {
   const held = new Set(volumes.map(({ namespace, claim }) => `${namespace}/${claim}`));
   return claims.filter(({ namespace, name }) => !held.has(`${namespace}/${name}`));
 }
 
-/**
- * Of the claims that the backup has nothing of, those that are no longer there: they were deleted since the plan, so that nothing of
- * theirs is left unprotected. As `namespace/name`. Pure.
- */
+/** The PVCs (`namespace/name`) that are not in the backup and no longer exist, and so need no protection. */
 export function goneSince(
   claims: readonly ClaimRoute[],
   volumes: readonly SavedVolume[],
@@ -137,8 +134,8 @@ interface AwaitedBackup {
 }
 
 /**
- * Waits for the end of a backup, in looks that each say how far it is. When two looks see the same, Velero is asked whether it is
- * there at all: a backup whose server died does not end before another server starts.
+ * Polls a backup until it ends, and reports its progress. If two polls show no progress, checks Velero's health: a
+ * backup whose server died ends only when another server starts.
  */
 async function awaitBackup(backup: AwaitedBackup, context: ScenarioContext): Promise<BackupSummary> {
   const { cluster, veleroNamespace, name } = backup;
@@ -150,7 +147,7 @@ async function awaitBackup(backup: AwaitedBackup, context: ScenarioContext): Pro
     } catch (error) {
       if (isCancellation(error)) throw error;
       const { code, message } = failureFacts(error);
-      // A worker that died in the look is `unavailable`: the next one looks again.
+      // `unavailable` means that the worker died while polling.
       if ((code !== 'not-yet' && code !== 'unavailable') || Date.now() > deadline) throw error;
       context.report(message === last ? await standstill(backup, message) : message);
       last = message;

@@ -5,7 +5,7 @@ import type { BackupMemory, BackupWork } from './model.ts';
 import { restoreTestChecks } from './restore-test.ts';
 import { requiredChecks } from './safeguards.ts';
 
-/** Named in one piece of evidence; the file of results has all of them. */
+/** Per check. Velero's results file lists all. */
 const mostNamed = 20;
 
 const ofOrphans =
@@ -21,7 +21,7 @@ export function verify(work: BackupWork, memory: BackupMemory): readonly Check[]
   ];
 }
 
-/** The backup ended well by Velero's own account: `Completed`, and no error, warning or failed hook in it. */
+/** Checks that Velero reports `Completed` without errors, warnings or failed hooks. */
 function whole({ namespaces: wanted }: BackupWork, { outcome }: BackupMemory): Check {
   const about = {
     claim: 'restored',
@@ -59,7 +59,7 @@ function named(sort: string, count: number, messages: readonly string[]): string
 const next =
   'Give the driver a VolumeSnapshotClass or Velero its node agent, or save the data by other means; until then it is lost with the cluster.';
 
-/** Every claim of the namespace that is in scope has a usable copy, or is named as unprotected. */
+/** Checks that every covered PVC of the namespace has a usable copy, and names those that do not. */
 function protectedClaims(namespace: string, { claims }: BackupWork, memory: BackupMemory): Check {
   const about = {
     claim: 'consistent',

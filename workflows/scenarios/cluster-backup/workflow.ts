@@ -11,7 +11,6 @@ import type { BackupFacts, BackupMemory, BackupWork, KastenFacts, KastenWork } f
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
-/** A backup by policy, judged by what it holds and not by its phase. */
 const scenario: Scenario<ClusterBackupInput, BackupFacts | KastenFacts, BackupWork | KastenWork, BackupMemory> = {
   slug: 'cluster-backup',
   target: ({ cluster, policy = 'default' }) => `${cluster} by policy ${policy}`,

@@ -12,12 +12,12 @@ import { foreseePart, type Part } from './parts.ts';
 
 const { findLosses } = proxyActivities<LossActivities>(reading);
 
-/** What one look asks at most of the cluster and of AWS at the same time. */
+/** The maximum number of concurrent plan previews. */
 const sideBySide = 10;
 
 /**
- * Each layer by the assessment and the decision of the scenario that recovers it, from the ground up. Once the control plane has to be
- * brought back, nobody can say what the layers above it will look like: they are planned when it is there.
+ * Previews each layer's scenario, bottom layer first. If the control plane must be restored, the state of the upper
+ * layers is unknown, so they are planned afterwards.
  */
 export async function assess(
   { input }: Admitted<ClusterRecoveryInput>,
@@ -38,13 +38,13 @@ export async function assess(
   return { layers: seen, criticalNamespaces: listCritical(ground.controlPlane, input.namespaces) };
 }
 
-/** Whose losses are looked for. */
+/** The cluster and namespaces to assess. */
 export type Asked = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces'>;
 
-/** What the layers of one look have in common. */
+/** Shared by the layers of one assessment. */
 export interface Ground extends Asked {
   readonly controlPlane: Pick<ControlPlane, 'kind' | 'criticalNamespaces'>;
-  /** Asked once, when the first layer wants to know. */
+  /** Queried once, on first use. */
   losses(): Promise<Losses>;
 }
 
@@ -66,7 +66,7 @@ function listCritical({ criticalNamespaces }: Ground['controlPlane'], only: Aske
   return criticalNamespaces.map(({ name }) => name).filter((name) => only?.includes(name) ?? true);
 }
 
-/** What the layer needs now: asked again for layers that could not be asked before. */
+/** Previews the child recoveries that the layer needs now. */
 export async function see(layer: Layer, ground: Ground, context: ScenarioContext): Promise<readonly SeenPart[]> {
   context.report(`Looking at the ${words[layer]}`);
   const parts = await partsOf(layer, ground);
@@ -78,14 +78,14 @@ export async function see(layer: Layer, ground: Ground, context: ScenarioContext
   return seen;
 }
 
-/** The recoveries that may be needed; each finds out by itself whether it is. */
+/** The candidate child recoveries. Each one's assessment decides whether it is needed. */
 export async function partsOf(
   layer: Layer,
   { cluster, namespaces: only, controlPlane, losses }: Ground,
 ): Promise<readonly Part[]> {
   switch (layer) {
     case 'control-plane':
-      // EKS recovers its own.
+      // AWS manages the EKS control plane.
       return controlPlane.kind === 'eks' ? [] : [{ slug: 'etcd-restore', rank: 0, input: { cluster } }];
     case 'nodes':
       return [{ slug: 'node-replacement', rank: 0, input: { cluster } }];
@@ -115,7 +115,7 @@ export async function partsOf(
   }
 }
 
-/** The inventory's priority; namespaces that it does not name come after all that it does. */
+/** The namespace's priority in the inventory. Unlisted namespaces come last. */
 function rankOf(namespace: string, { criticalNamespaces }: Pick<ControlPlane, 'criticalNamespaces'>): number {
   return criticalNamespaces.find(({ name }) => name === namespace)?.priority ?? Number.MAX_SAFE_INTEGER;
 }

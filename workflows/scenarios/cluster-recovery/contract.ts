@@ -1,23 +1,26 @@
+/**
+ * Recovers a cluster when the extent of the damage is unknown. It runs the other scenarios as child recoveries, layer
+ * by layer, and verifies each layer before the next.
+ */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** From the ground up: each layer needs those before it. */
+/** Each layer depends on those before it. */
 export const layers = ['control-plane', 'nodes', 'data', 'applications'] as const;
 
 export type Layer = (typeof layers)[number];
 
-/** A cluster of which an unknown part is lost. */
 export interface ClusterRecoveryInput extends RecoveryInput {
-  /** Default: all. They are taken from the ground up, in whatever order they are named. */
+  /** Default: all. They always run bottom layer first. */
   readonly layers?: readonly Layer[];
-  /** Only claims of these namespaces, and only these of the critical ones. Default: all. */
+  /** Limits the PVCs and critical namespaces to these namespaces. Default: all. */
   readonly namespaces?: readonly string[];
-  /** Each recovery of a layer asks for its own approval when its turn comes. */
+  /** Ask for approval of each layer before it starts. */
   readonly approveEach?: boolean;
 }
 
 export const workflowType = 'clusterRecovery';
 
-/** One recovery of a whole cluster at a time: the id is the cluster. */
+/** One recovery per cluster at a time. */
 export function workflowId({ cluster }: Pick<ClusterRecoveryInput, 'cluster'>): string {
   return `cluster-recovery/${cluster}`;
 }

@@ -10,7 +10,7 @@ import { startOf } from './parts.ts';
 type Seen = Extract<SeenLayer, { kind: 'seen' }>;
 type Refused = SeenPart & { readonly foreseen: { readonly kind: 'refused' } };
 
-/** Which layers are recovered, by which recoveries. Pure: equal facts give an equal plan. */
+/** Chooses the layers to recover and their child recoveries. Pure. */
 export function decide({ input, settings }: Admitted<ClusterRecoveryInput>, facts: ClusterFacts): Verdict<ClusterWork> {
   const ground = facts.layers.find((one): one is Seen => one.layer === 'control-plane' && one.kind === 'seen');
   const groundless = ground?.parts.find(isRefused);
@@ -18,7 +18,7 @@ export function decide({ input, settings }: Admitted<ClusterRecoveryInput>, fact
   const layers = facts.layers
     .map(layerWork)
     .filter(({ parts, left }) => parts === null || parts.length + left.length > 0);
-  // Under what was replaced everything was restarted; above it each recovery checks what it has brought back.
+  // Recovering the control plane or nodes restarts all workloads. In the upper layers each child checks its own data.
   const fromTheGround = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
   const { checkedNamespaces = [] } = settings;
   const work: ClusterWork = {
@@ -43,7 +43,7 @@ export function decide({ input, settings }: Admitted<ClusterRecoveryInput>, fact
   return { kind: 'proceed', reason: reasonOf(work), work, draft: draftOf(work, facts) };
 }
 
-/** Nothing above a control plane that is lost and cannot come back can be recovered, or even be asked. */
+/** If the control plane cannot be recovered, no other layer can be assessed or recovered. */
 function withoutGround({ foreseen }: Refused, { layers }: ClusterFacts): Verdict<ClusterWork> {
   const others = layers.flatMap(({ layer }) => (layer === 'control-plane' ? [] : [layer]));
   return {
@@ -62,7 +62,7 @@ function layerWork(seen: SeenLayer): LayerWork {
   return { layer: seen.layer, parts: plannedParts(seen.parts), left: leftParts(seen.parts) };
 }
 
-/** Those that have something to do, with the plan that they were seen with. Pure. */
+/** The child recoveries that have work to do, with their plan hashes. */
 export function plannedParts(parts: readonly SeenPart[]): readonly PlannedPart[] {
   return parts.flatMap(({ part, foreseen }) =>
     foreseen.kind === 'planned'
@@ -89,13 +89,13 @@ function partsOf({ layers }: ClusterFacts): readonly SeenPart[] {
   return layers.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
 }
 
-/** A part whose plan needs a person makes the plan of the whole need one. */
+/** If any child's plan requires approval, the whole plan does. */
 function approvalOf({ approveEach, approval }: ClusterRecoveryInput, facts: ClusterFacts): ClusterWork['approval'] {
   if (approveEach === true) return 'each';
   return approval === 'required' || needsPerson(partsOf(facts)) ? 'whole' : 'policy';
 }
 
-/** Whatever the policy says, as for many dead nodes at once. */
+/** Whether a child's plan requires approval regardless of the policy, as for many dead nodes. */
 export function needsPerson(seen: readonly SeenPart[]): boolean {
   return seen.some(({ foreseen }) => foreseen.kind === 'planned' && foreseen.plan.approvalBecause !== undefined);
 }
@@ -111,7 +111,7 @@ function reasonOf({ layers, well }: ClusterWork): string {
   return `to be recovered: ${lost.join(', ')}${well.length === 0 ? '' : `; well: ${well.map((layer) => words[layer]).join(', ')}`}`;
 }
 
-/** What an assessment refuses with is a refusal; anything else would be a defect of its scenario. */
+/** Any other code would be a bug in the child's scenario. */
 function refusalCode(code: Code): RefusalCode {
   if (isRefusal(code)) return code;
   throw new Error(`${code} is no refusal`);

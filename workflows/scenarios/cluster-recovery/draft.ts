@@ -6,7 +6,7 @@ import { type Part, startOf } from './parts.ts';
 
 type Planned = SeenPart & { readonly foreseen: { readonly kind: 'planned' } };
 
-/** What an operator reads before approving: what each recovery does, loses and warns of. Pure. */
+/** Combines the summaries, data loss and warnings of the child recoveries. */
 export function draftOf(
   work: Pick<ClusterWork, 'layers' | 'checkedNamespaces' | 'approval'>,
   facts: ClusterFacts,
@@ -39,7 +39,7 @@ export function draftOf(
   };
 }
 
-/** Why it stays lost, and what becomes of the others. */
+/** Explains why a child cannot run, and what happens to the others. */
 function leftLine(part: Part, { code, message }: Extract<Foreseen, { kind: 'refused' }>): string {
   const others = standsUnder(part)
     ? 'the recovery will stop there and ask whether the layers above go on without it'
@@ -51,7 +51,7 @@ function standsUnder({ slug }: Part): boolean {
   return slug === 'etcd-restore' || slug === 'node-replacement';
 }
 
-/** The worst of all; unknown where a single one is, or is still to be planned. */
+/** The largest data loss of any child; unknown if any is unknown or not planned yet. */
 function recoveryPointOf(planned: readonly Planned[], later: readonly string[]): RecoveryPoint {
   const points = planned.map(({ part, foreseen }) => ({
     id: startOf(part).workflowId,

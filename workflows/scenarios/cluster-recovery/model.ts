@@ -4,7 +4,7 @@ import type { Foreseen } from '../../engine/preview-plan.ts';
 import type { Layer } from './contract.ts';
 import type { Part } from './parts.ts';
 
-/** A recovery that a layer may need, and what it would do now. */
+/** A candidate child recovery and its plan preview. */
 export interface SeenPart {
   readonly part: Part;
   readonly foreseen: Foreseen;
@@ -12,17 +12,17 @@ export interface SeenPart {
 
 export type SeenLayer =
   | { readonly layer: Layer; readonly kind: 'seen'; readonly parts: readonly SeenPart[] }
-  /** It cannot be asked yet, or would answer for what will soon be another state. */
+  /** The layer can be assessed only after the control plane is restored. */
   | { readonly layer: Layer; readonly kind: 'later' };
 
-/** Everything that `decide` looks at; layers from the ground up. */
+/** The input of `decide`, bottom layer first. */
 export interface ClusterFacts {
   readonly layers: readonly SeenLayer[];
   /** The critical namespaces of the inventory that the input includes. */
   readonly criticalNamespaces?: readonly string[];
 }
 
-/** What a layer is called in a plan. */
+/** The display name of each layer. */
 export const words: Readonly<Record<Layer, string>> = {
   'control-plane': 'control plane',
   nodes: 'nodes',
@@ -30,14 +30,14 @@ export const words: Readonly<Record<Layer, string>> = {
   applications: 'critical namespaces',
 };
 
-/** A recovery that is going to be started, and the plan that it had when the whole was planned. */
+/** A child recovery that will run, with its plan hash at planning time. */
 export interface PlannedPart {
   readonly part: Part;
   readonly planHash: string;
   readonly expectedSeconds: number;
 }
 
-/** What of a layer cannot be recovered: it is left as it is, and named in the result. */
+/** A child recovery that would be refused. Its target stays unchanged and is named in the result. */
 export interface LeftPart {
   readonly part: Part;
   readonly workflowId: string;
@@ -47,39 +47,39 @@ export interface LeftPart {
 
 export interface LayerWork {
   readonly layer: Layer;
-  /** Null: planned once the layers below are back. */
+  /** Null if the layer is planned after the lower layers are recovered. */
   readonly parts: readonly PlannedPart[] | null;
   readonly left: readonly LeftPart[];
 }
 
 export interface ClusterWork {
   readonly cluster: string;
-  /** Null: all. */
+  /** Null means all. */
   readonly namespaces: readonly string[] | null;
-  /** Layers with something to do, from the ground up. */
+  /** The layers to recover, bottom layer first. */
   readonly layers: readonly LayerWork[];
-  /** Those that were looked at and are well. */
+  /** The layers that were assessed and are healthy. */
   readonly well: readonly Layer[];
-  /** Who agrees: a person to each layer when its turn comes, a person to the plan of the whole, or the policy. */
+  /** Who approves: an operator for each layer, an operator for the whole plan, or the policy. */
   readonly approval: 'each' | 'whole' | 'policy';
-  /** Namespaces whose checks of the inventory are run at the end, because everything on the cluster was restarted. */
+  /** Namespaces whose configured checks run at the end, because all workloads were restarted. */
   readonly checkedNamespaces: readonly string[];
 }
 
-/** How the recovery of a part ended, by its workflow id. */
+/** The result of a child recovery. */
 export interface EndedPart {
   readonly layer: Layer;
   readonly status: RecoveryStatus | 'failed';
   readonly detail: string;
   readonly next?: string;
-  /** What a cancelled one declared. */
+  /** What a cancelled child rolled back and left in place. */
   readonly undone?: readonly string[];
   readonly stays?: readonly string[];
-  /** As `namespace/name`; absent where it is about no claim. */
+  /** `namespace/name` of the PVC, if the child recovered one. */
   readonly claim?: string;
-  /** What was restored as a whole. */
+  /** The namespaces that were fully restored. */
   readonly namespaces?: readonly string[];
-  /** From its start to the proof; null where it never came to that. */
+  /** From its start to its verification; null if it was not verified. */
   readonly seconds: number | null;
   readonly recoveryPoint: { readonly seconds: number | null; readonly basis: string } | null;
 }
@@ -92,9 +92,9 @@ export interface LayerTimes {
 
 export interface ClusterMemory {
   readonly ended: Record<string, EndedPart>;
-  /** Layers whose parts were all run to an end, or that needed none when their turn came. */
+  /** Layers whose child recoveries have all ended, or that needed none. */
   readonly through: Layer[];
   readonly times: Partial<Record<Layer, LayerTimes>>;
-  /** What happened in the parts, for the one report. */
+  /** The children's events, for the combined report. */
   readonly timeline: TimelineEntry[];
 }

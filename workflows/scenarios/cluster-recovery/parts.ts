@@ -1,4 +1,3 @@
-/** The scenarios that recover a layer, as this one sees them: what each would do, and how it is started. */
 
 import { type Foreseen, previewPlan } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -11,7 +10,7 @@ import { scenario as nodeReplacement } from '../node-replacement/part.ts';
 import * as volumeContract from '../volume-rebind/contract.ts';
 import { scenario as volumeRebind } from '../volume-rebind/part.ts';
 
-/** A recovery of its own within this one. `rank`: those of lower numbers go first, equal ones side by side. */
+/** A child recovery. Lower ranks run first, and equal ranks run concurrently. */
 export type Part = { readonly rank: number } & (
   | { readonly slug: 'etcd-restore'; readonly input: etcdContract.EtcdRestoreInput }
   | { readonly slug: 'node-replacement'; readonly input: nodeContract.NodeReplacementInput }
@@ -32,13 +31,13 @@ export function foreseePart(part: Part, context: ScenarioContext): Promise<Fores
   }
 }
 
-/** What a part brings back, as its own recovery names it. Pure. */
+/** The PVC or namespaces that a child recovers. */
 export function subjectOf(part: Part): { readonly claim?: string; readonly namespaces?: readonly string[] } {
   if (part.slug === 'volume-rebind') return { claim: `${part.input.namespace}/${part.input.pvc}` };
   return part.slug === 'namespace-restore' ? { namespaces: part.input.namespaces ?? [] } : {};
 }
 
-/** As a client would start it. Pure. */
+/** The workflow type and id that a client would use. */
 export function startOf(part: Part): { readonly workflowType: string; readonly workflowId: string } {
   switch (part.slug) {
     case 'etcd-restore':

@@ -3,7 +3,7 @@ import type { ReportAddition } from '../../engine/scenario.ts';
 import type { Layer } from './contract.ts';
 import type { ClusterMemory, ClusterWork, EndedPart } from './model.ts';
 
-/** The times of each layer and what each claim and namespace lost, by the words of their own recoveries. Pure. */
+/** The times of each layer and the data loss of each PVC and namespace, from the children's results. */
 export function reportOf({ layers, well }: ClusterWork, memory: ClusterMemory, startedAt: number): ReportAddition {
   const points = pointsOf(memory);
   const open = layers.some(({ layer }) => !memory.through.includes(layer));
@@ -36,7 +36,7 @@ function layerOf(layer: Layer, { ended, through, times }: ClusterMemory, started
   };
 }
 
-/** Claims first, then namespaces: one is as old as the oldest of what came back in it. */
+/** The control plane, then PVCs, then namespaces. A namespace has the largest data loss of its contents. */
 function pointsOf({ ended }: ClusterMemory): readonly ReportPoint[] {
   const parts = Object.values(ended).filter(({ status }) => status !== 'nothing-to-do');
   const ground = parts
@@ -61,7 +61,7 @@ function pointOf({ status, detail, recoveryPoint }: EndedPart): Pick<ReportPoint
   return recoveryPoint ?? { seconds: null, basis: 'its recovery did not say' };
 }
 
-/** One that is not known makes the whole unknown. */
+/** If any value is unknown, the result is unknown. */
 function worstOf(points: readonly ReportPoint[]): Pick<ReportPoint, 'seconds' | 'basis'> {
   const [first, ...others] = points;
   if (first === undefined) return { seconds: null, basis: 'nothing came back' };

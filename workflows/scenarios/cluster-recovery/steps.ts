@@ -19,10 +19,10 @@ import type { ClusterMemory, ClusterWork, EndedPart, LayerWork, PlannedPart, See
 import { words } from './model.ts';
 import { type Part, startOf, subjectOf } from './parts.ts';
 
-/** What the recovery of a layer takes that is not planned yet, seconds; only a guess for the ETA. */
+/** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
 
-/** A step for each layer, from the ground up. Its recoveries are runs of their own, with their own undos and reports. */
+/** One step for each layer. Its child recoveries have their own rollbacks and reports. */
 export function steps(work: ClusterWork, memory: ClusterMemory, context: ScenarioContext): readonly Step[] {
   return work.layers.map(
     (layer): Step => ({
@@ -42,7 +42,7 @@ export function steps(work: ClusterWork, memory: ClusterMemory, context: Scenari
   );
 }
 
-/** Safe to run again: what a former attempt recovered has nothing to do any more. */
+/** Idempotent: a child that succeeded in an earlier attempt has nothing to do. */
 async function recover(
   { layer, parts, left }: LayerWork,
   work: ClusterWork,
@@ -51,7 +51,8 @@ async function recover(
 ): Promise<string> {
   const startedAt = memory.times[layer]?.startedAt ?? Date.now();
   memory.times[layer] = { startedAt, provedAt: null };
-  // Whoever agrees to a layer by itself agrees to what is lost of it by then; the approval of the whole covers no plan that nobody has seen.
+  // Per-layer approval covers the layer's current state. Approval of the whole plan does not cover a layer that was
+  // not planned yet.
   const look = parts === null || work.approval === 'each';
   const assessLayer = async () => see(layer, await groundOf(askedOf(work), context), context);
   const { result: seen, calls } = look ? await logActivities(assessLayer) : { result: null, calls: [] };
@@ -108,7 +109,7 @@ function targetOf({ parts, left }: LayerWork): string {
   ].join(', ');
 }
 
-/** Those of one rank run side by side. */
+/** Children of the same rank run concurrently. */
 function expectedOf({ parts }: LayerWork): number {
   if (parts === null) return unknownSeconds;
   const longest = new Map<number, number>();
@@ -118,7 +119,9 @@ function expectedOf({ parts }: LayerWork): number {
   return [...longest.values()].reduce((sum, seconds) => sum + seconds, 0);
 }
 
-/** What a cancelled recovery says of a layer: a recovery that ended stays; one that was cancelled declared its own state. */
+/**
+ * The state of a layer after a cancel. Finished children are not rolled back; cancelled ones report their own state.
+ */
 function declared(layer: Layer, memory: ClusterMemory): string | { readonly left: string } {
   const ended = endedIn(layer, memory);
   const left = ended.flatMap(([workflowId, { status, stays = [] }]) => {
@@ -134,7 +137,7 @@ function endedIn(layer: Layer, { ended }: ClusterMemory): readonly (readonly [st
   return Object.entries(ended).filter(([, one]) => one.layer === layer);
 }
 
-/** One layer as a plan of its own, for whoever approves it when its turn comes. Its hash is that of the plans of its recoveries. Pure. */
+/** One layer as a separate plan for approval. Its hash covers the plan hashes of its children. */
 export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
   const parts = plannedParts(seen);
   const { summary, ...draft } = draftOf(
@@ -155,7 +158,7 @@ export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
     summary: `${words[layer]}: ${summary}`,
     hash: hashJson({ layer, parts: parts.map(({ planHash }) => planHash) }),
     steps,
-    // Those of one priority run side by side; this is what the longest takes.
+    // Children of the same rank run concurrently, so the longest determines the estimate.
     recoveryTimeSeconds: Math.max(0, ...parts.map(({ expectedSeconds }) => expectedSeconds)),
   };
 }
@@ -163,17 +166,17 @@ export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
 interface Run {
   readonly memory: ClusterMemory;
   readonly context: ScenarioContext;
-  /** Whether a person has agreed to the plans of these parts. */
+  /** Whether an operator has approved the children's plans. */
   readonly agreed: boolean;
 }
 
-/** Entries of the parts in the one report; each part has all of its own in the report of its own. */
+/** The limit on child events in the combined report. Each child's own report has all of them. */
 const mostEntries = 1_000;
 
-/** Recoveries that run at the same time; the others of their rank follow. */
+/** The maximum number of concurrent child recoveries. */
 const sideBySide = 20;
 
-/** Runs the parts to their ends, those of one rank side by side. How each ended is in the memory; none makes this throw. */
+/** Runs the children rank by rank and stores their results in `memory`. A failed child does not throw. */
 async function runParts(layer: Layer, parts: readonly PlannedPart[], run: Run): Promise<void> {
   const ranks = [...new Set(parts.map(({ part }) => part.rank))].sort((left, right) => left - right);
   for (const rank of ranks) {
@@ -206,7 +209,7 @@ async function runPart(layer: Layer, planned: PlannedPart, run: Run): Promise<vo
       ended = { ...subject, status: 'failed', detail: `${code}: ${message}`, next };
     }
   }
-  // A repeat finds nothing to do where the first attempt recovered.
+  // Keep the first attempt's result: a retry finds nothing to do.
   if (before?.status === 'recovered' && ended.status === 'nothing-to-do') return;
   memory.ended[workflowId] = ended;
 }
@@ -234,7 +237,10 @@ function remember(workflowId: string, report: PartReport | undefined, { timeline
   timeline.push(...entries.map((entry) => ({ ...entry, what: `${workflowId}: ${entry.what}` })));
 }
 
-/** Where a person has agreed, it was to the very plan of that hash: with other facts the part asks again, and the others go on. */
+/**
+ * An operator's approval covers only this plan hash. If the plan has changed, the child asks again while the others
+ * continue.
+ */
 function inputOf({ part: { input }, planHash }: PlannedPart, { agreed, context }: Run): RecoveryInput {
   const { workflowId } = context;
   const asked = { ...input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
@@ -249,7 +255,10 @@ function told(result: PartResult): Pick<EndedPart, 'status' | 'detail' | 'next' 
   return { ...ended, ...(first !== undefined && { next: first.next }) };
 }
 
-/** What the layers above stand on must be proved. Volumes and namespaces carry nobody but themselves: each that is left is a problem by name. */
+/**
+ * Throws unless the control plane or nodes are recovered, because the upper layers depend on them. A failed PVC or
+ * namespace only becomes a problem in the result.
+ */
 export function requireSolid(layer: Layer, { ended }: ClusterMemory): void {
   if (layer !== 'control-plane' && layer !== 'nodes') return;
   const accepted: readonly EndedPart['status'][] =

@@ -5,7 +5,7 @@ import type { Layer } from './contract.ts';
 import type { ClusterMemory, ClusterWork, EndedPart } from './model.ts';
 import { words } from './model.ts';
 
-/** What the recovery of a layer proves of it. */
+/** The kind of check for each layer. */
 const claims: Readonly<Record<Layer, Claim>> = {
   'control-plane': 'restored',
   nodes: 'ready',
@@ -13,7 +13,7 @@ const claims: Readonly<Record<Layer, Claim>> = {
   applications: 'restored',
 };
 
-/** Each part by the word of its own recovery, which proved its claims one by one; its report has them. */
+/** One check for each child recovery, based on its result. Its own report has the details. */
 export function checks(work: ClusterWork, memory: ClusterMemory, context: ScenarioContext): readonly Check[] {
   const { layers, well } = work;
   const ended = Object.entries(memory.ended).map(([workflowId, one]) =>
@@ -34,7 +34,7 @@ export function checks(work: ClusterWork, memory: ClusterMemory, context: Scenar
   return [...fine, ...ended, ...silent, ...namedData(work, memory, context)];
 }
 
-/** What the inventory names of the data that no part has checked: it was never lost, and everything that runs on it was restarted. */
+/** Runs the configured data checks that no child has run. This data was not lost, but its workloads were restarted. */
 function namedData(
   { cluster, checkedNamespaces: namespaces }: ClusterWork,
   { ended }: ClusterMemory,

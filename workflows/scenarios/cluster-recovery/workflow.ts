@@ -11,7 +11,10 @@ import { reportOf } from './report.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-/** Its parts act within them, and nobody else gets in between two layers. Namespaces that are named can be apart from all others. */
+/**
+ * Children act within these scopes, so no other recovery can start between two layers. A recovery of named namespaces
+ * leases only those.
+ */
 function scopesOf({ layers, namespaces }: ClusterWork): readonly string[] {
   const ofAll = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
   return ofAll || namespaces === null ? [''] : namespaces.map((name) => `namespaces/${name}`);
@@ -25,7 +28,6 @@ function getOutcomeScope({ layers, namespaces }: ClusterRecoveryInput, facts: Cl
   return includes('data') ? scope : { ...scope, infrastructureOnly: true };
 }
 
-/** A cluster comes back from the ground up, each layer by its own scenario, and the next only once the former is proved. */
 const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterWork, ClusterMemory> = {
   slug: 'cluster-recovery',
   target: ({ cluster }) => `cluster ${cluster}`,

@@ -6,7 +6,7 @@ import type { ConfigBackupInput } from './contract.ts';
 import type { ConfigFacts } from './model.ts';
 import { planConfigRestore, readConfigSettings, surveyConfig } from './proxies.ts';
 
-/** What is configured, what was saved, and for a restore how the cluster differs from the archive. */
+/** Reads the settings and the archives, and for a restore compares the cluster with the archive. */
 export async function assess(
   { input: { cluster, restore }, settings }: Admitted<ConfigBackupInput>,
   { recoveryId, workflowId }: ScenarioContext,
@@ -21,7 +21,10 @@ export async function assess(
   return { settings: own, survey, restore: { archive, plan } };
 }
 
-/** The newest that is proved to be ours; where none is, the newest. A later archive in a newer format wins, so that it is refused by name. */
+/**
+ * The newest authentic archive, or else the newest. A later archive in a newer format wins, so that it is refused by
+ * name.
+ */
 function latest({ archives, unsupported = [] }: SurveyedConfig): string | null {
   const isBackup = ({ key }: { readonly key: string }) => key.endsWith('-backup.yaml.age');
   const backups = archives.filter(isBackup);

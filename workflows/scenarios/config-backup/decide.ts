@@ -6,7 +6,7 @@ import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import type { ConfigBackupInput } from './contract.ts';
 import type { ConfigFacts, ConfigWork } from './model.ts';
 
-/** What is saved, or what is brought back. Pure. */
+/** Plans the backup or the restore. Pure. */
 export function decide(
   { input, settings }: Admitted<ConfigBackupInput>,
   facts: ConfigFacts,

@@ -5,33 +5,33 @@ import type {
   SurveyedConfig,
 } from '../../../activities/storage/config-archives/contract.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface ConfigFacts {
   readonly settings: ConfigBackupSettings;
   readonly survey: SurveyedConfig;
-  /** Of the archive that is asked for; null where none is, or none can be opened. */
+  /** Null for a backup, and if no archive can be decrypted. */
   readonly restore: { readonly archive: string; readonly plan: ConfigRestorePlan } | null;
 }
 
-/** All that the steps need; JSON. */
+/** The plan data that the steps need. JSON. */
 export interface ConfigWork {
   readonly cluster: string;
   readonly region: string;
   readonly bucket: string;
-  /** Null: a backup alone. */
+  /** Null for a backup. */
   readonly restore: {
     readonly archive: string;
     readonly kinds: readonly string[] | null;
-    /** Objects that are created or changed, and the digest over their names and paths. */
+    /** The number of objects to create or change. `sha256` is the digest of their names and field paths. */
     readonly changes: number;
     readonly sha256: string;
-    /** Digest of the archive as it was read for the plan. */
+    /** The digest of the archive at planning time. */
     readonly content: string;
     readonly refused: readonly string[];
   } | null;
 }
 
-/** What the steps learn. */
+/** State that the steps update. */
 export interface ConfigMemory {
   saved: SavedConfig | null;
 }

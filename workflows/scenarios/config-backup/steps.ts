@@ -2,7 +2,7 @@ import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ConfigMemory, ConfigWork } from './model.ts';
 import { applyConfig, pruneConfigArchives, saveConfig } from './proxies.ts';
 
-/** Saves what is there; for a restore that is the way back, and then the archive is applied. */
+/** Always saves the current configuration first. For a restore, that archive is the way to revert. */
 export function steps(
   work: ConfigWork,
   memory: ConfigMemory,

@@ -3,7 +3,10 @@ import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import type { ConfigMemory, ConfigWork } from './model.ts';
 import { checkConfigArchive, planConfigRestore } from './proxies.ts';
 
-/** The archive is stored and opens; what was restored is as in the archive, by the API server's own word. */
+/**
+ * Checks that the new archive is stored and decrypts, and after a restore that a server-side dry run finds no
+ * difference.
+ */
 export function checks(work: ConfigWork, memory: ConfigMemory, context: ScenarioContext): readonly Check[] {
   const { restore } = work;
   return [

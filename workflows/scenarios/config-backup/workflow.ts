@@ -9,14 +9,13 @@ import type { ConfigFacts, ConfigMemory, ConfigWork } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-/** RBAC, network policies, and what kube-system is configured by: saved so that anybody with the identity can apply it again. */
 const scenario: Scenario<ConfigBackupInput, ConfigFacts, ConfigWork, ConfigMemory> = {
   slug: 'config-backup',
   target: ({ cluster }) => `configuration of ${cluster}`,
   assess,
   decide,
   identify: identifyPlan,
-  // A backup changes nothing in the cluster; two restores of its configuration would write over each other.
+  // A backup changes nothing in the cluster, but two restores would overwrite each other.
   scopes: ({ restore }) => (restore === null ? [] : ['configuration']),
   memory: () => ({ saved: null }),
   steps,

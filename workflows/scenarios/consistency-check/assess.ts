@@ -3,7 +3,7 @@ import { findBaseline, locateChecks } from '../../shared/database-checks/proxies
 import type { ConsistencyCheckInput } from './contract.ts';
 import type { CheckFacts } from './model.ts';
 
-/** Where each check would run, and what its answers would be compared with. */
+/** Locates each check and finds the baseline to compare with. */
 export async function assess({ input, settings }: Admitted<ConsistencyCheckInput>): Promise<CheckFacts> {
   const { cluster, namespace, checks = null, baseline } = input;
   const { region, artefactBucket: bucket } = settings;

@@ -1,12 +1,15 @@
+/**
+ * Runs read-only integrity checks on the databases and services of a cluster. It can record row counts as a baseline,
+ * or compare them with one.
+ */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** Questions to the data that runs in a cluster; nothing of it is changed. */
 export interface ConsistencyCheckInput extends RecoveryInput {
   /** Default: every namespace. */
   readonly namespace?: string;
-  /** Names of checks of the inventory; default: all of them, and the databases that are recognised. */
+  /** Names of checks in the inventory. Default: all of them, plus detected databases. */
   readonly checks?: readonly string[];
-  /** `record` keeps the counts to be compared with later; `compare` measures against the newest that were kept. */
+  /** `record` saves the counts as a baseline; `compare` compares them with the newest baseline. */
   readonly baseline?: 'record' | 'compare';
   /** With `baseline: record`: record counts that fell since the previous baseline, and empty databases. */
   readonly acceptLoss?: boolean;
@@ -14,7 +17,7 @@ export interface ConsistencyCheckInput extends RecoveryInput {
 
 export const workflowType = 'consistencyCheck';
 
-/** One check of a namespace at a time: two at once would read every page twice. */
+/** One run per namespace at a time, so that databases are not scanned twice concurrently. */
 export function workflowId({ cluster, namespace }: Pick<ConsistencyCheckInput, 'cluster' | 'namespace'>): string {
   return `consistency-check/${cluster}${namespace === undefined ? '' : `/${namespace}`}`;
 }

@@ -4,7 +4,7 @@ import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
 import type { CheckFacts, CheckWork } from './model.ts';
 
-/** Which checks run where, or that there is nothing to ask. Pure. */
+/** Plans the checks, or refuses if there are none. Pure. */
 export function decide(
   { input, settings }: Admitted<ConsistencyCheckInput>,
   { located, found }: CheckFacts,
@@ -75,7 +75,7 @@ function draft(
   };
 }
 
-/** For the plan: `pod production/db-0 (container postgresql)`. Pure. */
+/** For the plan: `pod production/db-0 (container postgresql)`. */
 export function placeOf({ namespace, pod, container, port, because }: LocatedCheck): string {
   if (pod === null) return `namespace ${namespace}: ${because ?? 'no pod'}`;
   const inside = container === null ? '' : ` (container ${container})`;

@@ -7,10 +7,10 @@ import type {
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import type { Measure } from '../../shared/database-checks/compare.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface CheckFacts {
   readonly located: LocatedChecks;
-  /** Null: it is not asked for. */
+  /** Null unless `baseline` is `compare`. */
   readonly found: FoundBaseline | null;
 }
 
@@ -27,9 +27,9 @@ export interface CheckWork {
 }
 
 export interface CheckMemory {
-  /** By the id of the step; null: the check failed. */
+  /** By step id; null if the check could not run. */
   answers: Record<string, CheckAnswer | null>;
-  /** Where the baseline lies that was recorded. */
+  /** The URI of the recorded baseline. */
   baseline: string | null;
   /** By step id: the result against the previous baseline, when a new one is recorded. */
   recorded?: Record<string, Judgement>;

@@ -15,12 +15,12 @@ import {
 import { placeOf } from './decide.ts';
 import type { CheckMemory, CheckWork } from './model.ts';
 
-/** So many databases are read from end to end at once. */
+/** The maximum number of concurrent checks. */
 const sideBySide = 4;
 
 export const stepId = (index: number): string => `check-${index + 1}`;
 
-/** One step a check. A few run side by side; each step waits for its own. */
+/** One step per check. A step also starts the next few checks, but waits only for its own. */
 export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: ScenarioContext): readonly Step[] {
   const { cluster, checks } = work;
   const running = new Map<string, Promise<CheckAnswer | null>>();
@@ -31,7 +31,7 @@ export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: Scen
     if (check === undefined || known !== undefined) return known ?? Promise.resolve(null);
     const limitSeconds = check.declared ? longestCheckSeconds : usualCheckSeconds;
     const answer = answered(() => runCheck({ cluster, recoveryId, check, limitSeconds }));
-    // A cancel is for the step that waits; the others have nobody who listens.
+    // Avoids an unhandled rejection when a check that no step awaits yet is cancelled.
     answer.catch(() => undefined);
     running.set(id, answer);
     return answer;
@@ -60,7 +60,7 @@ export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: Scen
   ];
 }
 
-/** What was proved is worth being compared with; the rest would hide its own loss for ever. */
+/** Records only checks that passed. Otherwise the baseline would hide the loss permanently. */
 function record(work: CheckWork, memory: CheckMemory, recoveryId: string): Step {
   const { cluster, region, artefactBucket: bucket, checks } = work;
   return {

@@ -4,7 +4,7 @@ import { placeOf } from './decide.ts';
 import type { CheckMemory, CheckWork } from './model.ts';
 import { stepId } from './steps.ts';
 
-/** One claim a check; one for each claim of Kubernetes whose data nobody can be asked about. */
+/** One result for each check, and an inconclusive one for each PVC that has no check. */
 export function verify(
   { checks, unchecked, measure }: CheckWork,
   { answers, recorded }: CheckMemory,

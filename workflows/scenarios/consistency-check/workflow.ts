@@ -9,7 +9,6 @@ import type { CheckFacts, CheckMemory, CheckWork } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
-/** Whether the data that runs in a cluster is whole, and all that a baseline counted is there. */
 const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckWork, CheckMemory> = {
   slug: 'consistency-check',
   target: ({ cluster, namespace }) => (namespace === undefined ? `data of ${cluster}` : `data of ${namespace}`),

@@ -27,15 +27,15 @@ import {
 const longest = 63;
 
 /**
- * What a namespace may be called in the drill cluster, the best first. Applications name each other by their namespaces, so the own name stays
- * wherever it is free; the last is for a drill that finds what an earlier one has left. Pure.
+ * The candidate names of a namespace in the drill cluster, best first. Applications address each other by namespace,
+ * so the original name is preferred. The last name is for when an earlier drill left its namespace behind.
  */
 export function drillNames(namespace: string): readonly string[] {
   const second = namespace.slice(0, longest - 'drill-'.length - '-2'.length).replace(/-+$/, '');
   return [namespace, `drill-${second}`, `drill-${second}-2`];
 }
 
-/** The first that is free of each; one without a free name keeps the last, which is taken. Pure. */
+/** Chooses the first free name for each namespace, or the last candidate if all are taken. */
 export function namesInDrill(namespaces: readonly string[], taken: readonly string[]): NamesInDrill {
   return Object.fromEntries(
     namespaces.map((name) => {
@@ -45,7 +45,10 @@ export function namesInDrill(namespaces: readonly string[], taken: readonly stri
   );
 }
 
-/** A cluster that does not answer ends a drill: nobody waits for one, and nothing was made yet. */
+/**
+ * A drill is unattended and has created nothing yet, so an unreachable cluster ends it instead of waiting for an
+ * operator.
+ */
 export async function assess(admitted: Admitted<RecoveryDrillInput>, context: ScenarioContext): Promise<DrillFacts> {
   try {
     return await look(admitted, context);
@@ -66,7 +69,7 @@ export async function assess(admitted: Admitted<RecoveryDrillInput>, context: Sc
   }
 }
 
-/** Who the two clusters are comes first: only where they are apart is anything else asked. */
+/** Checks first that the two clusters are distinct, and plans the restore only then. */
 async function look({ input, settings }: Admitted<RecoveryDrillInput>, context: ScenarioContext): Promise<DrillFacts> {
   const { cluster: source, drillCluster: cluster } = input;
   const { criticalNamespaces } = await readVeleroSettings({ cluster: source });
@@ -104,7 +107,7 @@ interface Wanted extends Pick<DrillFacts, 'names' | 'store'> {
   readonly recoveryId: string;
 }
 
-/** By the assessment and the decision of the scenario that restores, as it would be started on the day. */
+/** Plans with cross-cluster-restore itself, exactly as in a real recovery. */
 async function planRestore(
   input: RecoveryDrillInput,
   { names, store, recoveryId }: Wanted,
@@ -125,7 +128,7 @@ async function planRestore(
   const admitted = (await admitRecovery(request)) as Admitted<CrossClusterRestoreInput>;
   const facts = await crossClusterRestore.assess(admitted, { ...context, settings: admitted.settings });
   const verdict = crossClusterRestore.decide(admitted, facts, Date.now());
-  // A backup of all namespaces may be older than these: only its content shows that.
+  // An all-namespaces backup may predate these namespaces, which only its content reveals.
   const holdsNothing = verdict.kind !== 'proceed' && verdict.code === 'nothing-selected';
   if (!holdsNothing || drawn === null || drawn === 'latest' || !patched('random-draws-again')) {
     return { restore: verdict, restoreFacts: facts };
@@ -134,10 +137,13 @@ async function planRestore(
   return planRestore(input, { names, store, recoveryId }, context, [...empty, drawn]);
 }
 
-/** No backup is called so: Velero takes names of Kubernetes, and asked for it the newest are named instead. */
+/** A name that no backup has. Searching for it returns the newest backups as alternatives. */
 const unknownBackup = 'rekindle.any.backup';
 
-/** Chosen by the end of the drill's id, which is random, so that a second look chooses the same. `latest` where none of them can be used. */
+/**
+ * Chooses by the random end of the recovery id, so that a second assessment chooses the same backup. Falls back to
+ * `latest`.
+ */
 async function randomBackup(
   { region, bucket, prefix }: BackupStoreFacts,
   namespaces: readonly string[],
@@ -163,14 +169,14 @@ function rule(groupResource: string, patch: object): Rule {
 }
 
 /**
- * What a drill changes on the way beyond what every restore into another cluster holds back (CronJobs, load balancers, ingresses, DNS records).
- * Policies add up: a restored one that lets pods out would open what the drill has closed, so it selects none.
+ * Changes in addition to those of every cross-cluster restore (CronJobs, load balancers, Ingresses, DNS records).
+ * NetworkPolicies are additive, so restored ones must select no pod, or they could reopen egress.
  */
 export const heldBack: readonly Rule[] = [
   rule('serviceaccounts', { metadata: { annotations: { 'eks.amazonaws.com/role-arn': null } } }),
   rule('networkpolicies.networking.k8s.io', {
     spec: { podSelector: { matchLabels: { 'rekindle.io/drill': 'none' } } },
   }),
-  // The drill makes them itself, closed.
+  // The drill creates the namespaces itself, already isolated.
   rule('namespaces', { metadata: { labels: null, annotations: null } }),
 ];

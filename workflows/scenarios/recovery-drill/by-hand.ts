@@ -46,7 +46,6 @@ kubectl --context "\${TARGET:?}" get persistentvolumes`,
   ],
 };
 
-/** Of a cluster of EKS the port is another. */
 function apiServerOf(kind: 'self-managed' | 'eks'): string {
   return `API_SERVER_OF_PRODUCTION ${kind === 'eks' ? 443 : 6443}`;
 }

@@ -9,15 +9,18 @@ import { directName } from '../namespace-restore/part.ts';
 import type { DrillMemory, DrillWork } from './model.ts';
 import { findDrillRemains, limits, removeDrillRemains } from './proxies.ts';
 
-/** Velero knows no cancel, and recreates what was deleted while it works: half an hour, then it is taken for dead. */
+/**
+ * A Velero restore cannot be cancelled, and recreates deleted objects while it runs. After 30 min it is considered
+ * dead.
+ */
 const mostWaits = 20;
-/** A volume may be provisioned while the others are taken away. */
+/** A volume may be provisioned while others are being deleted. */
 const mostRounds = 5;
 const pause = '3 seconds';
 
 /**
- * Takes everything away that the drill has made, and asks again until nothing is listed. What cannot be taken away is named. Safe to run again, and
- * after any step: it looks for marks, not for what the steps remember.
+ * Deletes everything that the drill created, repeats until a listing is empty, and names what remains. Safe to repeat
+ * after any step, because it finds resources by label and tag.
  */
 export async function cleanUp(
   work: DrillWork,
@@ -29,7 +32,8 @@ export async function cleanUp(
     settled = await settle(work, memory, context);
   }
   const { remains: own, told } = await remove(work, context.recoveryId, memory.volumeIds, context);
-  // What the recoveries that it started have made carries their ids. Afterwards: a volume of theirs goes only with the claim in a namespace of the drill.
+  // Resources of child recoveries carry their ids. They come second: their volumes are released only when the drill's
+  // PVCs are deleted.
   const all = [own];
   for (const child of memory.children) all.push((await remove(work, child, memory.volumeIds, context)).remains);
   const remains = together(all);
@@ -43,7 +47,10 @@ export async function cleanUp(
   return { left: left.map(({ question, detail }) => `${question}: ${detail}`).join('; ') };
 }
 
-/** Of drills that were terminated, or whose cluster did not answer at their end. The lease says that none of them is under way. */
+/**
+ * Cleans up after drills that were terminated or could not reach their cluster. The lease guarantees that none is
+ * running.
+ */
 export async function removeLeftovers(work: DrillWork, context: ScenarioContext): Promise<string> {
   for (const recoveryId of work.leftovers) {
     context.report(`Taking away what drill ${recoveryId} left`);
@@ -53,7 +60,7 @@ export async function removeLeftovers(work: DrillWork, context: ScenarioContext)
   return work.leftovers.length === 0 ? '' : `what ${work.leftovers.join(', ')} left is taken away; `;
 }
 
-/** `volumeIds` grows by the volumes that are found. */
+/** Appends the volumes that it finds to `volumeIds`. */
 async function remove(
   { cluster, store, restore: { restore } }: DrillWork,
   recoveryId: string,
@@ -86,7 +93,6 @@ async function remove(
   return { remains, told };
 }
 
-/** Pure. */
 function together(all: readonly DrillRemains[]): DrillRemains {
   return {
     namespaces: all.flatMap(({ namespaces }) => namespaces),
@@ -101,12 +107,12 @@ function together(all: readonly DrillRemains[]): DrillRemains {
   };
 }
 
-/** Nothing of ours can take away what lies in the bucket. */
+/** Objects in the source bucket are not counted, because the drill cannot delete them. */
 function countOf({ bucketObjects: _beyond, ...ours }: DrillRemains): number {
   return Object.values(ours).reduce((sum, list) => sum + list.length, 0);
 }
 
-/** What restored objects are labelled with, by Velero or by the drill itself. */
+/** The restore names that Velero or Rekindle put in the labels of restored objects. */
 function restoreNames({ restore: { restores, applied } }: DrillMemory, recoveryId: string): string[] {
   return [...restores, ...(applied === undefined ? [] : [directName(recoveryId)])];
 }
@@ -131,8 +137,8 @@ function settle(
 }
 
 /**
- * One line for each kind of thing that a drill makes, by what was listed after it was taken away. `listed` is null where no restore was begun: then
- * nobody has looked for objects of one, and nothing is said of them. Pure.
+ * One finding for each kind of resource, from the listing after the clean-up. `listed` is null if no restore began;
+ * restored objects are then not reported.
  */
 function judgeCleanup(
   { cluster, store, restore }: Pick<DrillWork, 'cluster' | 'store' | 'restore'>,

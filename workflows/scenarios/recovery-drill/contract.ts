@@ -1,25 +1,29 @@
+/**
+ * Simulates the loss of a cluster by restoring its backup into isolated namespaces of another cluster. It measures
+ * recovery time and data loss, then deletes everything that it created.
+ */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** What is broken on purpose, once the restored namespaces run. */
+/** Failures that a drill can inject once the restored namespaces are running. */
 export const drillKinds = ['node', 'zone', 'volume', 'etcd', 'namespace'] as const;
 
 export type DrillKind = (typeof drillKinds)[number];
 
-/** The loss of a cluster, rehearsed in another one. `cluster` is the one whose loss is assumed: nothing of it is changed. */
+/** `cluster` is the source, whose loss is simulated. It is never changed. */
 export interface RecoveryDrillInput extends RecoveryInput {
-  /** Where it is rehearsed. */
+  /** The cluster that the drill runs in. */
   readonly drillCluster: string;
-  /** `latest` (default), `random` (one of the ten newest that can be used), or a name. */
+  /** `latest` (default), `random` (one of the ten newest usable backups), or a name. */
   readonly backup?: string;
   /** Default: the critical namespaces of the inventory. */
   readonly namespaces?: readonly string[];
-  /** Default: nothing is broken. Only in a cluster that the inventory marks with `drill: true`. */
+  /** The failure to inject; default: none. Requires `drill: true` on the drill cluster. */
   readonly kind?: DrillKind;
 }
 
 export const workflowType = 'recoveryDrill';
 
-/** One drill between the two at a time: the id is the two clusters. */
+/** One drill per pair of clusters at a time. */
 export function workflowId({ cluster, drillCluster }: Pick<RecoveryDrillInput, 'cluster' | 'drillCluster'>): string {
   return `recovery-drill/${cluster}/${drillCluster}`;
 }

@@ -9,7 +9,7 @@ import type { RecoveryDrillInput } from './contract.ts';
 import { checkClusterIsolation } from './judge-ground.ts';
 import type { DrillFacts, DrillWork } from './model.ts';
 
-/** Whether the drill cluster is fit for it, and what is rehearsed there. Pure: equal facts give an equal plan. */
+/** Plans the drill, or refuses if the drill cluster is unsuitable. Pure. */
 export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFacts): Verdict<DrillWork> {
   const { cluster: source, drillCluster: cluster } = input;
   const { ground, names, store, restore, earlier, silence } = facts;
@@ -72,7 +72,7 @@ function draftOf(
 ): PlanDraft {
   const credential = store.readCredential;
   const renamed = Object.entries(names).filter(([from, to]) => from !== to);
-  // What a person would have to agree to on the day is no question of a drill: nothing is lost by it.
+  // A drill loses no data, so the restore's reason for approval becomes a warning.
   const { approvalBecause, ...rest } = base;
   return {
     ...rest,

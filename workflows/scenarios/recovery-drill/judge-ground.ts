@@ -4,7 +4,7 @@ import type { RecoveryDrillInput } from './contract.ts';
 
 type Clusters = Pick<RecoveryDrillInput, 'cluster' | 'drillCluster'>;
 
-/** Whether the drill cluster is another one than the source, whatever the two are called. Pure. */
+/** Checks that the drill cluster and the source share neither an API server nor nodes, whatever their names are. */
 export function checkClusterIsolation(
   { cluster: source, drillCluster: cluster }: Clusters,
   { sameCluster, sharedNodes, nodes }: DrillGround,
@@ -21,7 +21,7 @@ export function checkClusterIsolation(
   ];
 }
 
-/** An empty list on either side leaves nothing to compare, and so proves nothing. */
+/** An empty node list on either side makes the check inconclusive. */
 function otherNodes(
   source: string,
   cluster: string,
@@ -36,7 +36,7 @@ function otherNodes(
   return { outcome: 'proved', detail };
 }
 
-/** Nothing that failed says anything unless the same pod could open a connection that it may open. Pure. */
+/** A failed connection counts only if the same pod could open the control connection. */
 export function judgeProbe(question: string, { from, control, endpoints }: ProbeAnswer): DrillFinding {
   const open = endpoints.filter(({ outcome }) => outcome === 'open').map(({ endpoint }) => endpoint);
   const untold = endpoints.filter(({ outcome }) => outcome === 'unknown').map(({ endpoint }) => endpoint);

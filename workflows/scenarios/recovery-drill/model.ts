@@ -7,60 +7,60 @@ import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { CrossFacts, CrossMemory, CrossWork } from '../cross-cluster-restore/part.ts';
 import type { DrillKind } from './contract.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface DrillFacts {
-  /** Of the source. */
+  /** By their names in the source cluster. */
   readonly namespaces: readonly string[];
   readonly store: BackupStoreFacts;
   readonly earlier: EarlierDrills;
-  /** Null where no namespace is to be rehearsed. */
+  /** Null if no namespace is selected. */
   readonly ground: DrillGround | null;
-  /** Control-plane hosts of the drill cluster, where its etcd is to be broken. */
+  /** The control-plane hosts of the drill cluster, for `kind: etcd`. */
   readonly etcdHosts: readonly string[];
   readonly names: NamesInDrill;
-  /** What the restore would do; null where it was not asked, because a drill is out of the question. */
+  /** The restore's verdict; null if an earlier check rules out the drill. */
   readonly restore: Verdict<CrossWork> | null;
-  /** What `restore` was decided from; absent where that is null. */
+  /** The facts behind `restore`; absent if that is null. */
   readonly restoreFacts?: CrossFacts;
-  /** Why nothing could be found out; null: everybody has answered. */
+  /** Why the assessment failed; null if it succeeded. */
   readonly silence: { readonly message: string; readonly next: string } | null;
 }
 
-/** All that the steps need; JSON. */
+/** The plan data that the steps need. JSON. */
 export interface DrillWork {
   readonly source: string;
   readonly cluster: string;
   readonly names: NamesInDrill;
-  /** Where the source's Velero keeps its backups. */
+  /** The source cluster's Velero backup store. */
   readonly store: BackupStore;
   readonly restore: CrossWork & { readonly kind: 'restore' };
   /** Ids of drills that ended without cleaning up. */
   readonly leftovers: readonly string[];
-  /** What was found out about the drill cluster before anything was made there. */
+  /** The isolation checks that ran during the assessment. */
   readonly isolation: readonly DrillFinding[];
   readonly previous: readonly EarlierDrill[];
-  /** What is broken once it all runs; null: nothing. */
+  /** The failure to inject, or null. */
   readonly chaos: Chaos | null;
-  /** Medians of earlier drills by step, seconds. */
+  /** The median duration of each step in earlier drills, in seconds. */
   readonly expected: Readonly<Record<string, number>>;
 }
 
 export interface Chaos {
   readonly kind: DrillKind;
-  /** For people: `node ip-10-0-0-1`, `zone us-east-1a`. */
+  /** Display text: `node ip-10-0-0-1`, `zone us-east-1a`. */
   readonly victim: string;
   readonly instanceIds: readonly string[];
   readonly namespaces: readonly string[];
-  /** Control-plane host whose etcd loses its data; null for every other kind. */
+  /** The host whose etcd loses its data; null for every other kind. */
   readonly host: string | null;
 }
 
-/** Chosen once there are claims to choose from. */
+/** Chosen after the PVCs are restored. */
 export interface LostVolume {
   readonly namespace: string;
   readonly pvc: string;
   readonly volumeId: string;
-  /** What the volume was made from. */
+  /** The snapshot that the volume was created from. */
   readonly snapshotId: string | null;
 }
 
@@ -68,16 +68,16 @@ export interface DrillMemory {
   readonly restore: CrossMemory;
   record: DrillRecord;
   evidence: Evidence[];
-  /** Ids of the recoveries that the drill has started. */
+  /** Ids of the drill's child recoveries. */
   children: string[];
-  /** Volumes of EC2 that the drill had. */
+  /** The EBS volumes that the drill created. */
   volumeIds: string[];
   lostVolume: LostVolume | null;
-  /** Auto Scaling groups that replace no dead nodes while the drill is under way. */
+  /** Auto Scaling groups whose ReplaceUnhealthy process the drill suspended. */
   heldGroups: readonly string[];
 }
 
-/** The record of a drill that has measured nothing yet. */
+/** A drill record without measurements. */
 export function newRecord(
   known: Pick<DrillRecord, 'source' | 'cluster' | 'backup' | 'isolation' | 'previous'>,
 ): DrillRecord {

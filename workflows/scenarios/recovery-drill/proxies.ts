@@ -5,19 +5,19 @@ import type { AutoscalingActivities } from '../../../activities/kubernetes/node-
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
-/** Limits, seconds, each with its reason. */
+/** Timeouts in seconds. */
 export const limits = {
-  /** An image is pulled, and the network learns the policies of a new pod. */
+  /** Covers pulling the image and applying NetworkPolicies to a new pod. */
   probe: 120,
-  /** The pod runs already. */
+  /** The pod is already running. */
   probeRestored: 60,
-  /** A named check has a limit of its own in the inventory; this is for all of them. */
+  /** For all checks together. Each also has its own timeout in the inventory. */
   data: 3_600,
-  /** Volumes are detached up to six minutes after a pod that did not end in time; then they are deleted. */
+  /** A volume is detached up to 6 min after a pod that did not terminate in time, and deleted after that. */
   removal: 900,
-  /** Namespaces with volumes end within minutes. */
+  /** Namespaces with volumes terminate within minutes. */
   breaking: 300,
-  /** Until Kubernetes takes the node of a machine that is off for dead, and a plan can be made. */
+  /** Until Kubernetes marks the node of a stopped instance as dead. */
   noticing: 300,
 } as const;
 

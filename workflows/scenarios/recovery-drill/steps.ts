@@ -14,7 +14,10 @@ import { judgeProbe } from './judge-ground.ts';
 import type { DrillMemory, DrillWork } from './model.ts';
 import { checkDrillData, isolateNamespaces, limits, probeProduction } from './proxies.ts';
 
-/** A place that nothing gets out of, proved; then the restore as on the day, step by step; then every question to what came back. */
+/**
+ * Creates isolated namespaces and verifies the isolation, runs the steps of a real cross-cluster restore, then checks
+ * the result.
+ */
 export function steps(work: DrillWork, memory: DrillMemory, context: ScenarioContext): readonly Step[] {
   const restore = crossClusterRestore.steps(work.restore, memory.restore, context);
   const asDrilled = (step: Step): Step => ({
@@ -27,7 +30,7 @@ export function steps(work: DrillWork, memory: DrillMemory, context: ScenarioCon
     proveStep(work, memory, context),
     ...restore.map((step, index) => ({
       ...step,
-      // Everything is taken away at the end: what only a cancelled restore takes back is among it.
+      // The clean-up deletes everything, so the restore's own `revert` rollbacks are not needed.
       undo: step.undo?.kind === 'put-back' ? step.undo : null,
       run: () => {
         if (index === 0) declare(memory, context);
@@ -41,7 +44,10 @@ export function steps(work: DrillWork, memory: DrillMemory, context: ScenarioCon
   ].map(asDrilled);
 }
 
-/** Nobody waits for a drill at night: what a recovery would ask a person about ends it, with the reason, and everything is taken away. */
+/**
+ * A drill is unattended. A failure that would make a recovery wait for an operator ends the drill and triggers the
+ * clean-up.
+ */
 async function endingDrill(step: Step, memory: DrillMemory, run: () => Promise<string>): Promise<string> {
   try {
     return await run();
@@ -56,7 +62,7 @@ async function endingDrill(step: Step, memory: DrillMemory, run: () => Promise<s
   }
 }
 
-/** From here on the recovery counts: what came before belongs to the drill alone. */
+/** Starts the recovery time clock. The earlier steps exist only in a drill. */
 function declare(memory: DrillMemory, context: ScenarioContext): void {
   if (memory.record.declaredAt !== null) return;
   memory.record = { ...memory.record, declaredAt: new Date(Date.now()).toISOString() };
@@ -172,7 +178,7 @@ function dataStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext
   };
 }
 
-/** A restored policy or a pod with rights of its own may open what was closed before. */
+/** A restored policy or a privileged pod may have reopened egress. */
 function outsideStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
   return {
     id: 'prove-still-isolated',
@@ -207,7 +213,7 @@ function told(evidence: readonly Evidence[]): string {
   return `${proved} of ${evidence.length} claims proved`;
 }
 
-/** The figure of the inventory that says when the newest row was written, in seconds since 1970. */
+/** The configured figure that holds the time of the newest row, in seconds since the epoch. */
 const newestRow = 'figure newest-row';
 
 export interface NamedData {
@@ -215,7 +221,7 @@ export interface NamedData {
   readonly recoveryPoint: Pick<DrillMeasures, 'recoveryPointSeconds' | 'recoveryPointBasis'>;
 }
 
-/** The checks of the source, asked of what came back, and measured against the last baseline of the source from before the backup. */
+/** Runs the source's checks on the restored data, against the source's last baseline before the backup. */
 async function checkNamedData(
   { source, cluster, names: namespaces, restore: { restore } }: DrillWork,
   { record: { declaredAt } }: DrillMemory,
@@ -226,7 +232,7 @@ async function checkNamedData(
   const place = { cluster: source, region: settings.region, bucket: settings.artefactBucket };
   const known = checked.length > 0 && dataFrom !== 'unknown';
   const wanted = checked.map(({ check: { namespace, name } }) => ({ namespace, name }));
-  // Without a baseline the data is judged by what the check itself finds.
+  // Without a baseline, only the check's own findings count.
   const found = known ? await searchBaseline({ ...place, before: dataFrom, checks: wanted }) : noBaseline;
   const evidence = checked.map(({ check, answer }): Evidence => {
     return {
@@ -239,7 +245,7 @@ async function checkNamedData(
   return { evidence, recoveryPoint: recoveryPointOf(checked, dataFrom, declaredAt) };
 }
 
-/** The oldest of the newest rows: what is lost of one database is lost. Pure. */
+/** The data loss of the database whose newest row is oldest. */
 export function recoveryPointOf(
   checked: readonly CheckedData[],
   dataFrom: string,

@@ -4,7 +4,7 @@ import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import type { DrillMemory, DrillWork } from './model.ts';
 
-/** What was found while it was there, whether it was in time, and whether it is gone. */
+/** The evidence that the steps collected, the comparison with the targets, and the clean-up check. */
 export function verify({ cluster }: DrillWork, memory: DrillMemory, { settings }: ScenarioContext): readonly Check[] {
   const { record } = memory;
   return [...memory.evidence, ...inTime(record, settings), cleanedUp(cluster, record.cleanup)].map((evidence) => ({
@@ -14,7 +14,7 @@ export function verify({ cluster }: DrillWork, memory: DrillMemory, { settings }
   }));
 }
 
-/** A target that the inventory does not set is none that could be met. Pure. */
+/** One check for each target that the inventory sets. */
 export function inTime(measures: DrillMeasures, { targets }: Pick<RunSettings, 'targets'>): readonly Evidence[] {
   const judged = (target: string, measured: number | null, wanted: number | null, source: string): Evidence[] => {
     if (wanted === null) return [];

@@ -11,7 +11,6 @@ import { type DrillMemory, type DrillWork, newRecord } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
-/** The loss of a cluster is rehearsed in another one, from which nothing gets out, and everything is taken away again. */
 const scenario: Scenario<RecoveryDrillInput, DrillFacts, DrillWork, DrillMemory> = {
   slug: 'recovery-drill',
   target: ({ cluster, drillCluster }) => `${cluster} in ${drillCluster}`,
@@ -19,7 +18,8 @@ const scenario: Scenario<RecoveryDrillInput, DrillFacts, DrillWork, DrillMemory>
   assess,
   decide,
   identify: identifyPlan,
-  // One drill at a time, so that what another has left may be taken away. A recovery of anything else there is in nobody's way.
+  // One drill per cluster at a time, so that it can delete the leftovers of others. Recoveries of other namespaces do
+  // not conflict.
   scopes: ({ names }) => ['drills', ...Object.values(names).map((name) => `namespaces/${name}`)],
   memory: ({ source, cluster, restore, isolation, previous }) => ({
     restore: crossClusterRestore.memory(restore),

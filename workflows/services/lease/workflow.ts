@@ -1,3 +1,7 @@
+/**
+ * The lease is one long-lived workflow per cluster. It keeps two recoveries from changing the same part of the cluster
+ * at once.
+ */
 import {
   ActivityFailure,
   allHandlersFinished,
@@ -31,15 +35,15 @@ export const acquireUpdate = defineUpdate<AcquireAnswer, [AcquireRequest]>(acqui
 const releaseUpdate = defineUpdate<void, [RecoveryIdentity]>(releaseUpdateName);
 export const holdingsQuery = defineQuery<readonly Holding[]>(holdingsQueryName);
 
-/** Asking after the holders in the way: a look-up each, and for one that ended a moment ago the wait until its effects are over. */
+/** Looks up each conflicting holder, and for one that has just ended waits until its requests have expired. */
 const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));
 
 /**
- * Who may act on which part of a cluster. What must hold:
- * 1. Of two overlapping scopes at most one is held: the check and the grant happen with no await between them.
- * 2. `acquire` by a holder that holds the scopes already is granted again: an answer that was lost may be asked for again.
- * 3. A holder leaves by `release`, or when its workflow has ended; never because of the time that passed.
- * 4. It continues as new only with every handler finished.
+ * Invariants:
+ * 1. Overlapping scopes are never both held: there is no await between the check and the grant.
+ * 2. `acquire` is idempotent, so a lost reply can be retried.
+ * 3. A holder is removed by `release` or because its workflow has ended, never by a timeout.
+ * 4. The workflow continues as new only after all handlers have finished.
  */
 export async function clusterLease(state: LeaseState): Promise<void> {
   // This fails the workflow task, not the workflow, so the holdings are kept for a worker of the newer release.
@@ -68,7 +72,7 @@ export async function clusterLease(state: LeaseState): Promise<void> {
   });
 }
 
-/** Grants at once, or asks which of the holders in the way have ended, drops those, and looks again at what then holds. */
+/** Grants the scopes if they are free. Otherwise removes the conflicting holders that have ended, and checks again. */
 async function acquire(
   { holder, scopes, within }: AcquireRequest,
   current: () => readonly Holding[],
@@ -90,7 +94,7 @@ async function acquire(
   }
 }
 
-/** Those of whom it is known that they have ended; when nobody knows, none has. */
+/** The holders that are known to have ended. If the lookup fails, none is. */
 async function endedAmong(holders: readonly RecoveryIdentity[]): Promise<readonly RecoveryIdentity[]> {
   try {
     return await endedHolders({ holders, unknownIsEnded: true });

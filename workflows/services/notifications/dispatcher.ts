@@ -13,17 +13,17 @@ import { entryOf } from '../../../errors/codes.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { reading, waiting } from '../../engine/retries.ts';
 
-/** A receiver that is slow must not get the same notice again while it still works on the first. */
+/** Long enough that a slow receiver does not get a retry while it processes the first request. */
 const attempt = { ...reading, startToCloseTimeout: '1 minute' } as const;
 
-/** One attempt: its failure is what the recovery's report shows. */
+/** The first attempt, whose failure goes into the recovery's report. */
 const { sendNotification: sendOnce } = proxyActivities<NotificationActivities>({
   ...attempt,
   scheduleToCloseTimeout: '2 minutes',
   retry: { maximumAttempts: 1 },
 });
 
-/** For a day: by then people know of the recovery in another way. */
+/** Retried for a day, after which the notice is no longer useful. */
 const { sendNotification: sendPatiently } = proxyActivities<NotificationActivities>({
   ...attempt,
   scheduleToCloseTimeout: '24 hours',
@@ -32,12 +32,12 @@ const { sendNotification: sendPatiently } = proxyActivities<NotificationActiviti
 
 export const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));
 
-/** What became of a notice on a channel, in a sentence for the recovery's report; null when all is well. */
+/** Receives a delivery status line for the recovery's report; null on success. */
 type Tell = (line: string | null) => void;
 
 /**
- * Brings notices to one channel, one after the other: an incident must not be resolved before it was opened. While the channel is down the
- * first of them is tried again and again, and the others wait behind it.
+ * Delivers notices to one channel in order, so that an incident is not resolved before it is opened. While the channel
+ * is down, the first notice is retried and the others queue.
  */
 class Channel {
   readonly #name: string;
@@ -45,21 +45,21 @@ class Channel {
   #down = false;
   /** Urgent notices that the channel may have received, and that no delivered notice has superseded. */
   #open: readonly Notice[] = [];
-  /** Notices that it never took, by title. */
+  /** Titles of the notices that were never delivered. */
   readonly undelivered: string[] = [];
 
   constructor(name: string) {
     this.#name = name;
   }
 
-  /** `first` is told at once, or after one attempt; `later` of what changed since. */
+  /** `first` is called after at most one attempt, and `later` with any later change. */
   bring(notice: Notice, emails: readonly string[], first: Tell, later: Tell): void {
     if (this.#down) first(`Notifications: ${this.#name} is still down; "${notice.title}" waits`);
     const told = this.#down ? later : first;
     this.#last = this.#last.then(() => this.#send(notice, emails, told, later));
   }
 
-  /** Once everything so far was taken, or given up. */
+  /** Resolves once every queued notice is delivered or abandoned. */
   idle(): Promise<void> {
     return this.#last;
   }
@@ -94,7 +94,7 @@ class Channel {
     }
   }
 
-  /** Whether a repeat could not help. */
+  /** Abandons the notice if the error is not retryable. */
   #givenUp(notice: Notice, error: unknown, tell: Tell): boolean {
     const { code, message } = failureFacts(error);
     if (entryOf(code).retryable) return false;
@@ -108,20 +108,20 @@ class Channel {
   }
 }
 
-/** Tells the recovery, for its report, what became of a notice. */
+/** Sends a notice's delivery status to the recovery. */
 export type Report = (noticeId: string, lines: readonly string[]) => Promise<void>;
 
-/** Takes notices and brings each to whom it concerns; calls one contact after another while a question has no answer. */
+/** Routes notices to the subscribed channels, and escalates while a question is unanswered. */
 export class NotificationDispatcher {
   readonly #settings: NotificationSettings;
   readonly #report: Report;
-  /** What is being told to the recovery: a signal that is under way is lost with the workflow that sends it. */
+  /** Pending status signals. They would be lost if this workflow ended first. */
   #telling: Promise<unknown> = Promise.resolve();
   readonly #channels = new Map<string, Channel>();
-  /** Channels that were asked something, with the contacts whom they wrote to: they also hear of the answer and of the end. */
+  /** The channels that received a question, with the email addresses used. They also receive the answer and the end. */
   readonly #asked = new Map<string, readonly string[]>();
   #question: Notice | null = null;
-  /** The last title of each kind about a cluster: a schedule finds the same again each time. */
+  /** The last title of each kind of cluster finding, to suppress the schedule's repeats. */
   readonly #found = new Map<string, string>();
   #over = false;
 
@@ -161,7 +161,7 @@ export class NotificationDispatcher {
     void this.#escalate(notice);
   }
 
-  /** The titles of notices that a channel never took, by channel; once all were taken or given up. */
+  /** Waits for all deliveries, and returns the titles of undelivered notices by channel. */
   async settled(): Promise<Readonly<Record<string, readonly string[]>>> {
     await Promise.all([...this.#channels.values()].map((channel) => channel.idle()));
     await this.#telling;
@@ -191,7 +191,7 @@ export class NotificationDispatcher {
 
   #send(notice: Notice, names: readonly string[]): void {
     const later = (line: string | null) => {
-      // Of no notice: one channel that took it late does not speak for the others.
+      // No notice id: a late delivery on one channel says nothing about the others.
       if (line !== null) this.#tell(this.#report('', [line]));
     };
     const first = names.map(

@@ -1,3 +1,7 @@
+/**
+ * One workflow per recovery delivers its notices to the configured channels and escalates unanswered questions. It
+ * outlives the recovery while a channel is down.
+ */
 import {
   allHandlersFinished,
   condition,
@@ -15,14 +19,15 @@ import {
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { endedHolders, NotificationDispatcher } from './dispatcher.ts';
 
-/** How often a recovery that says nothing is looked for: one that was terminated takes no leave. */
+/** How often to check whether the recovery still runs. A terminated one sends no final notice. */
 const lookEvery = '1 hour';
 
 /**
- * Brings the notices of one recovery to people. What must hold:
- * 1. A notice is tried until a channel took it, refused it for good, or was down for a day; the recovery waits for none of that.
- * 2. Each channel gets the notices in their order.
- * 3. It ends when the recovery has, and every notice is settled.
+ * Invariants:
+ * 1. A notice is retried until the channel accepts it, rejects it permanently, or has been down for a day. The
+ * recovery never waits for this.
+ * 2. Each channel receives the notices in order.
+ * 3. The workflow ends when the recovery has ended and every notice is delivered or abandoned.
  */
 export async function recoveryNotifications({
   recovery,
@@ -31,7 +36,7 @@ export async function recoveryNotifications({
 }: NotificationsInput): Promise<Readonly<Record<string, readonly string[]>>> {
   const desk = new NotificationDispatcher(settings, async (noticeId, lines) => {
     const { workflowId, recoveryId } = recovery;
-    // Without a run: the recovery may have gone on as another. When it is over, nobody listens any more.
+    // No run id, because the recovery may have continued as new. The signal fails once it has ended.
     await getExternalWorkflowHandle(workflowId)
       .signal(deliveredSignal, { recoveryId, noticeId, lines })
       .catch(() => {});

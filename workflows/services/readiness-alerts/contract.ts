@@ -1,7 +1,11 @@
-/** A look at a cluster by schedule, which tells people when it could no longer be recovered, or a drill is overdue. */
+/**
+ * A scheduled readiness check of one cluster. It sends a notification when the cluster is not recoverable or a drill
+ * is overdue.
+ */
+
 export interface WatchInput {
   readonly cluster: string;
-  /** Where the loss of the cluster is rehearsed; null: no drill is scheduled, so none can be overdue. */
+  /** Null if no drill is scheduled, so none can be overdue. */
   readonly drillCluster: string | null;
 }
 

@@ -5,16 +5,16 @@ import type { FailureFacts } from '../../engine/failure.ts';
 import { type ClusterReadiness, provedForDays } from '../readiness/contract.ts';
 import { workflowId } from './contract.ts';
 
-/** Named in a title; the page of the console has all of them. */
+/** Per title. The console lists all. */
 const mostNamed = 5;
 const mostReasons = 10;
 
-/** Its title stays the same as long as the same is wrong: by it a repeat is known. */
+/** The title stays the same while the problem does, and is used to suppress repeats. */
 export type Finding = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent'>;
 
 /**
- * What could not be recovered, or could not be asked about; null for nothing. What is only late or unproved wakes nobody: `rekindle readiness` shows it.
- * Pure.
+ * Reports resources that are not recoverable or could not be checked; null if there are none. Late or unverified
+ * backups page no one: `rekindle readiness` shows them.
  */
 export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targets' | 'reasons'>): Finding | null {
   const names = found.targets
@@ -31,13 +31,16 @@ export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targ
   return { kind: 'readiness', title, lines, urgent: true };
 }
 
-/** Nobody could look. Pure. */
+/** The finding for a readiness check that failed. */
 export function unseenFinding(cluster: string, { code, message, next }: FailureFacts): Finding {
   const title = `${cluster}: nobody can say whether it could be recovered`;
   return { kind: 'readiness', title, lines: [`${code}: ${message}`, next], urgent: true };
 }
 
-/** Null where a drill took place lately. `earlier`: null where its reports cannot be read. Pure; `now` in milliseconds since the epoch. */
+/**
+ * Null if a drill ran recently. `earlier` is null if the reports cannot be read. `now` is in milliseconds since the
+ * epoch.
+ */
 export function drillFinding(cluster: string, earlier: EarlierDrills | null, now: number): Finding | null {
   const held = (earlier?.drills ?? []).filter(({ status }) => status === 'recovered' || status === 'partial');
   const last = held
@@ -61,7 +64,7 @@ export function wellAgain(cluster: string): Finding {
   return { kind: 'ready', title: `${cluster} can be recovered again`, lines: [], urgent: false };
 }
 
-/** The findings of a cluster share one id, which never changes: it names their notifications workflow and their mail thread. Pure. */
+/** All findings of a cluster share one fixed id, which names their notifications workflow and their email thread. */
 export function incidentOf(cluster: string): NoticedRecovery {
   const digits = hashJson(['watch', cluster]);
   const recoveryId = digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, '$1-$2-5$3-8$4-$5');

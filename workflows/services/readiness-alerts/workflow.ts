@@ -11,15 +11,15 @@ import type { Watched, WatchInput } from './contract.ts';
 import { drillFinding, type Finding, incidentOf, readinessFinding, unseenFinding, wellAgain } from './findings.ts';
 
 const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
-/** The next look comes by schedule: silence is reported after a while. */
+/** A short timeout is enough, because the schedule runs the check again. */
 const { findEarlierDrills } = proxyActivities<DrillActivities>({
   ...reading,
   scheduleToCloseTimeout: '1 minute',
 });
 
 /**
- * Looks at a cluster, and hands what is wrong to the notifications of its incident. That is open as long as anything is wrong: it says nothing twice,
- * and ends with the word that all is well again. Whoever cannot be asked is no good news.
+ * Checks a cluster and hands the findings to its notifications workflow, which suppresses repeats and ends with a
+ * resolution notice. A failed check is a finding.
  */
 export async function clusterWatch({ cluster, drillCluster }: WatchInput): Promise<Watched> {
   const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
@@ -62,7 +62,7 @@ async function tell(cluster: string, wrong: readonly Finding[], settings: Notifi
   );
   for (const notice of notices) {
     const handed = handNotice(notice, settings, wrong.length > 0);
-    // Where nothing was wrong, nobody waits for that word.
+    // The notifications workflow exists only if there was an earlier finding.
     await (wrong.length > 0 ? handed : handed.catch(() => {}));
   }
 }

@@ -4,10 +4,10 @@ import type { Asked } from '../../engine/retries.ts';
 import { age } from '../../shared/velero/coverage.ts';
 import { type JudgedTarget, type Outcome, type Proof, provedForDays, type Question } from './contract.ts';
 
-/** To one question about one target; `next` is empty for a yes. */
+/** The answer to one readiness question about one target. `next` is empty for `yes`. */
 export interface Answer {
   readonly outcome: Outcome;
-  /** Without the name of the target, so that a hundred with the same trouble are one reason. */
+  /** Omits the target's name, so that targets with the same problem share one reason. */
   readonly detail: string;
   readonly next: string;
 }
@@ -23,11 +23,11 @@ export const partly = (detail: string, next: string): Answer => ({ outcome: 'par
 export const no = (detail: string, next: string): Answer => ({ outcome: 'no', detail, next });
 export const unknown = (detail: string, next: string): Answer => ({ outcome: 'unknown', detail, next });
 
-/** A backup takes its time, and one starts after another. */
+/** Allows for the duration of a backup and for queued backups. */
 const graceSeconds = 3_600;
 const daySeconds = 86_400;
 
-/** Whether a plan was made. Pure. */
+/** Whether a plan could be created. */
 export function planned(plan: Asked<Foreseen>): Answer {
   if (plan.kind === 'silence') return unknown(`it could not be checked (${plan.because})`, plan.next);
   const { answer } = plan;
@@ -41,7 +41,7 @@ export function planned(plan: Asked<Foreseen>): Answer {
   }
 }
 
-/** Whether a plan was made, and all that it wants holds: what does not, and does not stop it, is a fault of the outcome. Pure. */
+/** Like the plan check, but an unmet non-blocking precondition gives `partly`. */
 export function plannedWhole(plan: Asked<Foreseen>): Answer {
   if (plan.kind === 'silence' || plan.answer.kind !== 'planned') return planned(plan);
   const unmet = plan.answer.plan.preconditions.filter(({ met }) => !met);
@@ -54,17 +54,17 @@ export function plannedWhole(plan: Asked<Foreseen>): Answer {
 }
 
 export interface Wanted {
-  /** `rekindle start etcd-backup`, for advice. */
+  /** The scenario that the advice names. */
   readonly scenario: 'etcd-backup' | 'cluster-backup';
-  /** Oldest data that is acceptable after a recovery; null: the inventory names none. */
+  /** The RPO target; null if the inventory has none. */
   readonly targetSeconds: number | null;
-  /** How old it gets by its schedule; null where that is judged by `overdueSince`, or there is no schedule. */
+  /** The schedule's interval; null if `overdueSince` applies or there is no schedule. */
   readonly intervalSeconds: number | null;
   readonly overdueSince: string | null;
   readonly scheduled: boolean;
 }
 
-/** Whether something to recover from is young enough. Pure. */
+/** Whether the newest backup is recent enough. */
 export function fresh(ageSeconds: number | null, wanted: Wanted): Answer {
   const { scenario, targetSeconds, intervalSeconds, overdueSince, scheduled } = wanted;
   if (ageSeconds === null) return unknown('the age of its newest copy is unknown', `Start ${scenario}.`);
@@ -82,13 +82,13 @@ export function fresh(ageSeconds: number | null, wanted: Wanted): Answer {
   return yes;
 }
 
-/** The newest proof; null for none. Pure. */
+/** The time of the newest successful restore, or null. */
 export function newestProof(proofs: readonly Proof[] | null, of: Pick<Proof, 'kind' | 'name'>): string | null {
   const times = (proofs ?? []).filter(({ kind, name }) => kind === of.kind && name === of.name).map(({ at }) => at);
   return times.toSorted().at(-1) ?? null;
 }
 
-/** Whether a recovery was shown to work, lately. Pure; `now` in milliseconds since the epoch. */
+/** Whether a restore succeeded recently. `now` is in milliseconds since the epoch. */
 export function proved(provedAt: string | null, next: string, now: number): Answer {
   if (provedAt === null) return no('no successful restore is on record', next);
   const ageSeconds = Math.max(0, Math.round((now - Date.parse(provedAt)) / 1000));

@@ -13,8 +13,8 @@ import type { Proof } from './contract.ts';
 import type { SeenBackups, SeenEtcd, SeenStorage } from './facts.ts';
 
 /**
- * Plans the recovery of one claim of each kind of storage as if its volume were lost: rights, keys, zones and policies are the same for all
- * on it, and a plan takes a dozen calls, which a thousand claims would make too many.
+ * Plans the recovery of one PVC per storage type as if its volume were lost. Permissions, keys, zones and policies are
+ * the same for all PVCs of a type, and each plan takes a dozen calls.
  */
 export async function seeStorage(
   cluster: string,
@@ -31,7 +31,7 @@ export async function seeStorage(
   return seen;
 }
 
-/** The first claim of each kind of storage that a backup has as a snapshot of EC2. Pure. */
+/** The first PVC of each storage type that has an EBS snapshot in a backup. */
 export function examples({ standing, backups }: SeenBackups): ReadonlyMap<string, string> {
   const saved = new Set(
     backups.flatMap(({ volumes }) =>
@@ -61,7 +61,10 @@ function storageOf(backedBy: BackedBy): string {
   }
 }
 
-/** Plans a return to the newest snapshot, which one of the hosts downloads and restores beside its data, as every dry run does. */
+/**
+ * Plans a restore of the newest snapshot. As in every dry run, one host downloads it and restores it to a scratch
+ * directory.
+ */
 export async function seeEtcd(cluster: string, context: ScenarioContext): Promise<SeenEtcd> {
   let facts: RestoreFacts | null = null;
   const plan = await asked(() =>
@@ -72,20 +75,20 @@ export async function seeEtcd(cluster: string, context: ScenarioContext): Promis
   return { plan, snapshot: snapshotOf(facts) };
 }
 
-/** The newest, whether or not it is the one that the plan could take. */
+/** The newest snapshot, even if the plan chose another. */
 function snapshotOf(facts: RestoreFacts | null): SeenEtcd['snapshot'] {
   const [newest] = facts?.snapshots?.records ?? [];
   if (newest === undefined) return null;
   const { key, takenAt } = newest;
   const now = facts?.snapshot?.kind === 'good' && facts.snapshot.key === key;
-  // What was tried then and is damaged now proves nothing any more.
+  // An earlier successful test does not count if the snapshot is damaged now.
   const damaged = facts?.snapshot?.kind === 'bad';
   return { key, takenAt, tried: now ? 'now' : newest.tried === true && !damaged ? 'when it was taken' : 'never' };
 }
 
 /**
- * The input as far as it can be one: whoever may write to Temporal may start a look. What is not a proof, or lies in the future, is none;
- * null where nobody asked. Pure; `now` in milliseconds since the epoch.
+ * Drops malformed and future entries, because any Temporal client can supply the input. Null if no proofs were given.
+ * `now` is in milliseconds since the epoch.
  */
 export function acceptedProofs(given: unknown, now: number): readonly Proof[] | null {
   if (!Array.isArray(given)) return null;

@@ -1,16 +1,20 @@
-/** Whether a cluster could be recovered now: what is asked, and what is answered. Nothing here is a recovery. */
+/**
+ * Scores whether a cluster could be recovered now, by planning its recoveries as dry runs. It takes no lease and needs
+ * no approval.
+ */
+
 import type { RunbookStanding } from '../../../contracts/runbook.ts';
 
-/** How long a proof counts: a quarter, and as long as a drill may be put off. */
+/** How long a successful restore counts: a quarter, plus the time that a drill may be postponed. */
 export const provedForDays = 100;
 
 export interface ReadinessInput {
   readonly cluster: string;
-  /** Recoveries that ended well, as Temporal lists them; null: nobody has asked for them. */
+  /** Successful recoveries as listed by Temporal; null if they were not looked up. */
   readonly proofs: readonly Proof[] | null;
 }
 
-/** A recovery of this very thing, whole, that ended as `recovered`. */
+/** A full restore of this target that ended as `recovered`. */
 export interface Proof {
   readonly kind: Exclude<TargetKind, 'etcd'>;
   /** `shop`, `shop/data` */
@@ -23,13 +27,13 @@ export const targetKinds = ['etcd', 'namespace', 'claim'] as const;
 export type TargetKind = (typeof targetKinds)[number];
 
 /**
- * - `ready`      everything can be recovered now, from something young enough, and that was proved lately
- * - `partly`     everything can be recovered, but something is late, unproved, or recoverable only with problems
- * - `not-ready`  something cannot be recovered, or could not be asked
+ * - `ready`: everything is recoverable from a recent backup, and a restore succeeded recently.
+ * - `partly`: everything is recoverable, but something is late, unverified or has problems.
+ * - `not-ready`: something is not recoverable or could not be checked.
  */
 export type Readiness = 'ready' | 'partly' | 'not-ready';
 
-/** Exit codes of `rekindle readiness`; 1 is a failure of the tool. Written from the worst to the best. */
+/** Exit codes of `rekindle readiness`, from worst to best. 1 is a failure of the tool. */
 export const readinessExitCodes = { 'not-ready': 2, partly: 3, ready: 0 } as const satisfies Record<Readiness, number>;
 
 /** Smaller is worse. */
@@ -37,12 +41,12 @@ export function rankOf(readiness: Readiness): number {
   return Object.keys(readinessExitCodes).indexOf(readiness);
 }
 
-/** That of the whole by that of its parts: nothing that was judged is nothing that is ready. Pure. */
+/** An empty list is `not-ready`. */
 export function worst(all: readonly Readiness[]): Readiness {
   return all.toSorted((one, other) => rankOf(one) - rankOf(other))[0] ?? 'not-ready';
 }
 
-/** `partly`: yes, but for something that is named. `unknown`: nobody answered, which is never taken for a yes. */
+/** `partly`: yes, with a named exception. `unknown`: the check failed, which never counts as a yes. */
 export type Outcome = 'yes' | 'partly' | 'no' | 'unknown';
 
 export const questions = ['recoverable', 'fresh', 'proved'] as const;
@@ -53,11 +57,11 @@ export interface JudgedTarget {
   /** Empty for etcd. */
   readonly name: string;
   readonly readiness: Readiness;
-  /** Whether a plan can be made for its recovery. */
+  /** Whether its recovery can be planned. */
   readonly recoverable: Outcome;
-  /** Whether what it would come back from is as young as its schedule and the target of the cluster want; null: judged with its namespace. */
+  /** Whether its backup meets its schedule and the RPO target; null if its namespace covers this. */
   readonly fresh: Outcome | null;
-  /** Whether that was shown within the last quarter; null: judged with its namespace. */
+  /** Whether a restore succeeded in the last quarter; null if its namespace covers this. */
   readonly proved: Outcome | null;
   /** Name of the backup, or key of the snapshot. */
   readonly source: string | null;
@@ -66,21 +70,21 @@ export interface JudgedTarget {
   readonly provedAt: string | null;
 }
 
-/** Why points are missing: one for all that share it. */
+/** One cause of lost points, with all targets that it affects. */
 export interface Reason {
   readonly readiness: Exclude<Readiness, 'ready'>;
   readonly question: Question;
   readonly detail: string;
-  /** What a person does about it. */
+  /** Advice. */
   readonly next: string;
-  /** `namespace shop`, at most 20; `count` is of all. */
+  /** At most 20 names such as `namespace shop`. `count` is the total. */
   readonly targets: readonly string[];
   readonly count: number;
 }
 
 export interface ReadinessPart {
   readonly kind: TargetKind;
-  /** Points of 100 that it gives, and that it could give. */
+  /** Its actual and maximum share of the 100 points. */
   readonly score: number;
   readonly possible: number;
   readonly ready: number;
@@ -90,27 +94,27 @@ export interface ReadinessPart {
 export interface ClusterReadiness {
   readonly version: 1;
   readonly cluster: string;
-  /** When it was looked at, ISO 8601. */
+  /** The time of the check, ISO 8601. */
   readonly madeAt: string;
   readonly readiness: Readiness;
   /** 0 to 100, rounded down: 100 means that nothing is missing. */
   readonly score: number;
   readonly parts: readonly ReadinessPart[];
-  /** What is not judged, with the reason. */
+  /** What was not checked, with the reason. */
   readonly excluded: readonly string[];
-  /** The worst first. */
+  /** Worst first. */
   readonly reasons: readonly Reason[];
   readonly reasonsOmitted: number;
-  /** The worst first. */
+  /** Worst first. */
   readonly targets: readonly JudgedTarget[];
   readonly targetsOmitted: number;
-  /** It takes no points away. Absent in answers of earlier versions. */
+  /** Does not affect the score. Absent in results of earlier releases. */
   readonly runbook?: RunbookStanding;
 }
 
 export const workflowType = 'clusterReadiness';
 
-/** One look at a cluster at a time: whoever asks meanwhile gets the same answer. */
+/** One check per cluster at a time. Concurrent callers share its result. */
 export function workflowId({ cluster }: Pick<ReadinessInput, 'cluster'>): string {
   return `readiness/${cluster}`;
 }

@@ -5,10 +5,10 @@ import type { Foreseen } from '../../engine/preview-plan.ts';
 import type { Asked } from '../../engine/retries.ts';
 import type { Proof } from './contract.ts';
 
-/** What a restore of etcd would do now, and the snapshot that it would take. */
+/** The preview of an etcd restore, and the newest snapshot. */
 export interface SeenEtcd {
   readonly plan: Asked<Foreseen>;
-  /** Null: there is none, or nobody could look. `tried`: when a host last restored it beside its data. */
+  /** Null if there is none or the listing failed. `tried` says when a host last test-restored it. */
   readonly snapshot: {
     readonly key: string;
     readonly takenAt: string;
@@ -16,15 +16,15 @@ export interface SeenEtcd {
   } | null;
 }
 
-/** A backup, and what a restore of the critical namespaces that it covers would do if they were gone. */
+/** A backup, and the preview of restoring the critical namespaces that it covers. */
 export interface SeenBackup {
   readonly name: string;
   readonly namespaces: readonly string[];
   readonly plan: Asked<Foreseen>;
-  /** Namespaces that it should hold, and of which it has nothing. */
+  /** Namespaces that it should contain but does not. */
   readonly empty: readonly string[];
   readonly findings: readonly ClaimFinding[];
-  /** What is damaged in it, or was not saved, by its own account. */
+  /** The errors that the backup itself reports. */
   readonly errors: readonly string[];
   readonly volumes: Asked<readonly SavedVolume[]>;
 }
@@ -33,39 +33,42 @@ export interface ClaimSnapshot {
   /** `shop/data` */
   readonly claim: string;
   readonly name: string;
-  /** When its data was saved, ISO 8601; null where nobody says so. */
+  /** When its data was captured, ISO 8601; null if unknown. */
   readonly takenAt: string | null;
-  /** Whether a volume can be made of it in the region of the cluster, without a copy. */
+  /** Whether it is in the cluster's region. */
   readonly inRegion: boolean;
 }
 
-/** What K10 would restore of a critical namespace, where Velero has nothing as new. */
+/** The K10 restore point of a critical namespace, if Velero has nothing as recent. */
 export interface SeenKasten {
   readonly namespace: string;
   readonly point: string;
   readonly takenAt: string | null;
   /** Whether the namespace has any usable export. */
   readonly exported: boolean;
-  /** Claims that the point holds. */
+  /** The number of PVCs in the restore point. */
   readonly claims: number;
-  /** Of the policy that made it; null where none repeats it. */
+  /** The interval of the policy that created it; null if there is none. */
   readonly intervalSeconds: number | null;
   readonly plan: Asked<Foreseen>;
 }
 
 export interface SeenBackups {
-  /** Both are absent in looks that began before they were read. */
+  /** `kasten` and `tests` are absent in runs of earlier releases. */
   readonly kasten?: readonly SeenKasten[];
   readonly tests?: Asked<readonly StoredRestoreTest[]>;
   readonly standing: BackupStanding;
   readonly backups: readonly SeenBackup[];
-  /** The newest usable snapshot of each claim, whichever tool made it, first in the region of the cluster; one that could not be asked for is none. */
+  /**
+   * The newest usable snapshot of each PVC from any tool, preferring the cluster's region. Sources that could not be
+   * read are omitted.
+   */
   readonly snapshots: readonly ClaimSnapshot[];
-  /** Snapshots of EC2 that the backups name and that are completed. */
+  /** The backups' EBS snapshots that are completed. */
   readonly completedSnapshots: Asked<readonly string[]>;
 }
 
-/** A claim that stands for all on the same kind of storage: what its recovery would do if its volume were gone. */
+/** The recovery preview of one PVC, representative of its storage type. */
 export interface SeenStorage {
   /** `ebs.csi.aws.com` */
   readonly storage: string;
@@ -74,11 +77,11 @@ export interface SeenStorage {
   readonly plan: Asked<Foreseen>;
 }
 
-/** Everything that the judgement looks at. */
+/** The input of the scoring. */
 export interface ReadinessFacts {
   readonly controlPlane: ControlPlane;
   readonly recoveryPointTargetSeconds: number | null;
-  /** Null on EKS, where etcd is out of reach. */
+  /** Null on EKS, where etcd is not accessible. */
   readonly etcd: SeenEtcd | null;
   readonly backups: Asked<SeenBackups>;
   readonly storage: readonly SeenStorage[];

@@ -11,8 +11,8 @@ const byVolumeRebind =
   'Start cluster-backup. Until then a restore of the namespace brings the claim back without its data, and volume-rebind with it.';
 
 /**
- * The claims of the critical namespaces that have or had a volume. How old their copies are is that of their namespace, and so is judged
- * there. `namespaces`: as they were judged. Pure; `now` in milliseconds since the epoch.
+ * Evaluates the PVCs with data in the critical namespaces. Backup age is evaluated per namespace, in `namespaces`.
+ * `now` is in milliseconds since the epoch.
  */
 export function judgeClaims(
   facts: ReadinessFacts,
@@ -20,7 +20,7 @@ export function judgeClaims(
   now: number,
 ): readonly AnsweredTarget[] {
   const { backups, storage, proofs, recoveryPointTargetSeconds } = facts;
-  // Without the backups nobody knows which claims there are: their namespaces say so.
+  // The PVCs are unknown then. The namespaces report the failure.
   if (backups.kind === 'silence') return [];
   const { standing, completedSnapshots, snapshots } = backups.answer;
   const bySnapshot = new Map(snapshots.map((one) => [one.claim, one]));
@@ -63,8 +63,8 @@ export function judgeClaims(
 }
 
 /**
- * What the backup lacks is not lost where another tool has it: young enough, and where the cluster is. `oldest`: the oldest data that the target
- * accepts, milliseconds since the epoch; null: there is no target.
+ * A PVC that the backup lacks is partly recoverable if another tool has a recent snapshot in the cluster's region.
+ * `oldest` is the earliest time that meets the RPO target, in milliseconds since the epoch, or null.
  */
 function orBySnapshot(answer: Answer, snapshot: ClaimSnapshot | undefined, oldest: number | null): Answer {
   if (answer.outcome !== 'no' || snapshot === undefined) return answer;

@@ -15,7 +15,7 @@ import type { ReadinessFacts, SeenBackup } from './facts.ts';
 
 const mostErrors = 3;
 
-/** The critical namespaces, the first in priority first. Pure; `now` in milliseconds since the epoch. */
+/** Evaluates the critical namespaces in priority order. `now` is in milliseconds since the epoch. */
 export function judgeNamespaces(facts: ReadinessFacts, now: number): readonly AnsweredTarget[] {
   const { controlPlane, backups, proofs } = facts;
   const names = byPriority(controlPlane.criticalNamespaces);
@@ -33,7 +33,7 @@ export function judgeNamespaces(facts: ReadinessFacts, now: number): readonly An
     return names.map((name) => answer(name, null, null, { recoverable, fresh: null }));
   }
   const { standing, backups: seen } = backups.answer;
-  // Claims are judged one by one, by what all backups say of their volumes.
+  // PVCs are evaluated separately.
   const sources = { standing: { ...standing, namespaces: names, claims: [] }, saved: {}, completedSnapshots: [] };
   return coverageOf(sources, now).map((covered) => {
     const { namespace, backup, ageSeconds } = covered;
@@ -55,7 +55,7 @@ export function byPriority(critical: ReadinessFacts['controlPlane']['criticalNam
   return critical.toSorted((left, right) => left.priority - right.priority).map(({ name }) => name);
 }
 
-/** That nothing is named is no proof that nothing is critical. */
+/** An empty list of critical namespaces does not show that nothing is critical. */
 const nobodyNamed: AnsweredTarget = {
   ...{ kind: 'namespace', name: '*', source: null, ageSeconds: null, provedAt: null },
   answers: {

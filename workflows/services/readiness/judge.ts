@@ -7,7 +7,7 @@ import { judgeClaims } from './judge-claims.ts';
 import { judgeNamespaces } from './judge-namespaces.ts';
 import { scoreOf } from './score.ts';
 
-/** The readiness of a cluster by what was seen of it. Pure; `now` in milliseconds since the epoch. */
+/** Scores a cluster from the collected facts. `now` is in milliseconds since the epoch. */
 export function judge(cluster: string, facts: ReadinessFacts, now: number): ClusterReadiness {
   const { etcd } = facts;
   const namespaces = judgeNamespaces(facts, now);
@@ -28,7 +28,6 @@ export function judge(cluster: string, facts: ReadinessFacts, now: number): Clus
   };
 }
 
-/** Pure; `now` in milliseconds since the epoch. */
 function judgeEtcd(etcd: SeenEtcd, facts: ReadinessFacts, now: number): AnsweredTarget {
   const { controlPlane, recoveryPointTargetSeconds } = facts;
   const { plan, snapshot } = etcd;
@@ -58,9 +57,8 @@ function judgeEtcd(etcd: SeenEtcd, facts: ReadinessFacts, now: number): Answered
   };
 }
 
-// What Kasten K10 and the restore tests of cluster-backup change in answers that were given by Velero's backups. Pure.
 
-/** `now` in milliseconds since the epoch. */
+/** Adjusts the Velero-based answers for Kasten K10 restore points and for restore tests. */
 function withOtherTools(
   targets: readonly AnsweredTarget[],
   facts: ReadinessFacts,

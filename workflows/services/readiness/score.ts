@@ -14,20 +14,20 @@ import {
   worst,
 } from './contract.ts';
 
-/** What a part is worth of 100, where all are judged: one lost etcd weighs as much as every claim. */
+/** Points out of 100 if all kinds apply. etcd weighs as much as all PVCs together. */
 const worth: Readonly<Record<TargetKind, number>> = { etcd: 30, namespace: 40, claim: 30 };
-/** That it can be recovered at all weighs more than how well. */
+/** Being recoverable at all weighs most. */
 const weight: Readonly<Record<Question, number>> = { recoverable: 3, fresh: 1, proved: 1 };
 const points: Readonly<Record<Outcome, number>> = { yes: 1, partly: 0.5, no: 0, unknown: 0 };
 
-/** Temporal takes 2 MiB a message. */
+/** Keeps the result below Temporal's 2 MiB payload limit. */
 const mostTargets = 2_000;
 const mostReasons = 200;
 const mostNamed = 20;
 
 type Summed = Omit<ClusterReadiness, 'version' | 'cluster' | 'madeAt' | 'excluded'>;
 
-/** The readiness of a cluster by that of everything in it, in the order of their priority. Pure. */
+/** `targets` must be in priority order. */
 export function scoreOf(targets: readonly AnsweredTarget[]): Summed {
   const judged = targets.map(judgedTarget).toSorted(worstFirst);
   const kinds = targetKinds.filter((kind) => targets.some((one) => one.kind === kind));
@@ -73,7 +73,7 @@ function readinessBy(question: Question, { outcome }: Answer): Readiness {
   return outcome === 'unknown' || (question === 'recoverable' && outcome === 'no') ? 'not-ready' : 'partly';
 }
 
-/** Of the points that the answers could give, those that they give. */
+/** The fraction of its possible points that a target has. */
 function share({ answers }: AnsweredTarget): number {
   let [reached, possible] = [0, 0];
   for (const question of questions) {
@@ -111,7 +111,7 @@ function nameOf({ kind, name }: Pick<AnsweredTarget, 'kind' | 'name'>): string {
   return name === '' ? kind : `${kind} ${name}`;
 }
 
-/** Rounded down, so that a part that lacks something never shows all of its points. */
+/** Rounded down, so that a kind with any problem never shows full points. */
 function tenth(value: number): number {
   return Math.floor(value * 10 + 1e-9) / 10;
 }

@@ -16,19 +16,19 @@ import { planned } from './answer.ts';
 import { findSnapshots, readBackupStanding, readRestoreTests, readSavedVolumes, readVeleroSettings } from './assess.ts';
 import type { ClaimSnapshot, SeenBackup, SeenBackups, SeenKasten } from './facts.ts';
 
-/** Each backup is downloaded whole. Where every namespace has one of its own, those of the first in priority are looked into. */
+/** Each backup is downloaded in full. Beyond this limit, only those of the highest-priority namespaces are checked. */
 const mostBackups = 20;
 
-/** With their tags so many fit well into one message of Temporal. */
+/** This many snapshots, with their tags, fit into one Temporal payload. */
 const snapshotsAtOnce = 400;
 
 /**
- * All critical namespaces of a backup are planned into this one, which nobody has: so the plan is that of a cluster that has lost them,
- * and the API is asked for one list a kind, not for one a kind and namespace.
+ * All critical namespaces of a backup are mapped to this unused one. The plan is then that of a cluster that has lost
+ * them, and needs one list call per kind instead of one per kind and namespace.
  */
 const standIn = 'rekindle-readiness';
 
-/** `critical`: the names of the namespaces, the first in priority first. */
+/** `critical` must be in priority order. */
 export async function seeBackups(
   cluster: string,
   critical: readonly string[],
@@ -51,7 +51,7 @@ export async function seeBackups(
   }
   const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
   const { settings } = context;
-  // Looks that began before the other tools were asked go on without them.
+  // Runs of earlier releases did not query other backup tools.
   const others = patched('readiness-copies')
     ? await seeOthers(place, { standing, backups, critical }, context)
     : { snapshots: [] };
@@ -76,12 +76,12 @@ async function seeOthers(
   const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
   if (!patched('readiness-all-tools')) return { snapshots };
   const kasten = await seeKasten(copies, { standing, backups }, critical, context);
-  // Without Velero there is no namespace to read them from.
+  // The test results are stored in Velero's namespace.
   if (standing.backups.length === 0) return { snapshots, kasten };
   return { snapshots, kasten, tests: await asked(() => readRestoreTests(place)) };
 }
 
-/** How the backups themselves saved the claims is judged apart. Pure. */
+/** The best snapshot of each PVC. The backups' own copies are evaluated separately. */
 function snapshotsOf(facts: PointFacts): ClaimSnapshot[] {
   const worth = ({ inRegion, takenAt }: ClaimSnapshot) => (inRegion ? 2 : 0) + (takenAt === null ? 0 : 1);
   const best = new Map<string, ClaimSnapshot>();
@@ -117,7 +117,7 @@ async function planRestore(
   const input = {
     ...{ cluster, backup, namespaces, dryRun: true },
     namespaceMapping: Object.fromEntries(namespaces.map((name) => [name, standIn])),
-    // By the way that needs all of it: a location that is away also means that nothing is saved any more.
+    // This engine exercises the storage location. If that is unavailable, no new backups are being saved either.
     engine: 'velero' as const,
   };
   const plan = await asked(() =>
@@ -129,7 +129,7 @@ async function planRestore(
   return { plan, ...(surveys[0] ?? { empty: [], findings: [], errors: [] }) };
 }
 
-/** Of the snapshots of EC2 that backups name, those that EC2 has as completed. */
+/** The EBS snapshots of these volumes that EC2 reports as completed. */
 async function completed(region: string, volumes: readonly SavedVolume[]): Promise<string[]> {
   const handles = ebsSnapshots(volumes.map(({ handle }) => handle));
   const found: string[] = [];
@@ -143,10 +143,10 @@ async function completed(region: string, volumes: readonly SavedVolume[]): Promi
   return found;
 }
 
-/** K10 has a restore point for each namespace, and each is a plan of its own. */
+/** K10 needs a separate plan for each namespace. */
 const mostPlans = 100;
 
-/** Plans a restore by K10, into a namespace that nobody has, wherever `latest` might take that. */
+/** Previews a K10 restore into an unused namespace, wherever `latest` might choose K10. */
 async function seeKasten(
   { cluster, kasten }: CopyFacts,
   { standing, backups }: Pick<SeenBackups, 'standing' | 'backups'>,

@@ -11,10 +11,6 @@ import { judge } from './judge.ts';
 import { byPriority } from './judge-namespaces.ts';
 import { seeBackups } from './see-backups.ts';
 
-/**
- * Whether a cluster could be recovered now. It plans what a recovery would do, as dry runs do, and starts none: it holds no lease, and needs
- * no approval.
- */
 export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadiness> {
   return runReadOnlyWorkflow(async (report) => {
     const judged = judge(input.cluster, await see(input, report), Date.now());
@@ -29,7 +25,7 @@ async function seeRunbook(cluster: string): Promise<RunbookStanding> {
 
 async function see({ cluster, proofs }: ReadinessInput, report: (what: string) => void): Promise<ReadinessFacts> {
   const controlPlane = await readControlPlane({ cluster });
-  // The settings that any recovery of the cluster has.
+  // Admission resolves the cluster's settings.
   const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
   const context: ScenarioContext = { ...ownIdentity(), settings, report, ...onlyLooking };
   report('etcd and the backups');
@@ -44,7 +40,7 @@ async function see({ cluster, proofs }: ReadinessInput, report: (what: string) =
     etcd,
     backups,
     storage: backups.kind === 'answer' ? await seeStorage(cluster, backups.answer, context) : [],
-    // Temporal's clock may be a little behind that of whoever listed them.
+    // Allows for clock skew between Temporal and the client that listed them.
     proofs: acceptedProofs(proofs, Date.now() + 60_000),
   };
 }

@@ -2,7 +2,7 @@ import { runReadOnlyWorkflow } from '../../engine/read-only-workflow.ts';
 import type { BackupsInput, ClusterBackups } from '../../shared/restore-points/contract.ts';
 import { seeBackups } from '../../shared/restore-points/see-backups.ts';
 
-/** What a cluster could be restored from, over all tools. It reads, restores nothing, holds no lease, and needs no approval. */
+/** Lists a cluster's restore points across all backup tools. It is read-only, takes no lease and needs no approval. */
 export function clusterBackups(input: BackupsInput): Promise<ClusterBackups> {
   return runReadOnlyWorkflow((report) => seeBackups(input, report));
 }

@@ -2,7 +2,7 @@ import type { RunbookFiles, RunbookStanding } from '../../../contracts/runbook.t
 import { runReadOnlyWorkflow } from '../../engine/read-only-workflow.ts';
 import { readRunbookStanding, storeRunbook } from './proxies.ts';
 
-/** Stores a runbook beside the reports, which only workers may write to, and reads it back. It asks no cluster. */
+/** Stores the runbook and reads it back. It does not contact the cluster. */
 export function clusterRunbook(files: RunbookFiles): Promise<RunbookStanding> {
   return runReadOnlyWorkflow(async (report) => {
     report('the bucket of artefacts');

@@ -1,58 +1,64 @@
+/**
+ * The types and helpers for the manual procedures in the runbook. Each scenario defines its procedure in `by-hand.ts`.
+ */
 import type { Cluster, Inventory } from '../../../config/schema.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { quote } from '../../../lib/shell-quote.ts';
 import { markdown } from '../../../lib/shown-text.ts';
 
-/** One step that a person does: what it is for, the commands for bash, and what to see before going on. Texts are Markdown. */
+/** One manual step: its purpose, its bash commands, and what to check before continuing. Texts are Markdown. */
 export interface Step {
   readonly what: string;
-  /** An empty line begins another block: what the reader fills in stands at the beginning of one, or at its end. */
+  /** An empty line starts a new block. Variables that the reader must set go at the start or end of a block. */
   readonly commands?: string;
   readonly note?: string;
 }
 
-/** How Rekindle is started. Words in capitals within the input are for the reader to replace. */
+/** A way to start the scenario. Upper-case words in the input are placeholders. */
 export interface Start {
   readonly when: string;
-  /** The cluster that is acted on. */
+  /** The cluster to act on. */
   readonly cluster: string;
   readonly input: Readonly<Record<string, unknown>>;
 }
 
-/** By-hand steps of one situation. */
+/** The manual steps for one situation. */
 export interface ByHand {
   readonly title: string;
-  /** What must be known before the first step. */
+  /** What to know before the first step. */
   readonly before?: string;
   readonly steps: readonly Step[];
 }
 
-/** What the runbook says about a scenario, for one cluster. Pure. */
+/** A scenario's section of the runbook. Its functions are pure. */
 export interface Procedure {
-  /** Whether it repairs something; the others keep it repairable. */
+  /** False for preventive scenarios such as backups. */
   readonly repairs: boolean;
-  /** How to recognise that this is the scenario; or when it is due. */
+  /** The symptoms that call for this scenario, or when it is due. */
   symptom(cluster: NamedCluster): string;
   starts(cluster: NamedCluster): readonly Start[];
   byHand(cluster: NamedCluster): readonly ByHand[];
 }
 
-/** Names within a sentence: `` `a`, `b` ``, or what stands for none. */
+/** Formats names as `` `a`, `b` ``, or returns `none` for an empty list. */
 export function listed(names: readonly string[], none: string): string {
   return names.length === 0 ? none : names.map((name) => markdown`${inCode(name)}`).join(', ');
 }
 
-/** Text from the inventory within a row of a table, where a bar would end the cell. */
+/** Makes text safe for a table cell. */
 export function cell(text: string): string {
   return text.replaceAll('|', '/');
 }
 
-/** A name as a code span: its backticks, which cannot be escaped there, become apostrophes. */
+/** A name as a code span. Backticks cannot be escaped there, so they become apostrophes. */
 export function inCode(name: string): string {
   return `\`${name.replaceAll('`', "'")}\``;
 }
 
-/** A cluster of the inventory, with the beginnings of its commands: each names its cluster, so that none acts on another by accident. */
+/**
+ * A cluster of the inventory with its command prefixes. Each prefix names the cluster, so that no command acts on
+ * another by accident.
+ */
 export interface NamedCluster {
   readonly name: string;
   readonly inventory: Inventory;
@@ -69,7 +75,7 @@ export interface NamedCluster {
   readonly account: string | undefined;
   /** `velero --kubecontext prod --namespace velero` */
   readonly velero: string;
-  /** Critical namespaces that come back together, in the order of their priorities. */
+  /** The critical namespaces grouped by priority, in restore order. */
   readonly priorities: readonly { readonly priority: number; readonly namespaces: readonly string[] }[];
 }
 

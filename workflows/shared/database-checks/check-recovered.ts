@@ -1,3 +1,7 @@
+/**
+ * Runs database checks and evaluates their results against a baseline. Recoveries, drills and consistency-check share
+ * this code.
+ */
 import { isCancellation, sleep } from '@temporalio/workflow';
 import type {
   Baseline,
@@ -17,28 +21,28 @@ import { findBaseline, locateChecks, longestCheckSeconds, runCheck } from './pro
 export interface RecoveredData {
   readonly cluster: string;
   readonly recoveryId: string;
-  /** Claims whose data came back, as `namespace/name`. */
+  /** The recovered PVCs, as `namespace/name`. */
   readonly claims: readonly string[];
-  /** Seconds for a database that the inventory does not name to come up and answer; a check of the inventory has its own. */
+  /** Seconds for a detected database to start and respond. Configured checks have their own timeout. */
   readonly limitSeconds: number;
   readonly baselines: BaselinesOfData;
-  /** ISO 8601; `now` where the data was never away. */
+  /** ISO 8601; `now` if the data was not restored. */
   readonly dataFrom: string | 'now' | 'unknown';
 }
 
-/** Where the counts lie that were taken while the data was whole. */
+/** Where the baselines are stored. */
 export interface BaselinesOfData {
   readonly region: string;
   readonly bucket: string;
-  /** Where the data lived before; absent: in the same cluster. */
+  /** The source cluster; absent if it is the same. */
   readonly cluster?: string;
-  /** From what a namespace was called there to what it is called here; one that is not in it kept its name. */
+  /** Maps source namespaces to their new names. Others keep their names. */
   readonly namespaceMapping?: Readonly<Record<string, string>>;
 }
 
 /**
- * The data of recovered claims, by the checks of the inventory that concern them and by those of the databases that are recognised, measured
- * against the last baseline before the recovery point. Every claim is accounted for: by an answer, or by why there is none.
+ * Checks the data of recovered PVCs with the configured checks and those of detected databases, against the last
+ * baseline before the recovery point. Every PVC gets a result or a reason why it has none.
  */
 export async function checkRecovered(data: RecoveredData): Promise<Judgement> {
   const { cluster, claims } = data;
@@ -51,16 +55,16 @@ export async function checkRecovered(data: RecoveredData): Promise<Judgement> {
   return together(judged, open);
 }
 
-/** Between two looks for the pods of a cluster that comes back, and how many there are. */
+/** The polling interval and count while waiting for restarted pods. */
 const comingBack = { pause: '15 seconds', looks: 8 } as const;
 
 export interface NamedData extends Omit<RecoveredData, 'claims' | 'dataFrom' | 'limitSeconds'> {
   readonly namespaces: readonly string[];
-  /** What was brought back by recoveries that have checked it themselves, against what its recovery point had. */
+  /** PVCs and namespaces that child recoveries have already checked against their own recovery points. */
   readonly checked?: { readonly claims: readonly string[]; readonly namespaces: readonly string[] };
 }
 
-/** The data of a cluster whose objects came back and whose volumes were never away, by the checks of the inventory alone. */
+/** Runs only the configured checks, for a cluster whose volumes were never lost. */
 export async function checkNamed(data: NamedData): Promise<Judgement> {
   const { cluster, namespaces, checked = { claims: [], namespaces: [] } } = data;
   const isOpen = (check: LocatedCheck) =>
@@ -96,14 +100,17 @@ function judgeAll(checks: readonly LocatedCheck[], data: Omit<RecoveredData, 'cl
   );
 }
 
-/** A check of a Service or without a pod concerns its whole namespace; any other one the claims that its pod mounts. Pure. */
+/**
+ * A check that mounts no PVC, such as that of a Service, applies to its whole namespace. Any other check applies to
+ * its pod's PVCs.
+ */
 export function concerns(check: LocatedCheck, claims: readonly string[]): boolean {
   const own = check.claims.map((claim) => `${check.namespace}/${claim}`);
   if (own.length === 0) return check.declared;
   return own.some((claim) => claims.includes(claim));
 }
 
-/** The last one before the recovery point: what was written after it is lost by the plan, and is no finding. */
+/** The last baseline before the recovery point. The plan already accepts the loss of later writes. */
 async function baselineOf(
   checks: readonly LocatedCheck[],
   { cluster, baselines, dataFrom }: Pick<RecoveredData, 'cluster' | 'baselines' | 'dataFrom'>,
@@ -124,7 +131,7 @@ export interface BaselineSearch extends FoundBaseline {
 
 export const noBaseline: BaselineSearch = { baseline: null, skipped: [] };
 
-/** A bucket that does not answer gives no baseline. */
+/** Returns no baseline if the bucket cannot be read. */
 export async function searchBaseline(input: FindBaselineInput): Promise<BaselineSearch> {
   try {
     return await findBaseline(input);
@@ -157,7 +164,7 @@ export function judgeAgainst(
   };
 }
 
-/** The baseline as it would be of the namespaces as they are called now. Pure. */
+/** Applies the namespace mapping to a baseline. */
 function renamed(baseline: Baseline, mapping: Readonly<Record<string, string>>): Baseline {
   const checks = baseline.checks.map((one) => ({
     ...one,
@@ -166,7 +173,7 @@ function renamed(baseline: Baseline, mapping: Readonly<Record<string, string>>):
   return { ...baseline, checks };
 }
 
-/** Without a baseline a recovery is judged by what the check itself finds. */
+/** Without a baseline, only the check's own findings count. */
 function hasFigures(baseline: Baseline, { namespace, name }: LocatedCheck): boolean {
   return baseline.checks.some((one) => one.namespace === namespace && one.name === name);
 }
@@ -175,7 +182,7 @@ function openBecause(claim: string, unchecked: readonly { readonly claim: string
   return `claim ${claim}: ${unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;
 }
 
-/** One database that cannot be asked leaves the answers of the others. */
+/** Returns null on failure, so that one unreachable database does not hide the other results. */
 export async function answered<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask();

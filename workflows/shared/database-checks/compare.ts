@@ -1,10 +1,10 @@
 import type { Baseline, CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
 
-/** What a check is measured against: nothing was asked for; the newest baseline of the time; or none was found. */
+/** The baseline to compare with; `none-found` if there is none, and null if no comparison was requested. */
 export type Measure = Baseline | 'none-found' | null;
 
 export interface Comparison {
-  /** What the baseline has more of, by name: `shop.orders has 900 of 1000 rows`. */
+  /** The counts that are below the baseline: `shop.orders has 900 of 1000 rows`. */
   readonly missing: readonly string[];
   /** Names of the figures in `missing`. */
   readonly lost: readonly string[];
@@ -24,14 +24,14 @@ type Figures = Readonly<Record<string, number>>;
 const nothing: Comparison = { missing: [], lost: [], open: [], sizeOnly: [], ambiguous: [], seen: [], before: {} };
 const mostNamed = 20;
 
-/** Sizes shrink by themselves, as after a VACUUM: they are recorded, and not compared. */
+/** Sizes are recorded but not compared, because they can shrink, as after a VACUUM. */
 const compared = /^(rows|keys|persistent-keys|figure) (.*)$/;
 /** Earlier releases recorded the temporary tables of other sessions. */
 const temporaryTable = /^rows .*\.pg_temp_\d+\./;
 /** Earlier releases counted no rows above this size. */
 const formerCountLimitBytes = 256 * 1024 * 1024;
 
-/** Whether all that the baseline counted is still there, within the tolerance of the check. Pure. */
+/** Compares each count with the baseline, within the check's tolerance. */
 export function compare(
   { namespace, name, tolerancePercent }: LocatedCheck,
   { figures, uncounted = [] }: CheckAnswer,

@@ -13,8 +13,8 @@ export interface JudgeOptions {
 }
 
 /**
- * What an answer says of the data. Pure. One finding against it disproves it; every question that decides must have a positive answer;
- * silence is never one.
+ * Evaluates a check's answer. Any failed finding fails the check. It passes only if every deciding finding passed; a
+ * missing answer is inconclusive.
  */
 export function judge(
   check: LocatedCheck,
@@ -89,7 +89,7 @@ function lossAdvice(check: LocatedCheck, findings: readonly CheckFinding[], { lo
   );
 }
 
-/** Several checks as one claim: what is wrong comes first, then what is open. Pure. */
+/** Combines several checks into one result, with failures first and inconclusive checks next. */
 export function together(judged: readonly Judgement[], open: readonly string[]): Judgement {
   const of = (outcome: Judgement['outcome']) => judged.filter((one) => one.outcome === outcome);
   const [wrong, silent, right] = [of('disproved'), of('unknown'), of('proved')];

@@ -3,13 +3,13 @@ import type { DatabaseActivities } from '../../../activities/databases/contract.
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
-/** The longest that the inventory can allow a check. */
+/** The longest timeout that the inventory allows for a check. */
 export const longestCheckSeconds = 86_400;
-/** For a database that nobody has named: some hundred GiB are read from end to end within it. */
+/** For a detected database: enough for a full scan of a few hundred GiB. */
 export const usualCheckSeconds = 3_600;
 
 export const { locateChecks } = proxyActivities<DatabaseActivities>(reading);
 export const { findBaseline } = proxyActivities<DatabaseActivities>(withBucketRetries(reading));
 export const { saveBaseline } = proxyActivities<DatabaseActivities>(changing);
-/** The activity gives up by itself and says why; Temporal's limit lies behind it. */
+/** The activity times out first, with a specific message. */
 export const { runCheck } = proxyActivities<DatabaseActivities>(waiting(longestCheckSeconds + 30));

@@ -1,4 +1,8 @@
-/** What a cluster could be restored from, over all tools that save it: what is asked, and what is answered. Nothing here is a recovery. */
+/**
+ * Lists a cluster's restore points across Velero, Kasten K10, VolumeSnapshots and EBS, and finds unprotected PVCs.
+ * `rekindle backups`, readiness and cluster-backup share this code.
+ */
+
 
 import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
@@ -6,22 +10,22 @@ import { boundedId } from '../../../contracts/recovery/identity.ts';
 
 export interface BackupsInput {
   readonly cluster: string;
-  /** Null: all. */
+  /** Null means all. */
   readonly namespace: string | null;
-  /** A claim of that namespace; null: all. */
+  /** A PVC in that namespace; null means all. */
   readonly claim: string | null;
-  /** Recoveries that ended well, as Temporal lists them; null: nobody has asked for them. */
+  /** Successful recoveries as listed by Temporal; null if they were not looked up. */
   readonly proofs: readonly RestoreProof[] | null;
 }
 
 /** A recovery that ended as `recovered`. */
 export interface RestoreProof {
   readonly recoveryId: string;
-  /** Name of the backup that it restored; null where it restored none, or was asked for the latest. */
+  /** The backup that it restored; null if it restored none or used `latest`. */
   readonly backup: string | null;
-  /** That came back whole. */
+  /** The namespaces that it fully restored. */
   readonly namespaces: readonly string[];
-  /** Keys of the restore points that it read, also where it chose them itself; absent for runs of earlier releases. */
+  /** Keys of the restore points that it used, including those it chose itself. Absent for runs of earlier releases. */
   readonly points?: readonly string[];
   /** ISO 8601 */
   readonly at: string;
@@ -38,24 +42,23 @@ export const pointKinds = {
 export type PointKind = keyof typeof pointKinds;
 
 /**
- * What is lost together with a copy.
- *
- * - `storage`    the storage that the volume itself lies on, such as a Ceph of the cluster
- * - `region`     the region of the cluster
- * - `elsewhere`  not that: it lies in another region. Whether it survives the loss of the account is not said
- * - `unknown`    nobody says where it lies, which is never taken for `elsewhere`
+ * The failure that would also destroy a copy.
+ * - `storage`: that of the volume's own storage, such as an in-cluster Ceph.
+ * - `region`: that of the cluster's region.
+ * - `elsewhere`: neither, because the copy is in another region. It may still be in the same account.
+ * - `unknown`: the location is unknown. This never counts as `elsewhere`.
  */
 export type FailureDomain = 'storage' | 'region' | 'elsewhere' | 'unknown';
 
 export interface RestorePoint {
   readonly kind: PointKind;
-  /** By which a recovery is asked for it: the name of the backup, `snap-…`, or that of the VolumeSnapshot. */
+  /** The name to pass to a recovery: that of the backup or VolumeSnapshot, or `snap-…`. */
   readonly name: string;
-  /** Of an EBS snapshot; null for the others, whose kind says it. */
+  /** The tool that created an EBS snapshot; null for other kinds. */
   readonly maker: SnapshotMaker | null;
   /** `shop/data`; null for a backup of namespaces. */
   readonly claim: string | null;
-  /** Of a backup or restore point, as it was asked for; empty for copies of volumes. `*` is every namespace. */
+  /** The namespaces that a backup or K10 restore point selects; empty for volume copies. `*` means all. */
   readonly namespaces: readonly string[];
   /** ISO 8601 */
   readonly takenAt: string | null;
@@ -64,22 +67,22 @@ export interface RestorePoint {
   readonly region: string | null;
   readonly account: string | null;
   readonly bucket: string | null;
-  /** Driver whose storage holds it, where that is no cloud's. */
+  /** The CSI driver whose storage holds the copy, unless that is cloud storage. */
   readonly driver: string | null;
-  /** Of the volume for snapshots, of the files for copies; null for backups, which keep no account of it. */
+  /** The volume size for snapshots and the file size for file copies. Null for backups, which do not record it. */
   readonly sizeBytes: number | null;
   readonly usable: boolean;
-  /** Why it cannot be used, or why a person should look at it before; null for neither. */
+  /** Why it is unusable or needs attention; null otherwise. */
   readonly because: string | null;
-  /** When it was last restored from and all checks held; null: there is no record of that. */
+  /** The last successful restore from it; null if none is recorded. */
   readonly provedAt: string | null;
 }
 
-/** A claim that would not come back, or not after the loss of what the cluster itself depends on. */
+/** A PVC with no usable copy, or whose copies share a failure domain with the cluster. */
 export interface ExposedClaim {
   /** `shop/data` */
   readonly claim: string;
-  /** Null: it has no usable copy. */
+  /** Null if it has no usable copy. */
   readonly domain: Exclude<FailureDomain, 'elsewhere'> | null;
   readonly because: string;
 }
@@ -89,25 +92,25 @@ export interface ClusterBackups {
   readonly cluster: string;
   readonly namespace: string | null;
   readonly claim: string | null;
-  /** When it was looked at, ISO 8601. */
+  /** The time of the listing, ISO 8601. */
   readonly madeAt: string;
   readonly velero: { readonly version: string | null; readonly detail: string };
   readonly tools: readonly InstalledTool[];
   /** Newest first. */
   readonly points: readonly RestorePoint[];
   readonly pointsOmitted: number;
-  /** Claims that were looked at. */
+  /** The number of PVCs checked. */
   readonly claims: number;
   /** Those without any usable copy first. */
   readonly exposed: readonly ExposedClaim[];
   readonly exposedOmitted: number;
-  /** What could not be asked: restore points may be missing here, and claims may be safer than they look. */
+  /** Sources that could not be read. Restore points may be missing, and exposed PVCs may in fact be protected. */
   readonly unread: readonly string[];
 }
 
 export const workflowType = 'clusterBackups';
 
-/** One look at the same thing at a time: whoever asks meanwhile gets the same answer. */
+/** One listing per scope at a time. Concurrent callers share its result. */
 export function workflowId({ cluster, namespace, claim }: Omit<BackupsInput, 'proofs'>): string {
   return boundedId(['backups', cluster, namespace, claim].filter((part) => part !== null).join('/'));
 }

@@ -5,7 +5,7 @@ import type { ExposedClaim, FailureDomain } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
 import { type FoundPoint, pathOf } from './found-point.ts';
 
-/** From what is lost first to what survives the longest. */
+/** From least to most resilient. */
 const domains: readonly FailureDomain[] = ['storage', 'unknown', 'region', 'elsewhere'];
 
 const lostWith = {
@@ -15,15 +15,15 @@ const lostWith = {
 } as const;
 
 /**
- * The claims that have or had a volume and that would not come back by any tool, or not once the cluster has lost its storage or region.
- * `points`: all of the cluster. Those without any usable copy come first. Pure.
+ * The PVCs with data that have no usable copy, or none that survives the loss of the cluster's storage or region.
+ * Those without a copy come first. `points` must cover the whole cluster.
  */
 export function exposedClaims(facts: PointFacts, points: readonly FoundPoint[]): readonly ExposedClaim[] {
   const byClaim = grouped(points, ({ claim }) => claim);
   const exposed = claimsWithData(facts.standing.claims).flatMap((claim): ExposedClaim[] => {
     const path = pathOf(claim);
     const copies = byClaim.get(path) ?? [];
-    // A copy that may be another's protects nothing.
+    // A copy that may belong to another PVC is no protection.
     const usable = copies.filter(({ usable: can, certain }) => can && certain);
     if (usable.length === 0) return [{ claim: path, domain: null, because: nothing(claim, copies, facts) }];
     const best = domains.findLast((domain) => usable.some((point) => point.domain === domain)) ?? 'unknown';
@@ -32,7 +32,7 @@ export function exposedClaims(facts: PointFacts, points: readonly FoundPoint[]):
   return exposed.toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
-/** A claim that waits for its first consumer has nothing to lose. Pure. */
+/** A PVC that waits for its first consumer has no data. */
 export function claimsWithData(claims: readonly ScopeClaim[]): readonly ScopeClaim[] {
   return claims.filter(({ phase, volume }) => volume !== null || phase === 'Lost');
 }
@@ -41,7 +41,7 @@ function rankOf({ domain }: ExposedClaim): number {
   return domain === null ? -1 : domains.indexOf(domain);
 }
 
-/** Silence is no proof that there is nothing: who did not answer is named. */
+/** Names the sources that could not be read, because they may have a copy. */
 function nothing({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], facts: PointFacts): string {
   const silent = silentSources(facts).map(({ source }) => source);
   const unsure = silent.length === 0 ? '' : `; not read: ${silent.join(', ')}`;
@@ -59,7 +59,7 @@ function nothing({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], fac
 
 const kastenSource = 'restore points of Kasten K10';
 
-/** Which sources of copies gave no answer, with the reason. Pure. */
+/** The sources that could not be read, with the reason. */
 export function silentSources({ locations, files, held, ebs, copies, kasten, tools, saved }: PointFacts) {
   const sources: Readonly<Record<string, Asked<unknown>>> = {
     'storage locations of Velero': locations,
@@ -80,7 +80,7 @@ export function silentSources({ locations, files, held, ebs, copies, kasten, too
         ? [{ source: `the volumes of ${backup}`, because: 'Velero did not hand out its account of them' }]
         : [],
     ),
-    // It is installed, and what it would list is not there.
+    // K10 is installed but unhealthy, so its list is incomplete.
     ...(ill?.healthy === false ? [{ source: kastenSource, because: ill.detail }] : []),
   ];
 }

@@ -8,15 +8,15 @@ import type { Asked } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
 
-/** Without its age, which grows while one looks. */
+/** The age is added last, because it changes during the listing. */
 export interface FoundPoint extends Omit<RestorePoint, 'ageSeconds'> {
-  /** Whether it protects what it is of: not where it may be another's. */
+  /** False if the copy may belong to another PVC. */
   readonly certain: boolean;
-  /** Whether it is known by the very volume that the claim has now. Default: false. */
+  /** Whether it was matched by the PVC's current volume. Default: false. */
   readonly ofVolume?: boolean;
-  /** Whether `takenAt` says when it was copied: its data is older. Default: false. */
+  /** Whether `takenAt` is the time of a copy, whose data is older. Default: false. */
   readonly isCopy?: boolean;
-  /** Under which a recovery records that it has read it (`contracts/restore-point-key.ts`). Default: none. */
+  /** The keys under which recoveries record using it (`contracts/restore-point-key.ts`). Default: none. */
   readonly keys?: readonly string[];
 }
 
@@ -27,7 +27,7 @@ export function pathOf({ namespace, name }: { readonly namespace: string; readon
   return `${namespace}/${name}`;
 }
 
-/** A name is used again: what was taken before the claim was created is of an earlier one with other data, unless it is of the very volume. Pure. */
+/** PVC names are reused. A copy that predates the PVC belongs to an earlier PVC, unless it is of the current volume. */
 export function inLifeOf(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
   const created = new Map(claims.map((claim) => [pathOf(claim), claim.createdAt ?? null]));
   return (point) => {
@@ -40,13 +40,13 @@ export function inLifeOf(claims: readonly ScopeClaim[]): (point: FoundPoint) => 
   };
 }
 
-/** The CSI driver behind a claim; null for a claim without one. Pure. */
+/** The CSI driver of a PVC, or null. */
 export function driverOf(claim: Pick<ScopeClaim, 'volume'> | undefined): string | null {
   const behind = claim?.volume?.backedBy;
   return behind?.kind === 'csi' ? behind.driver : null;
 }
 
-/** When the last of these recoveries ended; null for none. Pure. */
+/** When the last of these recoveries ended, or null. */
 export function lastOf(proofs: readonly RestoreProof[]): string | null {
   const times = proofs.map(({ at }) => at).toSorted();
   return times.at(-1) ?? null;
@@ -56,21 +56,20 @@ export function newestFirst(one: Pick<FoundPoint, 'takenAt'>, other: Pick<FoundP
   return (other.takenAt ?? '').localeCompare(one.takenAt ?? '');
 }
 
-/** What Velero says of itself and of its backups. */
 export interface VeleroFacts {
   readonly standing: BackupStanding;
   readonly locations: Asked<readonly StorageLocationSummary[]>;
-  /** How the newest backups saved their volumes. */
+  /** The volume info of the newest backups. */
   readonly saved: CoverageSources['saved'];
 }
 
-/** Copies of volumes by whoever made them. */
+/** Volume copies from all tools. */
 export interface CopyFacts {
   readonly cluster: string;
   readonly region: string;
   /** The names of the cluster in tags; default: `cluster`. */
   readonly ownNames?: readonly string[];
-  /** Of the inventory: what their names are on is not of this one. */
+  /** The other clusters of the inventory. Snapshots tagged with their names belong to them. */
   readonly otherClusters: readonly string[];
   readonly files: Asked<FileCopies>;
   readonly held: Asked<HeldSnapshots>;
@@ -78,7 +77,7 @@ export interface CopyFacts {
   /** Copies in other regions that the inventory names. */
   readonly copies: readonly { readonly region: string; readonly survey: Asked<SnapshotSurvey> }[];
   readonly kasten: Asked<KastenPoints>;
-  /** What else saves volumes of the cluster. */
+  /** Other backup tools in the cluster. */
   readonly tools: Asked<FoundTools>;
 }
 

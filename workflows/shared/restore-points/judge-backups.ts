@@ -6,7 +6,7 @@ import type { FoundPoint, PointFacts } from './found-point.ts';
 import { withLatePolicies } from './kasten-points.ts';
 import { pointsOf } from './points.ts';
 
-/** Temporal takes 2 MiB a message. */
+/** Keeps the result below Temporal's 2 MiB payload limit. */
 const mostPoints = 1_500;
 const mostExposed = 1_000;
 
@@ -16,7 +16,7 @@ export interface SeenBackups {
   readonly proofs: readonly RestoreProof[];
 }
 
-/** What there is to restore from, and what is exposed, of what was asked for. Pure; `now` in milliseconds since the epoch. */
+/** The restore points and exposed PVCs in the requested scope. `now` is in milliseconds since the epoch. */
 export function judgeBackups(
   { cluster, namespace, claim }: Omit<BackupsInput, 'proofs'>,
   { facts, health, proofs }: SeenBackups,
@@ -48,7 +48,7 @@ export function judgeBackups(
   };
 }
 
-/** Backups of Velero are those of the namespace already. */
+/** Velero backups are already filtered by namespace. */
 function isOf(namespace: string, { kind, claim, namespaces, name }: FoundPoint): boolean {
   if (kind === 'velero-backup') return true;
   return namespaces.includes(namespace) || (claim ?? name).startsWith(`${namespace}/`);
@@ -58,7 +58,7 @@ function ageOf({ takenAt }: Pick<FoundPoint, 'takenAt'>, now: number): number | 
   return takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000));
 }
 
-/** Older copies of volumes that have newer ones. */
+/** Counts the older copies that the activities omitted. */
 function omittedBefore({ files, held, ebs, copies, kasten }: PointFacts): number {
   return [files, held, ebs, kasten, ...copies.map(({ survey }) => survey)].reduce(
     (sum, one) => sum + (one.kind === 'answer' ? one.answer.omitted : 0),

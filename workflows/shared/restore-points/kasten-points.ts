@@ -6,7 +6,7 @@ import { type FoundPoint, inLifeOf, nowhere } from './found-point.ts';
 
 const mostNamed = 5;
 
-/** Restore points of Kasten K10: each for its namespace, and again for each claim that it is known to hold. Pure. */
+/** Each K10 restore point is listed for its namespace, and again for each PVC that it is known to contain. */
 export function kastenPoints({ kasten, standing }: PointFacts): readonly FoundPoint[] {
   const inLife = inLifeOf(standing.claims);
   return (kasten.kind === 'answer' ? kasten.answer.points : []).flatMap((point) => {
@@ -22,18 +22,17 @@ function pointOf(point: KastenPoint): FoundPoint {
   const { namespace, name, exported, imported = false, takenAt, sizeBytes } = point;
   return {
     ...{ kind: 'k10-restore-point', name, maker: null, claim: null, namespaces: [namespace], takenAt, sizeBytes },
-    // An export lies where its profile says, which may be the region of the cluster.
+    // An export's location depends on its profile, and may be the cluster's region.
     ...{ ...nowhere, domain: exported || imported ? 'unknown' : 'storage' },
     ...{ usable: isUsablePoint(point), because: noteOn(point), certain: !imported, provedAt: null },
   };
 }
 
-/** Pure. */
 export function isUsablePoint({ content, obstacle }: KastenPoint): boolean {
   return content !== null && obstacle === undefined;
 }
 
-/** The tools, with K10 unhealthy where a policy does not keep its frequency. Pure. */
+/** Marks K10 as unhealthy if a policy is overdue. */
 export function withLatePolicies(tools: readonly InstalledTool[], { kasten }: PointFacts): readonly InstalledTool[] {
   const late = (kasten.kind === 'answer' ? (kasten.answer.policies ?? []) : []).filter(
     ({ overdueSince }) => overdueSince !== null,

@@ -9,7 +9,7 @@ import { driverOf, type FoundPoint, inLifeOf, lastOf, newestFirst, nowhere } fro
 import { kastenPoints } from './kasten-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
 
-/** Every restore point of every tool, newest first. `proofs`: recoveries that ended well. Pure. */
+/** The restore points of all tools, newest first. `proofs` are successful recoveries. */
 export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
   const { standing, files, saved } = facts;
   const copies = files.kind === 'answer' ? files.answer.copies : [];
@@ -31,7 +31,7 @@ function backupPoint(backup: StandingBackup, facts: PointFacts, proofs: readonly
   const { name, startedAt, namespaces, storageLocation } = backup;
   const { included, excluded } = namespaces;
   const because = bucketObstacle(name, facts);
-  // One that was deleted and taken again under the same name is another.
+  // A restore from before the backup's start used an earlier backup of the same name.
   const isOf = ({ backup: restored, at }: RestoreProof) =>
     restored === name && startedAt !== null && Date.parse(at) > Date.parse(startedAt);
   const proved = proofs.filter((proof) => isOf(proof) && proof.namespaces.length > 0);
@@ -59,7 +59,10 @@ function fileCopyPoint(copy: FileCopy, facts: PointFacts): FoundPoint {
   };
 }
 
-/** What a backup says of a volume, where nothing else records that copy: a driver keeps its snapshot when Velero takes the object away. */
+/**
+ * A copy that only the backup's volume info records. A driver keeps its snapshot after Velero deletes the
+ * VolumeSnapshot.
+ */
 function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<string>, facts: PointFacts): FoundPoint[] {
   const { namespace, claim, method, moved = false, handle } = volume;
   if (method === 'none' || handle === null || isEbsSnapshot(handle) || known.has(handle)) return [];
@@ -83,7 +86,7 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
   ];
 }
 
-/** Why Velero could not restore what it keeps in a bucket: it does that by the Backup alone. */
+/** Why Velero cannot restore data from its bucket. It needs the Backup object and a usable storage location. */
 function bucketObstacle(name: string, { standing, locations }: PointFacts): string | null {
   const backup = standing.backups.find((seen) => seen.name === name);
   if (backup === undefined) return `its Backup ${name} is gone, or is not among the newest`;
@@ -111,9 +114,9 @@ function placeOf(name: string, { locations, region: own }: PointFacts): Placed {
   return { ...nowhere, domain, region, bucket: prefix === '' ? bucket : `${bucket}/${prefix}` };
 }
 
-/** Gives a point the time at which a recovery last proved it, by the keys that the recovery recorded. Pure. */
+/** Sets each point's last successful restore, from the keys that recoveries recorded. */
 function provedBy(proofs: readonly RestoreProof[], { saved }: PointFacts): (point: FoundPoint) => FoundPoint {
-  // A restore of a namespace knows a snapshot only as what the backup holds of a claim.
+  // A namespace restore records the backup and the PVC, not the snapshot id.
   const snapshots = new Map(
     Object.entries(saved).flatMap(([backup, volumes]) =>
       (volumes ?? []).flatMap(({ namespace, claim, handle }) =>
@@ -128,7 +131,7 @@ function provedBy(proofs: readonly RestoreProof[], { saved }: PointFacts): (poin
     ({ key }) => key,
   );
   return ({ keys = [], ...point }) => {
-    // A backup that was deleted and taken again under the same name is another.
+    // A restore from before this time used an earlier backup of the same name.
     const since = Date.parse(point.takenAt ?? '');
     const times = keys.flatMap((key) => uses.get(key) ?? []).flatMap(({ at }) => (Date.parse(at) > since ? at : []));
     return { ...point, provedAt: [...times, point.provedAt ?? []].flat().toSorted().at(-1) ?? null };

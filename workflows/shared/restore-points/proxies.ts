@@ -8,7 +8,7 @@ import type { VeleroActivities } from '../../../activities/velero/api/contract.t
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
 import { soon } from '../../engine/retries.ts';
 
-/** A server that runs answers within a second or two, unless it is busy with a large backup. */
+/** A running Velero server responds within 2 s, unless it is busy with a large backup. */
 export const healthSeconds = 15;
 
 export const { admitRecovery, readVeleroSettings } = proxyActivities<InventoryActivities>(soon);

@@ -17,7 +17,7 @@ import { savedByCovering, seeCopies } from './see-copies.ts';
 
 export async function seeBackups(input: BackupsInput, report: (what: string) => void): Promise<ClusterBackups> {
   const { cluster, namespace = null, claim = null } = input;
-  // The settings that any recovery of the cluster has.
+  // Admission resolves the cluster's settings.
   const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
   const { veleroNamespace } = await readVeleroSettings({ cluster });
   const place = { cluster, veleroNamespace };
@@ -28,16 +28,19 @@ export async function seeBackups(input: BackupsInput, report: (what: string) => 
   const { claims, namespaces } = velero.standing;
   const copies = await seeCopies({
     ...{ place, velero: !isAbsent(health), settings, claims, saved: velero.saved },
-    // One that is gone may be what is looked for.
+    // The requested namespace may have been deleted.
     namespaces: namespace === null ? namespaces : [namespace],
   });
   const facts: PointFacts = { ...velero, ...copies };
-  // Temporal's clock may be a little behind that of whoever listed them.
+  // Allows for clock skew between Temporal and the client that listed them.
   const proofs = acceptedProofs(input.proofs, Date.now() + 60_000);
   return judgeBackups({ cluster, namespace, claim }, { facts, health, proofs }, Date.now());
 }
 
-/** Only what concerns the namespace; null: all. Throws where the API server does not answer: then nobody knows which claims there are. */
+/**
+ * Filtered by namespace, unless that is null. Throws if the API server is unreachable, because the PVCs are unknown
+ * then.
+ */
 async function seeVelero(
   place: VeleroPlace,
   health: Asked<VeleroHealth>,
@@ -56,7 +59,7 @@ async function seeVelero(
         };
   const answers = health.kind === 'answer' && health.answer.server !== null;
   const read = async (backup: string) => {
-    // It alone signs the address of its files, and each wait for that would take a minute.
+    // Only the Velero server signs download URLs, and each attempt would wait a minute.
     if (!answers) throw new Error('Velero does not answer');
     return readSavedVolumes({ ...place, ...ownIdentity(), backup });
   };
@@ -72,8 +75,8 @@ function isAbsent(health: Asked<VeleroHealth>): boolean {
 }
 
 /**
- * The input as far as it can be one: whoever may write to Temporal may start a look. What lies in the future is none. Empty where nobody asked.
- * Pure; `now` in milliseconds since the epoch.
+ * Drops malformed and future entries, because any Temporal client can supply the input. `now` is in milliseconds since
+ * the epoch.
  */
 export function acceptedProofs(given: unknown, now: number): readonly RestoreProof[] {
   return Array.isArray(given) ? given.filter((one: unknown) => isProof(one) && Date.parse(one.at) <= now) : [];

@@ -17,24 +17,24 @@ import {
   surveySnapshots,
 } from './proxies.ts';
 
-/** As many as the activity takes at once. */
+/** The activity's limit per call. */
 const idsAtOnce = 400;
-/** Each has claims of its own, also those that are gone. */
+/** Each namespace adds the snapshots of its PVCs, including deleted ones. */
 const namespacesAtOnce = 1_000;
 
 export interface Looked {
   readonly place: VeleroPlace;
-  /** Whether there is a Velero. */
+  /** Whether Velero is installed. */
   readonly velero: boolean;
   readonly settings: Pick<RunSettings, 'region' | 'snapshotCopies' | 'otherClusters' | 'awsClusterName'>;
   readonly claims: readonly ScopeClaim[];
-  /** How backups saved their volumes: they name snapshots that nothing else connects with a claim. */
+  /** The backups' volume info, which links snapshots to PVCs when nothing else does. */
   readonly saved: CoverageSources['saved'];
-  /** Whose claims are looked for by tags as well: those that are gone have nothing else. */
+  /** Namespaces to search by tag as well, which is the only way to find snapshots of deleted PVCs. */
   readonly namespaces: readonly string[];
 }
 
-/** Every copy of volumes that the cluster and EC2 know, whatever made it. A source that does not answer hides none of the others. */
+/** Every volume copy known to the cluster or EC2. One failing source does not hide the others. */
 export async function seeCopies(looked: Looked): Promise<CopyFacts> {
   const { place, velero, settings, claims, saved, namespaces } = looked;
   const { region, snapshotCopies, otherClusters = [] } = settings;
@@ -51,7 +51,7 @@ export async function seeCopies(looked: Looked): Promise<CopyFacts> {
   const ebs = await asked(() => surveyEbs(region, { volumeIds: volumeIdsOf(claims), snapshotIds, namespaces }));
   const copies: CopyFacts['copies'][number][] = [];
   for (const other of (snapshotCopies?.regions ?? []).filter((one) => one !== region)) {
-    // There EC2 no longer knows the volume: tags alone say whose a copy is.
+    // In another region only tags link a copy to its PVC.
     copies.push({
       region: other,
       survey: await asked(() => surveyEbs(other, { volumeIds: [], snapshotIds: [], namespaces })),
@@ -61,7 +61,7 @@ export async function seeCopies(looked: Looked): Promise<CopyFacts> {
   return { cluster: place.cluster, region, ownNames, otherClusters, files, held, ebs, copies, kasten, tools };
 }
 
-/** One call after another, each with an answer that fits into a message of Temporal. */
+/** Queries in batches, so that each result fits into a Temporal payload. */
 async function surveyEbs(
   region: string,
   { volumeIds, snapshotIds, namespaces }: Omit<SnapshotSurveyInput, 'region'>,
@@ -89,21 +89,21 @@ async function surveyEbs(
   };
 }
 
-/** The volumes of EBS among those behind the claims. Pure. */
+/** The EBS volume ids of the PVCs. */
 function volumeIdsOf(claims: readonly ScopeClaim[]): string[] {
   return [...new Set(claims.flatMap((claim) => volumeIdOf(claim) ?? []))];
 }
 
-/** Null for a claim that lies on another storage, or on none. Pure. */
+/** Null if the PVC is unbound or not on EBS. */
 export function volumeIdOf({ volume }: Pick<ScopeClaim, 'volume'>): string | null {
   if (volume === null || volume.backedBy.kind === 'other') return null;
   return parseVolumeHandle(volume.backedBy.handle)?.volumeId ?? null;
 }
 
-/** Backups whose volumes are looked at: the newest cover most namespaces, and each is downloaded. */
+/** Each backup's volume info is downloaded, and the newest few cover most namespaces. */
 const mostBackups = 5;
 
-/** How the backups that namespaces would be restored from saved their volumes. `read` asks for that of one; null where it cannot be read. */
+/** Reads the volume info of the backups that namespaces would be restored from. An unreadable one is null. */
 export async function savedByCovering(
   standing: BackupStanding,
   read: (backup: string) => Promise<readonly SavedVolume[]>,
@@ -115,7 +115,7 @@ export async function savedByCovering(
   return saved;
 }
 
-/** A backup whose account cannot be read covers nothing, and ends no look at the others. */
+/** An unreadable backup covers nothing, but does not stop the others from being read. */
 async function accountOf(read: () => Promise<readonly SavedVolume[]>): Promise<readonly SavedVolume[] | null> {
   try {
     return await read();

@@ -10,13 +10,13 @@ import type { PointFacts } from './found-point.ts';
 import { driverOf, type FoundPoint, inLifeOf, lastOf, nowhere, pathOf } from './found-point.ts';
 import { volumeIdOf } from './see-copies.ts';
 
-/** Snapshots of volumes, each once: one of EBS that the cluster knows as a VolumeSnapshot is judged by what EC2 says of it. Pure. */
+/** Lists each volume snapshot once. For a VolumeSnapshot backed by EBS, EC2's state is used. */
 export function snapshotPoints(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
   const { held, ebs } = facts;
   const objects = held.kind === 'answer' ? held.answer.snapshots : [];
   const survey = ebs.kind === 'answer' ? ebs.answer : null;
   const missing = new Set(survey?.missing);
-  // Whatever EC2 has of them is listed there, or is older than what is listed of its volume.
+  // A snapshot that EC2 has is either in its listing or older than the listed ones of its volume.
   const isLeft = ({ handle }: HeldSnapshot) => !isEbsSnapshot(handle) || survey === null || missing.has(handle);
   const points = [...ebsPoints(facts, objects, proofs), ...objects.filter(isLeft).map((one) => heldPoint(one, facts))];
   return points.map(inLifeOf(facts.standing.claims));
@@ -55,17 +55,20 @@ function sameVolume({ volume }: ScopeClaim, handle: string | null): boolean {
 const gibibyte = 1024 ** 3;
 const doubtful = 'its tags name the claim and no cluster: it may be of a claim of the same name elsewhere';
 
-/** Whose a snapshot is. */
+/** Maps snapshots to PVCs. */
 interface Owners {
-  /** By ids of volumes and of snapshots: the claims that they are of for certain. */
+  /** The PVC of each volume or snapshot id, where that is certain. */
   readonly claims: ReadonlyMap<string, string>;
-  /** By ids of snapshots, according to backups: Velero also lists those of other clusters that share its bucket. */
+  /**
+   * The PVC of each snapshot id according to backups. Velero also lists backups of other clusters that share its
+   * bucket.
+   */
   readonly backedUp: ReadonlyMap<string, string>;
-  /** What our cluster is called in tags. */
+  /** This cluster's names in tags. */
   readonly names: ReadonlySet<string>;
 }
 
-/** The snapshots of EBS in the region of the cluster and their copies in others; those of other clusters are left out. Pure. */
+/** The EBS snapshots in the cluster's region and their copies in other regions, excluding those of other clusters. */
 function ebsPoints(
   facts: PointFacts,
   objects: readonly HeldSnapshot[],

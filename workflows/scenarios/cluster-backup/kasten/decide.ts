@@ -5,7 +5,7 @@ import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
 import type { ClusterBackupInput } from '../contract.ts';
 import type { KastenFacts, KastenRun, KastenWork } from '../model.ts';
 
-/** Whether the policies of K10 do what the inventory takes them for, and nothing else. Pure. */
+/** Plans the backup if the K10 policies have the expected actions and no others. Pure. */
 export function decideKasten(
   { input }: Pick<Admitted<ClusterBackupInput>, 'input'>,
   facts: KastenFacts,
@@ -78,7 +78,7 @@ function flawOf({ valid, actions }: KastenPolicyFacts, needed: readonly string[]
   if (!valid) return 'has not been validated by K10';
   const lacking = needed.find((action) => !actions.includes(action));
   if (lacking !== undefined) return `has no ${lacking} action`;
-  // An import policy may also restore what it imports, over whatever runs there.
+  // An import policy may also have a restore action, which would overwrite running workloads.
   const other = actions.find((action) => !needed.includes(action) && action !== 'export');
   return other === undefined ? null : `also has a ${other} action, which a backup must not start`;
 }

@@ -1,4 +1,4 @@
-/** One RunAction for each policy; what counts is the restore points that each cluster lists afterwards. */
+/** One RunAction for each policy. Verification uses the restore points that each cluster lists afterwards. */
 import type { ActionState, KastenPoint } from '../../../../activities/kasten/contract.ts';
 import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
@@ -41,7 +41,10 @@ export function kastenChecks({ runs, namespaces }: KastenWork, memory: BackupMem
 
 const secondOf = (time: string | null | undefined) => Math.floor(Date.parse(time ?? '') / 1000);
 
-/** `recent`: the points whose data is no older than the run. `Complete` alone proves nothing: the policy may select other namespaces. Pure. */
+/**
+ * `recent` are the restore points created since the run began. `Complete` is not enough, because the policy may select
+ * other namespaces.
+ */
 export function judgeRun(
   { policy, actions }: KastenRun,
   action: ActionState | undefined,

@@ -8,7 +8,7 @@ import { awaiting, limits } from '../../../shared/etcd/proxies.ts';
 import * as etcdBackup from '../../etcd-backup/contract.ts';
 import type { DrillMemory } from '../model.ts';
 
-/** Without a snapshot from after the restore, the recovery of etcd would take back what the drill has restored. */
+/** Without a snapshot from after the restore, recovering etcd would discard what the drill restored. */
 export async function saveEtcd(cluster: string, memory: DrillMemory, context: ScenarioContext): Promise<string> {
   const { workflowId: drill } = context;
   const input: etcdBackup.EtcdBackupInput = { cluster, lockDays: 0, approval: 'automatic', reason: `drill ${drill}` };
@@ -16,12 +16,12 @@ export async function saveEtcd(cluster: string, memory: DrillMemory, context: Sc
   const { workflowType } = etcdBackup;
   const result = await runChildRecovery({ workflowType, workflowId, input }, context, (id) => memory.children.push(id));
   const told = `${workflowId} ended ${result.status}: ${detailOf(result)}`;
-  // `partial`: it is stored, and what a restore would lack is named.
+  // With `partial` the snapshot is stored, and the result names what a restore would lack.
   if (result.status === 'recovered' || result.status === 'partial') return told;
   throw new EndedByStep({ code: 'child-not-recovered', target: `etcd of ${cluster}`, message: told });
 }
 
-/** As a disk that has died: etcd does not run, and there is nothing that it could start with. What it had is moved aside, not deleted. */
+/** Simulates a failed disk: stops etcd and moves its data directory aside. Nothing is deleted. */
 export async function loseEtcdData(cluster: string, host: string, recoveryId: string): Promise<string> {
   const agent = onHost(cluster, host, awaiting(limits.stop));
   await agent.stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
@@ -29,7 +29,7 @@ export async function loseEtcdData(cluster: string, host: string, recoveryId: st
   return `etcd of ${host} is stopped and has no data any more; what it had is in ${aside?.path ?? 'no place: it had none'}`;
 }
 
-/** Only where etcd still does not answer: what its recovery has put there is newer. */
+/** Moves the data back only if etcd is still down. Otherwise the recovered data is newer. */
 export async function mendEtcd(cluster: string, host: string, recoveryId: string): Promise<string> {
   const agent = onHost(cluster, host, undoing);
   const { etcd } = await agent.readHostFacts();

@@ -31,14 +31,15 @@ import { loseEtcdData, mendEtcd, saveEtcd } from './etcd.ts';
 
 const pauseSeconds = 5;
 
-/** What runs is broken, and the scenario that would recover production recovers it, as a recovery of its own with a report of its own. */
+/** Injects a failure into the drill cluster, then runs the production scenario for it as a child recovery. */
 export function chaosSteps(work: DrillWork, memory: DrillMemory, context: ScenarioContext): readonly Step[] {
   const { chaos, cluster } = work;
   if (chaos === null) return [];
   const { host, instanceIds } = chaos;
   const { recoveryId } = context;
   const common = { target: `${chaos.victim} of ${cluster}`, skippable: false, undo: null } as const;
-  // namespace-restore takes only backups that the cluster knows, and a direct restore has read the bucket past it.
+  // namespace-restore needs the Backup object in the cluster, and a direct restore read the bucket without creating
+  // it.
   const isUnknown = chaos.kind === 'namespace' && !needsVelero(work.restore.restore);
   return [
     ...(isUnknown ? locationSteps(work.restore, context).map((step) => ({ ...step, undo: null })) : []),
@@ -100,7 +101,7 @@ async function breakOnPurpose(
   if (kind === 'volume') memory.lostVolume = await chooseVolume(work, memory, context);
   const volumeIds = memory.lostVolume === null ? [] : [memory.lostVolume.volumeId];
   const { region } = work.restore.restore;
-  // Of etcd it breaks nothing itself: it answers whether that may be done.
+  // For etcd this call only checks that failure injection is allowed.
   const told = await breakDrillCluster({
     ...{ cluster, region, recoveryId, workflowId },
     ...{ instanceIds, namespaces, volumeIds, groups: memory.heldGroups },
@@ -111,11 +112,11 @@ async function breakOnPurpose(
 async function recover(work: DrillWork, chaos: Chaos, memory: DrillMemory, context: ScenarioContext): Promise<string> {
   const { recoveryId, workflowId } = context;
   const { cluster, source, names: namespaces } = work;
-  // What was deleted took its policies along.
+  // The NetworkPolicies were deleted with the namespaces.
   if (chaos.kind === 'namespace') await isolateNamespaces({ source, cluster, namespaces, recoveryId, workflowId });
   const { child, foresees } = recoveryOf(work, chaos, memory, context);
   const foreseen = await untilPlanned(foresees, context);
-  // A plan that a person would have to agree to is agreed to with the drill; any other may drift while it is waited for.
+  // If the plan requires approval, the drill's approval covers this hash. Other plans may change before they start.
   const asks = foreseen.kind === 'planned' && foreseen.plan.approvalBecause !== undefined;
   const planHash = asks ? { planHash: foreseen.plan.hash } : {};
   const asked = { approval: 'automatic', reason: `drill ${workflowId}`, requestedBy: workflowId } as const;
@@ -126,7 +127,7 @@ async function recover(work: DrillWork, chaos: Chaos, memory: DrillMemory, conte
   return told;
 }
 
-/** Kubernetes takes a node for dead after its grace period: until then there is nothing to recover. */
+/** Polls until there is something to recover. Kubernetes marks a node NotReady only after its grace period. */
 async function untilPlanned(foresees: () => Promise<Foreseen>, context: ScenarioContext): Promise<Foreseen> {
   for (let waited = 0; ; waited += pauseSeconds) {
     const foreseen = await foresees();
@@ -150,8 +151,8 @@ function evidenceOf({ victim }: Chaos, recovered: boolean, detail: string): Evid
 const replacing = 'ReplaceUnhealthy';
 
 /**
- * Groups that would replace the nodes before anybody is called. On the day it is their failure to do so that calls somebody. One in which that is
- * suspended already is not ours to resume.
+ * The groups that would replace the nodes before the recovery starts. A real incident starts when they fail to. A
+ * group that already has the process suspended is skipped, so that the drill does not resume it.
  */
 async function groupsInTheWay(
   { cluster, restore: { restore } }: DrillWork,
@@ -180,7 +181,10 @@ function letGroupsReplace(
   return resumeReplacement({ cluster, region: restore.region, groups, recoveryId, workflowId });
 }
 
-/** The first bound claim on EBS among those that came back, and the snapshot that its volume was made from: on the day it is the newest one. */
+/**
+ * The first restored PVC on EBS, and the snapshot that its volume was created from, which stands in for the newest
+ * one.
+ */
 async function chooseVolume(
   { cluster, store, names, restore: { restore } }: DrillWork,
   { volumeIds }: DrillMemory,
@@ -200,14 +204,14 @@ async function chooseVolume(
   }
   const { namespace, name: pvc, volumeId } = first;
   const { sourceSnapshotId: snapshotId } = await readVolume({ region, volumeId });
-  // Gone from the cluster by the time of the clean-up, which has to prove that it is gone from EC2 as well.
+  // The PV no longer exists at clean-up, which must still verify that the EBS volume is deleted.
   if (!volumeIds.includes(volumeId)) volumeIds.push(volumeId);
   return { namespace, pvc, volumeId, snapshotId };
 }
 
 export interface ProductionRecovery {
   readonly child: ChildRecovery;
-  /** What it would do if it were started now. */
+  /** Previews its plan. */
   readonly foresees: () => Promise<Foreseen>;
 }
 
@@ -216,7 +220,7 @@ interface Contract<Input> {
   workflowId(input: Input): string;
 }
 
-/** The recovery that somebody on call would start for what was broken. */
+/** The recovery that an on-call engineer would start for this failure. */
 export function recoveryOf(
   { cluster, names, restore: { restore } }: DrillWork,
   { kind }: Chaos,
@@ -234,7 +238,7 @@ export function recoveryOf(
   switch (kind) {
     case 'node':
     case 'zone':
-      // In a small cluster one node is a large share.
+      // In a small cluster one node is a large percentage.
       return by(nodeReplacement, nodeContract, { cluster, maxUnhealthyPercent: 100 });
     case 'etcd':
       return by(etcdRestore, etcdContract, { cluster });
@@ -247,7 +251,8 @@ export function recoveryOf(
       return by(namespaceRestore, namespaceContract, {
         ...{ cluster, backup: restore.backup, namespaces: Object.keys(names) },
         ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
-        // The drill has made the namespaces again, closed, and with them comes a ServiceAccount: everything is held back as at the first time.
+        // The drill recreated the namespaces, and Kubernetes added their default ServiceAccounts. `update` applies the
+        // same modifiers as the first restore.
         existing: 'update',
         ...(restore.heldBack !== undefined && { holdBackCustomResources: true }),
         modifiers: restore.modifiers as NonNullable<namespaceContract.NamespaceRestoreInput['modifiers']>,

@@ -3,13 +3,13 @@ import type { DrillKind } from '../contract.ts';
 import type { Chaos } from '../model.ts';
 
 interface Ground extends Pick<DrillGround, 'workers'> {
-  /** Control-plane hosts of the drill cluster; none where its etcd is out of reach. */
+  /** The control-plane hosts of the drill cluster; empty if its etcd is not accessible. */
   readonly etcdHosts: readonly string[];
 }
 
 /**
- * What is broken: the same for the same facts, so that a second look agrees. A node or a zone only where the cluster has another one left; without one
- * the victim is empty. Pure.
+ * Chooses what to break, deterministically, so that a second assessment agrees. `victim` is empty if no node or zone
+ * would remain.
  */
 export function chaosOf(
   kind: DrillKind | undefined,
@@ -44,7 +44,7 @@ export function chaosOf(
   }
 }
 
-/** The rest has to carry what ran there. */
+/** The remaining zones must have room for its pods. */
 function smallestZone(workers: readonly WorkerNode[]): string | undefined {
   const zones = [...new Set(workers.map(({ zone }) => zone))].sort();
   const sizeOf = (zone: string) => workers.filter((worker) => worker.zone === zone).length;
