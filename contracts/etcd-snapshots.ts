@@ -20,7 +20,6 @@ export const revisionMargin = 1_000_000;
 /** A revision at or above this value in a db file or a snapshot record is treated as damage. Leaves room below 2^53. */
 export const maxPlausibleRevision = 2 ** 52;
 
-
 /** A backup that is listed in a bucket and cannot be used. */
 export interface UnreadableBackup {
   readonly key: string;

@@ -75,7 +75,6 @@ export async function readRecordedReport(
   return null;
 }
 
-
 export type FinalReport =
   | ({ readonly source: 'bucket' } & StoredReport)
   | ({ readonly source: 'temporal' } & RecordedReport);

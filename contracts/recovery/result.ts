@@ -1,4 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
+import { ownValue } from '../../lib/objects.ts';
+import type { Plan } from './plan.ts';
 
 /** A resource that needs attention, with advice. */
 export interface Problem {
@@ -48,6 +50,34 @@ export function detailOf(result: RecoveryResult): string {
 }
 
 export type RecoveryStatus = RecoveryResult['status'];
+
+const labels: Readonly<Record<RecoveryStatus, string>> = {
+  recovered: 'Recovered',
+  planned: 'Planned, nothing changed',
+  'nothing-to-do': 'Nothing to do',
+  refused: 'Refused',
+  partial: 'Partly recovered',
+  cancelled: 'Cancelled',
+};
+const backupLabels = { recovered: 'Backed up', partial: 'Backup has problems' };
+const checkLabels = { recovered: 'Passed', partial: 'Failed' };
+const labelsByScenario: Readonly<Record<string, Partial<typeof labels>>> = {
+  'etcd-backup': backupLabels,
+  'cluster-backup': backupLabels,
+  'config-backup': { recovered: 'Completed', partial: 'Completed with problems' },
+  'consistency-check': checkLabels,
+  'recovery-drill': checkLabels,
+};
+
+/**
+ * The display label of a result. An unknown status is returned unchanged. config-backup can also restore, so without
+ * its plan it is labelled "Completed".
+ */
+export function resultLabel(scenario: string, status: string, plan?: Pick<Plan, 'recoveryPoint'> | null): string {
+  let specific = ownValue(labelsByScenario, scenario);
+  if (scenario === 'config-backup' && plan) specific = plan.recoveryPoint.ifLostNow ? backupLabels : {};
+  return ownValue({ ...labels, ...specific }, status) ?? status;
+}
 
 /** Exit codes of `rekindle start --wait` and `watch` when they return while the recovery still runs. */
 export const leftRunning = { person: 5, timeout: 6 } as const;

@@ -1,6 +1,7 @@
 import { scaleBand, scaleLinear } from 'd3-scale';
 import type { DrillFinding, DrillReport, EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { tabulateDrills } from '../../../contracts/recovery/report-view.ts';
 import { type Html, html, withCode } from './html.ts';
 import { badge, section, table } from './page.ts';
 import { duration, outcomeBadge, resultBadge, utc } from './words.ts';
@@ -39,18 +40,8 @@ function valuesOf(
 }
 
 function drillsTable(drills: readonly EarlierDrill[]): Html {
-  const told = (seconds: number | null) => (seconds === null ? 'not measured' : duration(seconds));
-  return table(
-    'The pictures in words, the newest first',
-    ['Drill', 'Result', 'Recovery time', 'Data loss', 'Problems'],
-    drills.map(({ startedAt, status, recoveryTimeSeconds, recoveryPointSeconds, problems }) => [
-      utc(startedAt),
-      badge(resultBadge(status)),
-      told(recoveryTimeSeconds),
-      told(recoveryPointSeconds),
-      problems.length,
-    ]),
-  );
+  const formatResult = (status: string) => badge(resultBadge(status));
+  return table('The pictures in words, the newest first', ...tabulateDrills(drills, formatResult, duration));
 }
 
 function openProblems(problems: DrillReport['problems']): Html {

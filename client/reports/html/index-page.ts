@@ -1,9 +1,9 @@
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { compareWithTargets, type TimedReport } from '../../../contracts/recovery/report-view.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import { drillTrends } from './drill-section.ts';
 import { type Html, html, type Shown } from './html.ts';
-import { judgedTimes, type TimedReport } from './judged-times.ts';
 import { type Badge, badge, page, section, table, warning } from './page.ts';
 import { duration, resultBadge, unverifiedBadge, utc } from './words.ts';
 
@@ -92,7 +92,7 @@ function runSection(runs: readonly IndexedRun[]): Html {
       'Running ones first, then the last that ended',
       ['Recovery', 'Result', 'Started', 'Took', 'Recovery time', 'Data loss', 'Report'],
       runs.map(({ listed, report, page: file }) => {
-        const [time, loss] = report === null ? [] : judgedTimes(report);
+        const [time, loss] = report === null ? [] : compareWithTargets(report, duration);
         const name = listed.target === '' ? listed.scenario : `${listed.scenario}: ${listed.target}`;
         return [
           name,

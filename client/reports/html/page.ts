@@ -1,3 +1,4 @@
+import type { Badge } from '../../../contracts/recovery/report-view.ts';
 import { type Html, html, type Shown, withCode } from './html.ts';
 
 /** Every text and background pair has a contrast of at least 4.5:1 in both colour schemes (WCAG 2.2, 1.4.3). */
@@ -120,12 +121,7 @@ export function list(items: readonly Shown[]): Html {
   return html`<ul>${items.map((item) => html`<li>${item}</li>\n`)}</ul>\n`;
 }
 
-/** A symbol, a word and a colour, so that the state does not depend on any one of them. */
-export interface Badge {
-  readonly mark: '✓' | '✗' | '?' | '!' | '–';
-  readonly word: string;
-  readonly tone: 'good' | 'bad' | 'warn' | 'plain';
-}
+export type { Badge };
 
 export function badge({ mark, word, tone }: Badge): Html {
   return html`<span class="badge ${tone}"><span aria-hidden="true">${mark}</span> ${word}</span>`;

@@ -1,18 +1,23 @@
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import {
+  compareWithTargets,
+  getReportTitle,
+  listPostMortemFacts,
+  sentence,
+} from '../../../contracts/recovery/report-view.ts';
 import type { Problem, RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
-import type { Shown } from './html.ts';
 import { type Html, html, withCode } from './html.ts';
-import { judgedTimes } from './judged-times.ts';
 import { badge, list, page, section, table, warning } from './page.ts';
 import { timelineSection } from './timeline.ts';
-import { count, duration, outcomeBadge, resultBadge, sentence, utc } from './words.ts';
+import { duration, outcomeBadge, resultBadge, utc } from './words.ts';
 
 /** One recovery as a standalone page. The same report always gives the same page. */
 export function reportPage(report: Report, warnings: readonly string[] = []): string {
-  const title = `${report.slug}: ${report.target || report.cluster}`;
+  const title = getReportTitle(report);
   return page(
     title,
     html`<h1>${title}</h1>
@@ -37,7 +42,7 @@ ${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n
 
 function problemsTable(problems: readonly Problem[]): Html {
   return table(
-    count(problems.length, 'problem'),
+    plural(problems.length, 'problem'),
     ['What', 'Problem', 'Next', 'Code'],
     problems.map(({ target, message, next, code }) => [target, withCode(message), withCode(next), code]),
   );
@@ -50,7 +55,7 @@ function times(report: Report): Html {
     table(
       'Against the targets of the inventory',
       ['Measure', 'Reached', 'Target', 'Verdict', 'Basis'],
-      judgedTimes(report).map(({ name, measured, target, verdict, basis }) => [
+      compareWithTargets(report, duration).map(({ name, measured, target, verdict, basis }) => [
         name,
         measured,
         target,
@@ -143,7 +148,7 @@ function ended(result: RecoveryResult): Html {
     case 'refused':
       return html`was refused: ${told(result.message)}`;
     case 'partial':
-      return html`was recovered in part, with ${count(result.problems.length, 'problem')} left.`;
+      return html`was recovered in part, with ${plural(result.problems.length, 'problem')} left.`;
     case 'cancelled':
       return html`was cancelled: ${told(result.reason)} Of its effects, ${result.undone.length} were undone and ${result.left.length} left.`;
     default:
@@ -160,46 +165,22 @@ function checks({ evidence }: Report): string {
   if (evidence.length === 0) return '';
   const proved = evidence.filter(({ outcome }) => outcome === 'proved').length;
   const were = evidence.length === 1 ? 'was' : 'were';
-  return ` Of ${count(evidence.length, 'claim')} that ${were} checked, ${proved} ${proved === 1 ? 'is' : 'are'} proved.`;
+  return ` Of ${plural(evidence.length, 'claim')} that ${were} checked, ${proved} ${proved === 1 ? 'is' : 'are'} proved.`;
 }
 
 const blank = html`<span class="fill">to be filled in</span>`;
 
 function postMortem(report: Report): Html {
-  const { times, problems, contacts, timeline } = report;
-  const known: readonly (readonly [string, Shown])[] = [
-    ['What broke', html`${report.target || `the cluster ${report.cluster}`}: ${report.reason ?? blank}`],
-    ['Incident', report.incident ?? blank],
-    ['Detected', blank],
-    ['Recovery started', utc(report.startedAt)],
-    ['Recovery ended', report.endedAt === null ? blank : utc(report.endedAt)],
-    ['Recovery time', times.recoveryTimeSeconds === null ? 'unknown' : duration(times.recoveryTimeSeconds)],
-    ['Data loss', times.recoveryPointSeconds === null ? 'unknown' : duration(times.recoveryPointSeconds)],
-    ['Who took part', people(report) || blank],
-    ['Impact on users', blank],
-    ['Root cause', blank],
-    ['What went well', blank],
-    [
-      'What did not',
-      timeline.some(({ what }) => / needs an operator: /.test(what))
-        ? html`steps waited for an operator; ${blank}`
-        : blank,
-    ],
-    ['To inform', contacts.join(', ') || 'no contacts in the inventory'],
-  ];
+  const { problems } = report;
+  const facts = listPostMortemFacts(report, duration);
   const actions = problems.map(({ target, next }) => html`☐ ${target}: ${withCode(next)}`);
   return section(
     'post-mortem',
     'Post-mortem',
-    html`${list(known.map(([name, value]) => html`<strong>${name}:</strong> ${value}`))}
+    html`${list(facts.map(({ name, known, open }) => html`<strong>${name}:</strong> ${known}${open ? blank : ''}`))}
 <h3>Actions</h3>
 ${list(actions.length === 0 ? [html`☐ ${blank}`] : actions)}`,
   );
-}
-
-function people({ requestedBy, decisions }: Report): string {
-  const names = [requestedBy, ...decisions.map(({ actor }) => actor)].filter((name) => name !== null);
-  return [...new Set(names)].join(', ');
 }
 
 /** The plan as the approver saw it. */

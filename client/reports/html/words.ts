@@ -1,5 +1,7 @@
-import type { Evidence, RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { duration as plainDuration } from '../../../lib/text.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
+import { type Evidence, type RecoveryStatus, resultLabel } from '../../../contracts/recovery/result.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { formatTime, duration as plainDuration } from '../../../lib/text.ts';
 import type { Badge } from './page.ts';
 
 /** `3 min 05 s`, with non-breaking spaces. */
@@ -9,33 +11,23 @@ export function duration(seconds: number): string {
 
 /** `2026-12-24 08:05:10 UTC`, from ISO 8601 or milliseconds. */
 export function utc(at: string | number): string {
-  const date = new Date(at);
-  return Number.isNaN(date.getTime()) ? 'an unknown time' : `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  return Number.isNaN(new Date(at).getTime()) ? 'an unknown time' : formatTime(at);
 }
 
-export function count(number: number, thing: string): string {
-  return `${number} ${thing}${number === 1 ? '' : 's'}`;
-}
-
-export function sentence(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
-}
-
-const badges: Readonly<Record<RecoveryResult['status'], Badge>> = {
-  recovered: { mark: '✓', word: 'Recovered', tone: 'good' },
-  planned: { mark: '–', word: 'Planned, nothing changed', tone: 'plain' },
-  'nothing-to-do': { mark: '–', word: 'Nothing to do', tone: 'plain' },
-  refused: { mark: '!', word: 'Refused', tone: 'warn' },
-  partial: { mark: '✗', word: 'Partly recovered', tone: 'bad' },
-  cancelled: { mark: '!', word: 'Cancelled', tone: 'warn' },
+const resultStyles: Readonly<Record<RecoveryStatus, Omit<Badge, 'word'>>> = {
+  recovered: { mark: '✓', tone: 'good' },
+  planned: { mark: '–', tone: 'plain' },
+  'nothing-to-do': { mark: '–', tone: 'plain' },
+  refused: { mark: '!', tone: 'warn' },
+  partial: { mark: '✗', tone: 'bad' },
+  cancelled: { mark: '!', tone: 'warn' },
 };
 
 /** Null, and any status that a later release adds, is not shown as a success. */
-export function resultBadge(status: string | null): Badge {
+export function resultBadge(status: string | null, scenario = '', plan?: Pick<Plan, 'recoveryPoint'> | null): Badge {
   if (status === null) return { mark: '?', word: 'No result', tone: 'warn' };
-  return Object.hasOwn(badges, status)
-    ? badges[status as RecoveryResult['status']]
-    : { mark: '?', word: status, tone: 'warn' };
+  const style = ownValue(resultStyles, status) ?? { mark: '?', tone: 'warn' };
+  return { ...style, word: resultLabel(scenario, status, plan) };
 }
 
 const outcomes: Readonly<Record<Evidence['outcome'], Badge>> = {

@@ -8,7 +8,7 @@ import { parseInventory } from '../../../config/load.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { failureConverterPath } from '../../../temporal/data-converter.ts';
 import { builtWorkflows } from '../../../worker/workflow-bundle.ts';
-import { holdingsQuery } from '../../../workflows/services/lease/workflow.ts';
+import { holdingsQuery } from '../../../workflows/services/lease/messages.ts';
 import { loadFixtures, releases } from './fixtures.ts';
 import { decodeLeaseState, decodeScheduleMemo } from './readers/temporal.ts';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
 import { leaseWorkflowId } from '../../../contracts/lease/contract.ts';
-import { acquireUpdate, holdingsQuery } from '../../../workflows/services/lease/workflow.ts';
+import { acquireUpdate, holdingsQuery } from '../../../workflows/services/lease/messages.ts';
 import { type LeaseWorld, startLeaseWorld } from './lease-world.ts';
 
 let world: LeaseWorld;

@@ -1,5 +1,6 @@
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
+import { getReportTitle } from '../../../contracts/recovery/report-view.ts';
 import { markdown, markdownLine } from '../../../lib/shown-text.ts';
 import { resultLine, table } from './markdown.ts';
 
@@ -21,7 +22,7 @@ const marks: Readonly<Record<string, string>> = {
 export function renderDetails(progress: Progress): string {
   const { plan, operatorRequest: parked } = progress;
   const lines = [
-    markdown`### ${progress.slug}: ${progress.target || progress.cluster}`,
+    markdown`### ${getReportTitle(progress)}`,
     '',
     progress.result === null
       ? markdown`**${progress.standstill ?? progress.phase}** after ${Math.round(progress.elapsedSeconds)} s${latest(progress)}`

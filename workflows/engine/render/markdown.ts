@@ -1,3 +1,4 @@
+import { sentence } from '../../../contracts/recovery/report-view.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/shown-text.ts';
 
@@ -28,8 +29,4 @@ export function resultLine(result: RecoveryResult | null): string {
     case 'cancelled':
       return markdown`**Cancelled.** ${result.reason}. ${result.undone.length} undone, ${result.left.length} left.`;
   }
-}
-
-function sentence(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
 }

@@ -3,13 +3,14 @@ import type { DrillReport } from '../../../contracts/recovery/drill.ts';
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { getReportTitle } from '../../../contracts/recovery/report-view.ts';
 import { markdown, markdownLine } from '../../../lib/shown-text.ts';
 import { resultLine, table } from './markdown.ts';
 
 /** The report as Markdown, ending in a prefilled post-mortem template. */
 export function renderReport(report: Report): string {
   return [
-    markdown`# ${report.slug}: ${report.target || report.cluster}`,
+    markdown`# ${getReportTitle(report)}`,
     '',
     resultLine(report.result),
     '',

@@ -3,7 +3,7 @@
 import { sleep } from '@temporalio/workflow';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
-import type { Evidence } from '../../../contracts/recovery/result.ts';
+import type { Judgement } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ClusterBackups } from '../../shared/restore-points/contract.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
@@ -11,8 +11,6 @@ import { seeBackups } from '../../shared/restore-points/see-backups.ts';
 import { unsavedBecause } from '../../shared/velero/coverage.ts';
 import type { BackupMemory, BackupWork } from './model.ts';
 import { findSnapshots, keepLastCopies, limits, readBucketProtection } from './proxies.ts';
-
-export type Judged = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 
 const mostNamed = 20;
 
@@ -61,7 +59,7 @@ export function keepStep(work: BackupWork, memory: BackupMemory, { recoveryId, w
   ];
 }
 
-export function check(target: string, source: string, judge: () => Promise<Judged>): Check {
+export function check(target: string, source: string, judge: () => Promise<Judgement>): Check {
   const about = { claim: 'restored', target, source } as const;
   return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
 }
@@ -86,7 +84,7 @@ export function requiredChecks(work: BackupWork, memory: BackupMemory): Check[] 
 }
 
 /** Velero sets no lock itself, so only a default retention protects its objects. */
-export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<typeof readBucketProtection>>): Judged {
+export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<typeof readBucketProtection>>): Judgement {
   if (objectLock && retentionDays !== undefined)
     return { outcome: 'proved', detail: `new objects are locked for ${retentionDays} days` };
   return {
@@ -100,7 +98,7 @@ export function judgeOffsite(
   claims: readonly string[],
   { points, exposed, exposedOmitted, unread }: Pick<ClusterBackups, 'points' | 'exposed' | 'exposedOmitted' | 'unread'>,
   hours: number,
-): Judged {
+): Judgement {
   const young = points.filter(
     ({ usable, domain, ageSeconds }) => usable && domain === 'elsewhere' && (ageSeconds ?? Infinity) <= hours * 3_600,
   );

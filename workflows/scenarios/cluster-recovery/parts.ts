@@ -1,4 +1,3 @@
-
 import { type Foreseen, previewPlan } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import * as etcdContract from '../etcd-restore/contract.ts';

@@ -7,8 +7,6 @@ import {
   allHandlersFinished,
   condition,
   continueAsNew,
-  defineQuery,
-  defineUpdate,
   isCancellation,
   proxyActivities,
   setCurrentDetails,
@@ -17,23 +15,11 @@ import {
 } from '@temporalio/workflow';
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { AcquireAnswer, AcquireRequest, LeaseState } from '../../../contracts/lease/contract.ts';
-import {
-  acquireUpdateName,
-  conflicts,
-  granted,
-  type Holding,
-  holdingsQueryName,
-  releaseUpdateName,
-  sameHolder,
-  without,
-} from '../../../contracts/lease/contract.ts';
+import { conflicts, granted, type Holding, sameHolder, without } from '../../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { checkFormat, formats } from '../../../errors/formats.ts';
 import { waiting } from '../../engine/retries.ts';
-
-export const acquireUpdate = defineUpdate<AcquireAnswer, [AcquireRequest]>(acquireUpdateName);
-const releaseUpdate = defineUpdate<void, [RecoveryIdentity]>(releaseUpdateName);
-export const holdingsQuery = defineQuery<readonly Holding[]>(holdingsQueryName);
+import { acquireUpdate, holdingsQuery, releaseUpdate } from './messages.ts';
 
 /** Looks up each conflicting holder, and for one that has just ended waits until its requests have expired. */
 const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));

@@ -57,7 +57,6 @@ function judgeEtcd(etcd: SeenEtcd, facts: ReadinessFacts, now: number): Answered
   };
 }
 
-
 /** Adjusts the Velero-based answers for Kasten K10 restore points and for restore tests. */
 function withOtherTools(
   targets: readonly AnsweredTarget[],

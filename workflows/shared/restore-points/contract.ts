@@ -3,7 +3,6 @@
  * `rekindle backups`, readiness and cluster-backup share this code.
  */
 
-
 import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
 import { boundedId } from '../../../contracts/recovery/identity.ts';

@@ -1,11 +1,13 @@
 /** One RunAction for each policy. Verification uses the restore points that each cluster lists afterwards. */
+
 import type { ActionState, KastenPoint } from '../../../../activities/kasten/contract.ts';
+import type { Judgement } from '../../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
 import { listKastenPoints } from '../../../shared/restore-points/proxies.ts';
 import type { BackupMemory, KastenRun, KastenWork } from '../model.ts';
 import { limits, startKastenRun, watchKastenRun } from '../proxies.ts';
-import { check, type Judged } from '../safeguards.ts';
+import { check } from '../safeguards.ts';
 
 export function kastenSteps(
   { runs, ttlHours }: KastenWork,
@@ -50,7 +52,7 @@ export function judgeRun(
   action: ActionState | undefined,
   namespaces: readonly string[],
   recent: readonly KastenPoint[],
-): Judged {
+): Judgement {
   const next = 'Read the run in K10’s dashboard, and compare the selector of the policy with the inventory.';
   if (!action?.ended) return { outcome: 'unknown', detail: 'the end of the RunAction was not seen', next };
   const isOfRun = (point: KastenPoint) =>

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { shares } from '../../../../../client/reports/html/index-page.ts';
-import { judgedTimes } from '../../../../../client/reports/html/judged-times.ts';
 import { style } from '../../../../../client/reports/html/page.ts';
 import { barsOf, gantt, marks } from '../../../../../client/reports/html/timeline.ts';
+import { compareWithTargets } from '../../../../../contracts/recovery/report-view.ts';
 import { reportOf } from './report-of.ts';
 import { elementsOf } from './structure.ts';
 
@@ -19,7 +19,7 @@ describe('recovery time against its target', () => {
     ['broken off', null, 100, 900, 'not recovered in full'],
   ] as const)('%s', (_case, result, measured, target, word) => {
     const times = { ...reportOf().times, recoveryTimeSeconds: measured, recoveryTimeTargetSeconds: target };
-    expect(judgedTimes(reportOf({ result, times }))[0]?.verdict.word).toBe(word);
+    expect(compareWithTargets(reportOf({ result, times }))[0]?.verdict.word).toBe(word);
   });
 });
 
