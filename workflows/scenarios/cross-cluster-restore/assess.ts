@@ -30,8 +30,8 @@ import {
 import { assessSharing, includeShared } from './share-snapshots.ts';
 
 /**
- * Reads the source's bucket itself and the target: the plan names every object before anything is changed, the target's Velero does
- * not know the backup yet, and the source is not asked at all.
+ * Reads the source's bucket and the target cluster. The source cluster is never contacted, and the target's Velero has
+ * not synced the backup yet.
  */
 export async function assess(
   { input, settings }: Admitted<CrossClusterRestoreInput>,
@@ -52,18 +52,18 @@ export async function assess(
     const health = { kind: 'ill', code: 'velero-down', message: 'not asked' } as const;
     return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised, pending };
   }
-  const seen = await readVeleroHealth({ ...place, recoveryId, workflowId, limitSeconds: restoring.health });
-  const health = judgeHealth(seen, { cluster, location: null, access: 'read' });
+  const veleroHealth = await readVeleroHealth({ ...place, recoveryId, workflowId, limitSeconds: restoring.health });
+  const health = judgeHealth(veleroHealth, { cluster, location: null, access: 'read' });
   const { bucket, prefix } = source;
   if (health.kind === 'ill' || bucket === null) {
     return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised: null };
   }
   const store = { region: source.region, bucket, ...(prefix !== undefined && { prefix }) };
   const resources = input.resources ?? null;
-  const look = async (found: FoundStoredBackup): Promise<StoredSurvey | null> => {
+  const surveyBackup = async (found: FoundStoredBackup): Promise<StoredSurvey | null> => {
     if (!isUsable(found)) return null;
     const { name } = found.backup;
-    const ask = () =>
+    const runSurvey = () =>
       surveyStoredBackup({
         ...place,
         ...{ recoveryId, workflowId, store, namespaces, resources },
@@ -84,14 +84,14 @@ export async function assess(
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...(source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
         ...pickDataOptions(input),
-        ...engineWanted(input, seen),
+        ...engineWanted(input, veleroHealth),
       });
-    return settledSurvey(ask, context);
+    return settledSurvey(runSurvey, context);
   };
   const { found, survey } = await newestHolding(
     backup,
     (empty) => findStoredBackup({ store, backup, namespaces, resources, empty }),
-    look,
+    surveyBackup,
   );
   if (survey === null || found.backup === null) {
     return { velero, health, source, found, target: null, survey: null, snapshots: [], neutralised: null };
@@ -114,7 +114,7 @@ export async function assess(
   return drills === null ? facts : { ...facts, drills };
 }
 
-/** Null where nobody can tell: that must not hold up a recovery. */
+/** Null if the drill reports cannot be read, which must not block a recovery. */
 async function rehearsals(
   { fromCluster, toCluster }: CrossClusterRestoreInput,
   { region, artefactBucket: bucket }: BackupStoreFacts,

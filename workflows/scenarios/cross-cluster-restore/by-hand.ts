@@ -9,7 +9,7 @@ import {
 } from '../../shared/by-hand/procedure.ts';
 import { makeClaim, makeVolume } from '../../shared/volumes/by-hand.ts';
 
-/** Each takes two pages; into any further cluster it goes the same way. */
+/** Each target adds two pages to the runbook, and the procedure is the same for all. */
 const mostTargets = 3;
 
 export const procedure: Procedure = {
@@ -90,7 +90,7 @@ function credentialOf({ facts }: NamedCluster): string {
   return readCredential === undefined ? '' : ` --credential ${quote(`${readCredential.secret}=${readCredential.key}`)}`;
 }
 
-/** Rules for Velero, by which nothing acts outside before somebody has looked. */
+/** Velero resource modifiers that prevent external side effects until the restore is verified. */
 function holdBack({ kubectl, facts }: NamedCluster): Step {
   return {
     what: 'Hold back what acts outside of the cluster: CronJobs, load balancers, ingresses and their DNS records.',
@@ -124,7 +124,7 @@ done`,
   };
 }
 
-/** Snapshots belong to a region: copied, they become volumes and claims before anything wants to mount them. */
+/** Snapshots are regional, so they are copied and turned into PVCs before any pod needs them. */
 function volumesFirst(source: NamedCluster, target: NamedCluster): Step[] {
   const from = quote(source.facts.region);
   return [

@@ -1,32 +1,33 @@
+/** Restores one cluster's Velero backup into another cluster. External side effects stay disabled until a promotion. */
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
 
-/** Objects of one cluster's backup that are to live in another. `cluster` is the target: what is acted on. */
+/** `cluster` is the target cluster. */
 export interface CrossClusterRestoreInput extends RecoveryInput, RestoreSelection {
-  /** The cluster whose Velero took the backup; it need not live. */
+  /** The cluster whose Velero took the backup. It may be unreachable. */
   readonly fromCluster: string;
   /** The same as `cluster`. */
   readonly toCluster: string;
-  /** `latest` (the newest completed backup that holds the namespaces), or a name. */
+  /** A backup name, or `latest` for the newest completed backup that contains the namespaces. */
   readonly backup: string;
-  /** Default true: CronJobs suspended, load balancers and ingresses without a controller, no DNS record, custom resources held back. */
-  readonly neutralise?: boolean;
-  /** `zero`: workloads come back with no replica. Default `keep`. */
-  readonly replicas?: 'keep' | 'zero';
-  /** From the storage class in the backup to that of the target. */
-  readonly storageClassMapping?: Readonly<Record<string, string>>;
   /**
-   * From the zone in the backup to that of the target: volumes of EBS snapshots are made there, and workloads that ask for the zone are
-   * sent there.
+   * Suspends CronJobs, disables load balancers, Ingresses and DNS records, and holds back custom resources. Default:
+   * true.
    */
+  readonly neutralise?: boolean;
+  /** `zero` restores workloads with no replicas. Default: `keep`. */
+  readonly replicas?: 'keep' | 'zero';
+  /** Maps StorageClasses in the backup to those of the target. */
+  readonly storageClassMapping?: Readonly<Record<string, string>>;
+  /** Maps zones in the backup to those of the target, for restored EBS volumes and for workloads that select a zone. */
   readonly zoneMapping?: Readonly<Record<string, string>>;
-  /** Restores nothing: makes what earlier runs neutralised act in this cluster. */
+  /** Restores nothing, and re-enables the objects that earlier runs neutralised. */
   readonly promote?: boolean;
 }
 
 export const workflowType = 'crossClusterRestore';
 
-/** One restore from the one into the other at a time: the id is the two clusters. */
+/** Allows one run at a time for each pair of clusters. */
 export function workflowId({
   cluster,
   fromCluster,

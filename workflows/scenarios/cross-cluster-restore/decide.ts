@@ -10,7 +10,7 @@ import type { CrossFacts } from './model.ts';
 import { type CrossWork, locationName, type VolumeMove } from './model.ts';
 import { describeMove, movePreconditions, volumeMoves } from './move-volumes.ts';
 
-/** Whether and how the objects are brought into the target. The objects themselves are decided as in a namespace-restore. Pure. */
+/** Plans the restore or promotion. The objects are planned as in namespace-restore. Pure. */
 export function decide(
   admitted: Admitted<CrossClusterRestoreInput>,
   facts: CrossFacts,
@@ -49,14 +49,14 @@ export function decide(
   if (verdict.kind !== 'proceed') return verdict;
   const store = { region: source.region, bucket, ...(source.prefix !== undefined && { prefix: source.prefix }) };
   const moves = volumeMoves(toCluster, survey?.movedVolumes ?? [], facts.snapshots);
-  // The target has never seen this data: what it must hold was counted in the source.
+  // The baseline row counts were recorded in the source cluster.
   const countedIn = { cluster: fromCluster, region: source.region, bucket: source.artefactBucket };
   const restoreInput = buildRestoreInput(input, verdict.work);
   return {
     ...verdict,
     work: {
       kind: 'restore',
-      // Without Velero the backup is read where it lies, and nobody waits until it is known in the target.
+      // Without Velero the backup is read directly from the source's bucket, so no sync is needed.
       restore: { ...verdict.work, countedIn, ...(!needsVelero(verdict.work) && { store }) },
       location: {
         name,
@@ -128,7 +128,7 @@ function listSharingWarnings(sharing: CrossFacts['sharing']): string[] {
   ];
 }
 
-/** A kind that an older cluster lacks is reported by the survey; here the distance as such. Not blocking: it mostly works. */
+/** Not blocking: an older target usually works, and the survey reports the kinds that it does not serve. */
 function versionsFit(source: string | null, target: string | null): Precondition {
   const [from, to] = [minor(source), minor(target)];
   const met = from !== null && to !== null && to >= from;
@@ -158,7 +158,7 @@ function notShared(claims: readonly string[]): Precondition {
   };
 }
 
-/** Not blocking: nodes may come; until then its pods wait. */
+/** Not blocking: the pods stay Pending until nodes are added. */
 function placed(unplaced: readonly string[]): Precondition {
   return {
     name: 'nodes are in the zones that workloads ask for',

@@ -16,7 +16,7 @@ import type { HealthVerdict } from '../../shared/velero/judge-health.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
 import type { ClaimDataFacts, RestoreMemory, RestoreWork } from '../namespace-restore/part.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface CrossFacts extends ClaimDataFacts {
   readonly velero: VeleroSettings;
   readonly health: HealthVerdict;
@@ -25,22 +25,22 @@ export interface CrossFacts extends ClaimDataFacts {
   readonly target: TargetFacts | null;
   /** Null when there is nothing to survey. */
   readonly survey: StoredSurvey | null;
-  /** Of the volumes that the survey says are moved, in their order. */
+  /** In the order of the survey's `movedVolumes`. */
   readonly snapshots: AskedSnapshots;
   /** Present if the restore needs EBS snapshots of another AWS account. */
   readonly sharing?: SharingPlan;
-  /** What may be promoted; null in a restore. */
+  /** The objects to promote; null in a restore. */
   readonly neutralised: readonly NeutralisedObject[] | null;
   /** In a promotion: custom resources that earlier restores held back. */
   readonly pending?: readonly PendingRestore[];
-  /** Drills that have rehearsed it between the same two clusters. Absent where nobody asked. */
+  /** Earlier drills between the same two clusters; absent if they were not read. */
   readonly drills?: readonly EarlierDrill[];
 }
 
-/** The snapshots that EC2 was asked for, one for each volume that is moved, in their order. */
+/** One EC2 result for each moved volume, in the same order. */
 export type AskedSnapshots = readonly SnapshotSearchResult[];
 
-/** All that the steps need; JSON. */
+/** The JSON input of the steps. */
 export type CrossWork =
   | {
       readonly kind: 'restore';
@@ -50,7 +50,7 @@ export type CrossWork =
         readonly store: BackupStore;
         readonly credential: { readonly secret: string; readonly key: string } | null;
       };
-      /** Volumes that the recovery makes by itself, in other zones than Velero would. */
+      /** Volumes that the recovery creates itself, in other zones than Velero would use. */
       readonly moves: readonly VolumeMove[];
       /** EBS snapshots that the source's account shares with the target's during the recovery. */
       readonly sharing?: {
@@ -62,7 +62,7 @@ export type CrossWork =
       readonly needsIngressClass?: true;
       /** Recorded for the promotion if custom resources are held back. */
       readonly followUp?: { readonly fromCluster: string; readonly restoreInput: PendingRestore['input'] };
-      /** Medians of earlier drills by step, seconds. */
+      /** Median duration of each step in earlier drills, in seconds. */
       readonly rehearsed?: Readonly<Record<string, number>>;
     }
   | {
@@ -73,7 +73,7 @@ export type CrossWork =
       readonly pending?: readonly PendingRestore[];
     };
 
-/** One claim with its volume, complete but for the ids that only their creation gives. */
+/** A PVC with its PV and EBS volume, without the ids that are assigned on creation. */
 export interface VolumeMove {
   readonly namespace: NamespaceOfClaims;
   readonly claim: PersistentVolumeClaim;
@@ -84,15 +84,15 @@ export interface VolumeMove {
 }
 
 export interface CrossMemory extends RestoreMemory {
-  /** By the index of the move: attempts at its volume, from 1. */
+  /** The current creation attempt of each move, from 1. */
   volumeAttempts: number[];
-  /** Namespaces that were made for the claims. */
+  /** Namespaces that were created for the PVCs. */
   namespaces: string[];
-  /** What was to be promoted and was gone by then. */
+  /** Objects that were deleted before they could be promoted. */
   gone?: readonly string[];
 }
 
-/** The source's location in the target. */
+/** The name of the BackupStorageLocation for the source's bucket. */
 export function locationName(fromCluster: string): string {
   return `rekindle-from-${fromCluster}`;
 }

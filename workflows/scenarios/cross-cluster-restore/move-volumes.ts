@@ -6,7 +6,7 @@ import { judgeSnapshots, snapshotsFix, usableSnapshot, volumeToMake } from '../.
 import { planVolumeObject } from '../../shared/volumes/volume-object.ts';
 import type { AskedSnapshots, VolumeMove } from './model.ts';
 
-/** The volumes to make, in the order of the survey; one whose snapshot is not usable is left to the precondition. Pure. */
+/** The volumes to create, in survey order. A precondition reports those with an unusable snapshot. Pure. */
 export function volumeMoves(
   cluster: string,
   moved: readonly SnapshotVolume[],
@@ -46,7 +46,7 @@ export interface MoveQuestions {
   readonly remapped: boolean;
 }
 
-/** What must hold so that volumes can be made in other zones. None where none is moved. Pure. */
+/** The preconditions for creating volumes in other zones. Pure. */
 export function movePreconditions({ moved, count, snapshots, remapped }: MoveQuestions): readonly Precondition[] {
   if (count === 0) return [];
   const ofClaim = ({ claim }: SnapshotVolume) => `${claim.metadata.namespace}/${claim.metadata.name}`;

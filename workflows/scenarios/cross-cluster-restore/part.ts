@@ -1,4 +1,4 @@
-/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+/** Other scenarios may import only this module and the contract. */
 
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
@@ -16,7 +16,6 @@ export type { CrossFacts, CrossMemory, CrossWork } from './model.ts';
 export { releaseSnapshots } from './share-snapshots.ts';
 export { locationSteps } from './steps.ts';
 
-/** A backup of one cluster is restored into another, which only reads the bucket; what would act twice is held back. */
 export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossWork, CrossMemory> = {
   slug: 'cross-cluster-restore',
   checkpointed: true,

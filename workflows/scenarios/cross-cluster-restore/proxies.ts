@@ -5,11 +5,11 @@ import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
-/** Limits of the waits, seconds, each with its reason. */
+/** Timeouts, in seconds. */
 export const limits = {
-  /** Velero synchronises every minute, and reads one record after another. */
+  /** Velero syncs every minute, one backup at a time. */
   sync: 300,
-  /** How long the same took in drills is good to know; nobody waits for it on the day. */
+  /** Drill durations are only estimates and must not delay a recovery. */
   rehearsed: 20,
   /** A few EC2 calls for each snapshot, which AWS throttles at about five changes a second. */
   sharing: 1_200,
@@ -17,7 +17,7 @@ export const limits = {
 
 const margin = 30;
 
-/** A backup of many thousand objects is downloaded and compared. */
+/** Covers downloading and comparing a backup of many thousand objects. */
 const surveying = { ...waiting(600), retry: { ...reading.retry, maximumAttempts: 5 } };
 
 export const { findEarlierDrills } = proxyActivities<DrillActivities>(waiting(limits.rehearsed));

@@ -17,8 +17,8 @@ export async function assessSharing(clusters: SharingClusters, survey: StoredSur
 }
 
 /**
- * The target does not see a snapshot until it is shared, so the plan uses what the source has reported. It drops the source's KMS key:
- * EC2 then encrypts the volume with the target's default key, and the volume does not depend on the source account. Pure.
+ * The target cannot see a snapshot until it is shared, so the plan uses the source's description. The source's KMS key
+ * is dropped: EC2 then uses the target's default key, and the volume does not depend on the source account. Pure.
  */
 export function includeShared(
   volumes: readonly SnapshotVolume[],

@@ -24,7 +24,7 @@ import {
 } from './proxies.ts';
 import { sharingSteps } from './share-snapshots.ts';
 
-/** The source's bucket becomes a location that the target's Velero only reads; then everything goes as in a namespace-restore. */
+/** Adds the source's bucket as a read-only storage location, then continues as namespace-restore does. */
 export function steps(work: CrossWork, memory: CrossMemory, context: ScenarioContext): readonly Step[] {
   if (work.kind === 'promote') return [promoteStep(work, memory, context)];
   return [
@@ -66,7 +66,7 @@ function neutralisationSteps(
   return result;
 }
 
-/** After them the target has the backup as it has its own. */
+/** Makes the source's backup available to the target's Velero. */
 export function locationSteps(
   { restore, location }: CrossWork & { kind: 'restore' },
   { recoveryId, workflowId }: ScenarioContext,
@@ -125,8 +125,8 @@ function promoteStep(
 type RestoreIntoAnother = CrossWork & { kind: 'restore' };
 
 /**
- * One step a volume that is moved: it is made in its new zone and stands bound to its claim before Velero begins. Velero leaves a claim
- * that is there and its PersistentVolume as they are; a PersistentVolume without its claim it would wait for, ten minutes each.
+ * Creates and binds each moved volume before Velero starts. Velero skips an existing PVC and its PV, but would wait
+ * ten minutes for each PV that has no PVC.
  */
 function volumeSteps(work: RestoreIntoAnother, memory: CrossMemory, context: ScenarioContext): readonly Step[] {
   return work.moves.map((move, index) => volumeStep(work, memory, context, move, index));
@@ -143,16 +143,16 @@ function volumeStep(
   const identity = { cluster, recoveryId, workflowId };
   const { name, namespace = '' } = move.claim.metadata;
   const { pvName, zone } = move.volume;
-  const takeBack = async () => {
-    // What was restored uses them, and stays as well.
+  const rollBack = async () => {
+    // Restored objects that remain still use the volume.
     const { restores, applied } = memory;
     if (restores.length > 0 || (applied !== undefined && applied.left !== 0))
       return { left: `PersistentVolume ${pvName} and its volume in ${zone}, bound to ${namespace}/${name}` };
     const claim = await restoreClaim({ ...identity, namespace, name, original: null });
     await restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
     const { deleted } = await deleteRecoveryVolume({ region, recoveryId, workflowId, pvName, volumeId: null });
-    const told = `${claim}; deleted ${deleted.join(', ') || 'no volume'}`;
-    return memory.namespaces.includes(namespace) ? { left: `namespace ${namespace}; ${told}` } : told;
+    const outcome = `${claim}; deleted ${deleted.join(', ') || 'no volume'}`;
+    return memory.namespaces.includes(namespace) ? { left: `namespace ${namespace}; ${outcome}` } : outcome;
   };
   return {
     id: `volume-${index + 1}`,
@@ -160,13 +160,13 @@ function volumeStep(
     target: describeMove(move),
     effect: 'create',
     expectedSeconds: 30,
-    // Without it Velero would make the volume in the old zone.
+    // Velero would create the volume in the old zone.
     skippable: false,
-    undo: { kind: 'revert', title: 'Take claim, PersistentVolume and volume away', run: takeBack },
+    undo: { kind: 'revert', title: 'Take claim, PersistentVolume and volume away', run: rollBack },
     run: async () => {
       const attempts = { attempt: memory.volumeAttempts[index] ?? 1 };
       try {
-        const { volumeId, told } = await makeVolume(
+        const { volumeId, summary } = await makeVolume(
           { ...move.volume, region, recoveryId, workflowId },
           attempts,
           context,
@@ -181,7 +181,7 @@ function volumeStep(
           desired: volumeObject(move.object, { volumeId, zone, claimUid: uid }),
           formerPolicy: move.formerPolicy,
         });
-        return `${told}; ${pvName} stands for it`;
+        return `${summary}; ${pvName} stands for it`;
       } finally {
         memory.volumeAttempts[index] = attempts.attempt;
       }

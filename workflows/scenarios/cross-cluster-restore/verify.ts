@@ -21,7 +21,7 @@ function listPendingChecks({ cluster, pending = [] }: CrossWork & { kind: 'promo
   });
 }
 
-/** What was promoted carries no mark any more, in the cluster itself. */
+/** Checks that no object is still annotated as neutralised. */
 function promoted({ cluster, objects }: CrossWork & { kind: 'promote' }, memory: CrossMemory): Check {
   const about = {
     claim: 'ready',
@@ -37,7 +37,7 @@ function promoted({ cluster, objects }: CrossWork & { kind: 'promote' }, memory:
   };
 }
 
-/** An object that is gone carries no mark either, which says nothing of whether it acts. Pure. */
+/** A deleted object has no annotation either, so it makes the check inconclusive. Pure. */
 export function judgePromotion(
   count: number,
   left: readonly NeutralisedObject[],

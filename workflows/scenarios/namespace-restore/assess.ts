@@ -27,7 +27,7 @@ export type RestoringInput = RecoveryInput &
 
 const nothing: FoundBackup = { backup: null, others: [] };
 
-/** Reads everything that `decide` looks at; changes nothing. What is on its way out is waited for. */
+/** Reads the input of `decide` without changing anything. Waits for objects that are being deleted. */
 export async function assess(
   { input, settings }: Admitted<RestoringInput>,
   context: ScenarioContext,
@@ -43,11 +43,11 @@ export async function assess(
   const verdictOn = ({ backup: chosen }: FoundBackup) =>
     judgeHealth(health, { cluster, location: chosen?.storageLocation || null, access: 'read' });
   const { engine = defaultEngine } = input;
-  const alone = engine !== 'velero' && verdictOn(nothing).kind === 'ill' && patched('restore-without-velero');
-  const look = async (found: FoundBackup): Promise<RestoreSurvey | null> => {
-    if ((verdictOn(found).kind === 'ill' && !alone) || !isUsable(found)) return null;
+  const isWithoutVelero = engine !== 'velero' && verdictOn(nothing).kind === 'ill' && patched('restore-without-velero');
+  const surveyBackup = async (found: FoundBackup): Promise<RestoreSurvey | null> => {
+    if ((verdictOn(found).kind === 'ill' && !isWithoutVelero) || !isUsable(found)) return null;
     const { name } = found.backup;
-    const ask = (): Promise<RestoreSurvey> =>
+    const runSurvey = (): Promise<RestoreSurvey> =>
       surveyRestore({
         ...{ ...place, namespaces, resources },
         backup: name,
@@ -63,24 +63,24 @@ export async function assess(
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...pickDataOptions(input),
         ...engineWanted(input, health),
-        ...((alone || engine === 'direct') && { ownVolumes: true }),
+        ...((isWithoutVelero || engine === 'direct') && { ownVolumes: true }),
       });
-    return settledSurvey(ask, context);
+    return settledSurvey(runSurvey, context);
   };
   const { found, survey, ...broken } = await newestReadable(
     backup,
     (passed) =>
       findBackup({
         ...{ cluster, veleroNamespace, backup, namespaces, resources, ...passed },
-        ...(alone && { fromBucket: true }),
+        ...(isWithoutVelero && { fromBucket: true }),
       }),
-    look,
+    surveyBackup,
   );
-  const rights = survey?.files?.length
+  const permissions = survey?.files?.length
     ? { missingRights: await findMissingStagingRights({ cluster, kind: 'files' }) }
     : {};
   const claims = await assessClaimData(cluster, settings.region, survey);
-  const facts = { velero, ...rights, ...claims, health: verdictOn(found), found, survey, ...broken };
+  const facts = { velero, ...permissions, ...claims, health: verdictOn(found), found, survey, ...broken };
   const { volumes = [] } = survey ?? {};
   if (volumes.length === 0) return facts;
   const { region } = settings;

@@ -1,30 +1,30 @@
+/**
+ * Restores Kubernetes objects and volume data from a Velero backup or a Kasten K10 restore point. The other restore
+ * scenarios reuse its planning and steps.
+ */
 import { boundedId } from '../../../contracts/recovery/identity.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { KastenTransform, RestoreSelection } from '../../../contracts/restore-selection.ts';
 import { ownValue } from '../../../lib/objects.ts';
 
-/** Objects of a Velero backup or a Kasten K10 restore point that are to come back. */
 export interface NamespaceRestoreInput extends RecoveryInput, RestoreSelection {
-  /** `latest` (the newest usable one of either tool that holds the namespaces), or a name. */
+  /** A name, or `latest` for the newest usable backup of either tool that contains the namespaces. */
   readonly backup: string;
-  /** Only this tool is asked; default both. */
+  /** The only backup tool to consider. Default: both. */
   readonly tool?: 'velero' | 'kasten-k10';
-  /** Velero only: file-system backups are read in full before anything is changed. */
+  /** Velero only: reads file-system backups in full before changing anything. */
   readonly verifyFiles?: boolean;
   /** Velero only: custom resources that may act outside the cluster are not restored, as in a drill. If omitted, a namespace copy holds back known kinds. */
   readonly holdBackCustomResources?: boolean;
   /** K10 only: the location profile that an export is read from, `name` or `namespace/name`. */
   readonly profile?: string;
-  /** K10 only: changes on the way. */
+  /** K10 only: transforms applied during the restore. */
   readonly transforms?: readonly KastenTransform[];
 }
 
 export const workflowType = 'namespaceRestore';
 
-/**
- * One restore of the same namespaces at a time: the id is the cluster and, where they are named, the namespaces as they are called
- * in the cluster. Restores that overlap otherwise exclude each other by their scopes.
- */
+/** Allows one run at a time for each set of target namespaces. Scopes exclude restores that overlap only in part. */
 export function workflowId({
   cluster,
   namespaces,

@@ -18,7 +18,7 @@ import type { RestoreFacts, RestoreWork } from './model.ts';
 import { listGitOpsWarnings } from './pause-gitops.ts';
 import { apartFromVolumes, definitionsFirst, planWaves, separateClusterScoped, shareWaves } from './waves.ts';
 
-/** Whether the objects are to be restored, and in which order. Pure: equal facts give an equal plan. */
+/** Plans which objects are restored, and in which order. Pure. */
 export function decide(
   { input, settings }: Admitted<RestoringInput>,
   facts: RestoreFacts,
@@ -47,9 +47,9 @@ export function decide(
     heldBack === undefined ? '' : `. ${describeHeldBack(heldBack)}. ${adviseAllowing(input.cluster, heldBack)}`;
   const changes = counts.create + counts.update + counts.recreate;
   const all = Object.values(counts).reduce((sum, one) => sum + one, 0);
-  // To Velero an empty list of kinds means all of them.
+  // Velero treats an empty list of kinds as all kinds.
   const withoutKinds = survey.includedResources?.length === 0;
-  // What was asked for and cannot be brought back is not "nothing is missing".
+  // Objects that cannot be restored must not be reported as "nothing to restore".
   const beyond = counts.conflict + counts.unserved;
   if (beyond > 0 && (changes === 0 || withoutKinds)) {
     const message = `${beyond} objects of backup ${survey.backup.name} are lost or differ, and cannot be restored: ${fewOf(survey)}`;
@@ -68,8 +68,8 @@ export function decide(
       const message = `no object of backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
       return { ...refuse('nothing-restorable', message), next };
     }
-    const told = counts.keep === 0 ? '' : `; ${counts.keep} are not as they were saved: ${fewOf(survey)}`;
-    const message = `${counts.same} objects are as in backup ${survey.backup.name}${told}${held}`;
+    const differing = counts.keep === 0 ? '' : `; ${counts.keep} are not as they were saved: ${fewOf(survey)}`;
+    const message = `${counts.same} objects are as in backup ${survey.backup.name}${differing}${held}`;
     const notes = [...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message: [message, ...notes].join('. ') };
   }
@@ -142,9 +142,9 @@ export function decide(
   };
 }
 
-/** What keeps everything from being restored, first thing first. */
+/** The first condition that prevents the whole restore, or null. */
 function refusalOf({ cluster, backup, namespaces }: RestoringInput, { health, found, survey }: RestoreFacts) {
-  // Without Velero everything must come back without it.
+  // An unhealthy Velero is acceptable only if no object needs it.
   const { velero = null } = survey?.engines ?? {};
   if (health.kind === 'ill' && velero !== 0) return refuse(health.code, `${health.message}${neededFor(survey)}`);
   const chosen = found.backup;
@@ -188,8 +188,8 @@ function neededFor(survey: RestoreSurvey | null): string {
 }
 
 /**
- * Firewalls outside of the cluster know the numbers: they are kept where all are free. Under another name, or changed on the way, a
- * Service is another one. Pure.
+ * Keeps the node ports if all are free, because external firewalls refer to them. Mapped or modified Services get new
+ * ones. Pure.
  */
 function nodePortsOf(
   { modifiers = [], namespaceMapping = {} }: RestoringInput,

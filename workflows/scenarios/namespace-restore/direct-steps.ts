@@ -1,4 +1,4 @@
-/** What this recovery restores by itself: the plan in parts, each an activity, so that a killed worker repeats no more than one. */
+/** Steps of the direct engine. Each batch is one activity, so a worker crash repeats at most one batch. */
 
 import { CancellationScope, CancelledFailure, condition } from '@temporalio/workflow';
 import type { DirectInput } from '../../../activities/restore/core/contract.ts';
@@ -8,9 +8,9 @@ import type { AppliedUntilNow, DirectWork, RestoredWork, RestoreMemory, RestoreW
 import { locateList } from './model.ts';
 import { directName } from './restore-object.ts';
 
-/** Some seconds of work: long against the start of an activity, short for a pause, and a hundred events for 100,000 objects. */
+/** A few seconds of work: short enough to pause quickly, and about 100 history events for 100,000 objects. */
 const partSize = 2_000;
-/** Measured on two cores that also run the API server; a larger one is faster. */
+/** Measured on two cores shared with the API server. */
 const objectsASecond = 250;
 
 export function listed(
@@ -44,7 +44,7 @@ export function applyStep(
     target: `${direct.objects} objects of ${work.cluster}`,
     effect: 'create',
     expectedSeconds: 2 + Math.ceil(direct.objects / objectsASecond),
-    // What was deleted to be recreated must not stay away because of a skip.
+    // Skipping would leave the objects that were deleted for recreation missing.
     skippable: work.recreated === 0,
     undo: takeBack(work, direct, memory, context),
     run: () => applyAll(work, direct, memory, context),
@@ -76,7 +76,7 @@ async function applyAll(
     });
     if (part.list !== null) applied.lists.push(part.list);
     const cancelled = CancellationScope.current().consideredCancelled;
-    // A worker that is shut down gives a part back before its end: the next one finds what is done.
+    // A worker that shuts down returns an unfinished batch. The next attempt skips the finished objects.
     if (part.done < count && !cancelled) continue;
     applied.created += part.created;
     applied.changed += part.changed;
@@ -89,7 +89,7 @@ async function applyAll(
   return `${created} created, ${changed} changed${failed === 0 ? '' : `, ${failed} refused: the judgement names them`}`;
 }
 
-/** The rate until now says how long the rest takes. Pure. */
+/** Estimates the remaining time from the rate so far. Pure. */
 export function progressOf(
   { position, failed }: Pick<AppliedUntilNow, 'position' | 'failed'>,
   objects: number,
@@ -115,17 +115,17 @@ function takeBack(
       const { applied } = memory;
       if (applied === undefined) return 'nothing was created';
       const input = { ...listed(work, context), restoreName: directName(context.recoveryId), way };
-      const seen = await takeBackCreated({ ...input, applied: applied.lists });
-      const { removed, left, samples, silences, list } = seen;
+      const result = await takeBackCreated({ ...input, applied: applied.lists });
+      const { removed, left, samples, silences, list } = result;
       applied.left = left;
-      applied.keptVolumes = seen.volumes;
+      applied.keptVolumes = result.volumes;
       const changed = applied.changed === 0 ? '' : `; ${applied.changed} that were changed stay changed`;
-      const unseen = silences.length === 0 ? '' : `; not looked for: ${silences.join('; ')}`;
+      const unchecked = silences.length === 0 ? '' : `; not looked for: ${silences.join('; ')}`;
       const gone = `${removed} deleted`;
-      if (left === 0 && changed === '' && unseen === '') return gone;
+      if (left === 0 && changed === '' && unchecked === '') return gone;
       const where = list === null ? '' : `; all of them: ${locateList(list)}`;
       const there = left === 0 ? '' : `, ${left} objects are there: ${samples.join(', ')}${where}`;
-      return { left: `${gone}${there}${changed}${unseen}` };
+      return { left: `${gone}${there}${changed}${unchecked}` };
     },
   };
 }

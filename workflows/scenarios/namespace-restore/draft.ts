@@ -30,7 +30,7 @@ const verbs: Readonly<Record<PlannedAction, string>> = {
 };
 const shown: readonly PlannedAction[] = ['create', 'update', 'recreate', 'keep', 'conflict', 'unserved', 'leave'];
 
-/** What an operator reads before approving: counts and samples; the whole list is on S3. Pure. */
+/** The plan text, with counts and samples. The full object list is in S3. Pure. */
 export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: RestoreFacts, now: number): PlanDraft {
   const { found } = facts;
   const { backup, counts } = survey;
@@ -83,24 +83,24 @@ export function extendDraft(draft: PlanDraft, reasons: readonly string[], warnin
   return { ...draft, warnings: [...draft.warnings, ...warnings], ...(approvalBecause !== '' && { approvalBecause }) };
 }
 
-/** Counts and samples by action, and where the whole list is. Pure. */
+/** Counts and samples by action, and the location of the full list. Pure. */
 export function objectLines(
   { counts, samples, list }: Pick<RestoreSurvey, 'counts' | 'samples' | 'list'>,
   words: Partial<typeof verbs> = {},
 ): string[] {
-  const told = shown
+  const actionLines = shown
     .filter((action) => counts[action] > 0)
     .map(
       (action) =>
         `${counts[action]} ${words[action] ?? verbs[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
     );
-  return [...told, `Every object with what is done with it: ${locateList(list)}`];
+  return [...actionLines, `Every object with what is done with it: ${locateList(list)}`];
 }
 
 /** A drill leaves this warning out, because it deletes everything that it restored. */
 export const noCancel = 'Velero knows no cancel: what it has created by then stays.';
 
-/** Who restores what, and what a cancel does with it. */
+/** Describes which engine restores which objects, and the effect of a cancel. */
 function enginesOf({ direct, waves }: RestoreWork, { engines }: RestoreSurvey): readonly string[] {
   if (direct === undefined && waves.length === 0) return [];
   if (engines === undefined) return [noCancel];
@@ -124,7 +124,7 @@ function enginesOf({ direct, waves }: RestoreWork, { engines }: RestoreSurvey): 
   ];
 }
 
-/** `latest` is our choice: where it brings back less than an older backup may, a person decides. A named backup is the operator's. */
+/** Requires approval if `latest` may restore less than an older backup. A named backup needs none. */
 function askBecause(
   { emptyClaims, backup }: RestoreWork,
   found: RestoreFacts['found'],
@@ -138,11 +138,11 @@ function askBecause(
 
 function preconditionsOf({ claims, claimsWithData }: RestoreSurvey): Precondition[] {
   const empty = claims.filter(({ code }) => code === 'no-data').length;
-  const looked = `none of ${claimsWithData + empty} new claims`;
+  const prefix = `none of ${claimsWithData + empty} new claims`;
   const make = (name: string, code: string, blocking: boolean, fine: string, fix: string): Precondition => {
     const unmet = claims.filter((one) => one.code === code).map(({ claim, detail }) => `${claim}: ${detail}`);
     const met = unmet.length === 0;
-    return { name, blocking, fix, met, detail: met ? `${looked} ${fine}` : unmet.join('; ') };
+    return { name, blocking, fix, met, detail: met ? `${prefix} ${fine}` : unmet.join('; ') };
   };
   return [
     make(
@@ -169,7 +169,7 @@ function preconditionsOf({ claims, claimsWithData }: RestoreSurvey): Preconditio
   ];
 }
 
-/** Nothing is said to be accepted where nothing was tried. */
+/** Reports acceptance only if at least one dry run was made. */
 function dryRunPreconditions({ dryRuns }: RestoreSurvey): Precondition[] {
   if (dryRuns === undefined) return [];
   const { accepted, refused, refusals, untried } = dryRuns;
@@ -206,7 +206,6 @@ const warnings: Readonly<Record<keyof SideEffects, Describe>> = {
     `${count} custom resources are copied while the original namespace exists: ${objects}. If their controllers act on something that the original uses, such as a backup bucket, start with "holdBackCustomResources": true.`,
 };
 
-/** Pure. */
 export function listSideEffectWarnings({ sideEffects = {}, veleroExclusions }: RestoreSurvey): string[] {
   const lines = (Object.keys(warnings) as (keyof SideEffects)[]).flatMap((effect) => {
     const named = sideEffects[effect];
@@ -222,7 +221,7 @@ export function listSideEffectWarnings({ sideEffects = {}, veleroExclusions }: R
 
 type Asked = Pick<RestoreFacts, 'snapshots'>;
 
-/** Volumes that the recovery makes by itself; one whose snapshot cannot be used is left to the precondition. Pure. */
+/** The volumes that the recovery creates itself. A precondition reports those with an unusable snapshot. Pure. */
 export function volumesToMake(
   cluster: string,
   { volumes = [] }: Pick<RestoreSurvey, 'volumes'>,
@@ -234,12 +233,12 @@ export function volumesToMake(
   });
 }
 
-/** What must hold so that volumes can be made without Velero; nothing where none is. Pure. */
+/** The precondition for creating volumes without Velero. Pure. */
 function volumePreconditions(
   { volumes = [], volumeCount = 0 }: Pick<RestoreSurvey, 'volumes' | 'volumeCount'>,
   { snapshots = [] }: Asked,
 ): readonly Precondition[] {
   if (volumeCount === 0) return [];
-  const judged = judgeSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
-  return [{ name: 'volumes can be made from their snapshots', blocking: true, fix: snapshotsFix, ...judged }];
+  const check = judgeSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
+  return [{ name: 'volumes can be made from their snapshots', blocking: true, fix: snapshotsFix, ...check }];
 }

@@ -3,7 +3,7 @@ import { kastenProfile, kastenTransforms } from '../../../contracts/kasten-schem
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../../shared/velero/input-schema.ts';
 
-/** Unknown fields are an error: a misspelt option must not be taken for its default. */
+/** Strict, so that a misspelt option does not silently get its default. */
 export const inputSchema = z.strictObject({
   ...checkpointedInputFields,
   backup: backupField.describe(

@@ -1,6 +1,6 @@
 /**
- * What the answers of a verification prove. In all of them: only a positive answer about everything that was asked for is a proof; nothing
- * asked, nothing answered, or an answer about a part leaves the claim unknown, with what was not checked by name. Pure.
+ * Evaluates verification results. A check passes only on a positive result for everything in its scope; an empty or
+ * partial result is inconclusive. Pure.
  */
 
 import type { Judgement, Readiness } from '../../../activities/restore/core/contract.ts';
@@ -15,13 +15,14 @@ export function judgeObjects(judgement: Judgement | null, planned: number): Judg
   if (judgement === null) return unknown('the judgement was skipped');
   const { restored, asSaved, left, failed, otherMessages, notCompared = [], list } = judgement;
   const where = list === null ? '' : `, all of them in ${locateList(list)}`;
-  const said = otherMessages.length === 0 ? '' : `; Velero also said: ${otherMessages.join('; ')}`;
+  const veleroMessages = otherMessages.length === 0 ? '' : `; Velero also said: ${otherMessages.join('; ')}`;
   const uncompared = notCompared.length === 0 ? '' : `; not compared with the backup: ${notCompared.join(', ')}`;
-  const detail = `${restored} restored, ${asSaved} were as saved, ${left} left out, ${failed} failed${where}${uncompared}${said}`;
+  const detail = `${restored} restored, ${asSaved} were as saved, ${left} left out, ${failed} failed${where}${uncompared}${veleroMessages}`;
   const next = 'Each failed object is a problem of its own, with what to do next.';
   if (failed > 0 || otherMessages.length > 0) return { outcome: 'disproved', detail, next };
-  const looked = restored + asSaved + left;
-  if (looked < planned) return unknown(`${detail}; ${planned - looked} of ${planned} objects were not looked at`);
+  const checkedCount = restored + asSaved + left;
+  if (checkedCount < planned)
+    return unknown(`${detail}; ${planned - checkedCount} of ${planned} objects were not looked at`);
   return restored + asSaved === 0 ? unknown(`${detail}: nothing was looked at`) : { outcome: 'proved', detail };
 }
 
@@ -31,7 +32,7 @@ export function judgeBound({ bound, missing }: Readiness['claims'], expected: nu
   return bound > 0 && bound >= expected ? { outcome: 'proved', detail } : unknown(detail);
 }
 
-/** A workload that was saved without replicas is as it should be; that it could run is then said to be open. */
+/** A workload that was saved with no replicas passes, with a note that it was not shown to run. */
 export function judgeReady(
   { ready, missing, idle, idleCount }: Readiness['workloads'],
   expected: number,

@@ -26,71 +26,73 @@ export interface ClaimDataFacts {
   readonly replacedClaims?: readonly ClaimFacts[];
 }
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface RestoreFacts extends ClaimDataFacts {
   readonly velero: VeleroSettings;
   readonly health: HealthVerdict;
   readonly found: FoundBackup;
-  /** Newer backups that `latest` passed over because they cannot be read; absent: none. */
+  /** Newer backups that `latest` skipped because they cannot be read; absent: none. */
   readonly unreadable?: readonly string[];
   /** Null when there is nothing to survey: no server, no backup, no usable location. */
   readonly survey: RestoreSurvey | null;
-  /** What the worker lacks for `verifyFiles`. */
+  /** Permissions that the worker lacks for `verifyFiles`. */
   readonly missingRights?: readonly string[];
-  /** Of the volumes that are made without Velero, what EC2 says of their snapshots, in the order of the survey; absent: none are. */
+  /** The snapshots of the volumes that are created without Velero, in survey order; absent: none. */
   readonly snapshots?: readonly SnapshotSearchResult[];
 }
 
-/** What each backup tool offers; absent where it was not asked. */
+/** The facts of each backup tool that was queried. */
 export interface ToolFacts {
   readonly velero?: RestoreFacts;
-  /** Why Velero could not be assessed, where K10 has something to offer instead. */
+  /** Why Velero could not be assessed, if K10 has a usable restore point. */
   readonly veleroFailure?: string;
   readonly kasten?: KastenSurvey;
 }
 
-/** Namespaces that come back together, by one Velero Restore. */
+/** Namespaces that one Velero Restore restores together. */
 export interface RestoreWave {
-  /** Of the inventory; null: of no named priority. */
+  /** From the inventory; null if they have none. */
   readonly priority: number | null;
-  /** As the backup has them; null: everything of the backup, cluster-scoped objects included. */
+  /** Names in the backup; null for the whole backup, including cluster-scoped objects. */
   readonly namespaces: readonly string[] | null;
   /** Objects that the plan creates or changes in them. */
   readonly changes: number;
   /**
-   * `definitions`: those of custom kinds, before their objects; `volumes`: claims and PersistentVolumes alone, which are created where they
-   * are missing and never changed; `cluster-scoped`: likewise, the objects that a namespace copy shares with the original; `rest`: everything else.
-   * Absent: volumes and the rest together.
+   * - `definitions`: CRDs, before their objects
+   * - `volumes`: PVCs and PVs, created if missing and never updated
+   * - `cluster-scoped`: objects that a namespace copy shares with the original, also never updated
+   * - `rest`: everything else
+   * - absent: `volumes` and `rest` together
    */
   readonly part?: 'definitions' | 'volumes' | 'cluster-scoped' | 'rest';
   /** Only these kinds: the others are restored directly. */
   readonly resources?: readonly string[];
 }
 
-/** What this recovery restores by itself. */
+/** The part of the restore that the direct engine applies. */
 export interface DirectWork {
   readonly objects: number;
-  /** Namespaces of named priorities as the backup has them, the most urgent first. */
+  /** Prioritised namespaces by their names in the backup, most urgent first. */
   readonly priorities: readonly (readonly string[])[];
-  /** Objects that have owners to be given back to. */
+  /** Objects whose ownerReferences are restored. */
   readonly owned: number;
   readonly onCancel: 'take-back' | 'leave';
-  /** What Velero restores after it. */
+  /** Velero Restores that run after the direct engine. */
   readonly later: readonly RestoreWave[];
-  /** Volumes that are made from their snapshots first; absent: none, or Velero makes them. */
+  /** Volumes that are created from snapshots first; absent if there are none or Velero creates them. */
   readonly volumes?: readonly VolumeToMake[];
 }
 
-/** All that the steps need; JSON, and stable while the plan waits for its approval. */
+/** The JSON input of the steps. It must not change while the plan waits for approval. */
 export interface RestoreWork {
   readonly cluster: string;
   readonly region: string;
   readonly artefactBucket: string;
   readonly veleroNamespace: string;
   readonly backup: string;
-  /** The bucket of another cluster, whose backup it is and which Velero need not know; absent: the cluster's own. */
+  /** Another cluster's bucket, which Velero need not have synced; absent: the cluster's own. */
   readonly store?: BackupStore;
-  /** SHA-256 of the backup's tarball: what is approved is this content, whatever lies under the name later. */
+  /** SHA-256 of the backup's tarball. The approval covers this content, even if the name is reused. */
   readonly content?: string;
   /** What Velero restores. */
   readonly waves: readonly RestoreWave[];
@@ -108,13 +110,13 @@ export interface RestoreWork {
   readonly modifiers: readonly ModifierRule[];
   /** Further modifiers, for Velero only, that keep single objects out of its Restores; absent: none. */
   readonly veleroExclusions?: readonly ModifierRule[];
-  /** Kinds that get their status back, `*` for all; absent: none. */
+  /** Kinds whose status is restored, `*` for all; absent: none. */
   readonly restoreStatus?: readonly string[];
-  /** Whether Services get the node ports of the backup: all of them are free. */
+  /** Set if Services get the node ports in the backup, all of which are free. */
   readonly keepNodePorts?: boolean;
   /** Whether a Service with other node ports than in the backup is a problem. */
   readonly compareNodePorts?: boolean;
-  /** What is done with every object, on S3. */
+  /** The planned action for every object, in S3. */
   readonly list: StoredList;
   /** The pods of custom controllers and the addresses of Services that the backup shows, on S3; absent: none. */
   readonly expectations?: StoredList;
@@ -124,25 +126,28 @@ export interface RestoreWork {
   readonly webhooks: readonly DeadWebhook[];
   /** The GitOps controllers that are paused while the restore writes, in that order; absent: none. */
   readonly reconcilers?: readonly Reconciler[];
-  /** Namespaces as they are called in the cluster; null: the whole cluster. */
+  /** Names in the cluster; null for the whole cluster. */
   readonly targets: readonly string[] | null;
   readonly claimsWithData: number;
   /** Absent if no PV is reserved for a PVC. */
   readonly claimData?: ClaimDataWork;
   /** PVCs that exist without the saved data; absent: none. */
   readonly mismatchedClaims?: readonly MismatchProblem[];
-  /** When the backup was begun. */
+  /** When the backup started. */
   readonly dataFrom: string;
-  /** Where the data was counted while it was whole; absent: in this very cluster. */
+  /** Where the baseline row counts were recorded; absent: in this cluster. */
   readonly countedIn?: { readonly cluster: string; readonly region: string; readonly bucket: string };
-  /** Claims and workloads that are to be there afterwards, and can be asked how they are. */
+  /** The number of PVCs and workloads that verification expects. */
   readonly expected: { readonly claims: number; readonly workloads: number };
-  /** Claims that come back empty, and errors of the backup itself: known before, and a problem afterwards all the same. */
+  /**
+   * PVCs without data in the backup, and the backup's own errors. The plan shows them, and they still fail
+   * verification.
+   */
   readonly emptyClaims: readonly string[];
   readonly backupErrors: readonly string[];
 }
 
-/** What the work of every tool has: enough for scopes and for the checks of what runs. */
+/** The plan data common to both tools: enough for scopes and readiness checks. */
 export type RestoredWork = Pick<
   RestoreWork,
   | 'cluster'
@@ -166,30 +171,30 @@ export interface KastenWork extends RestoredWork {
   readonly transforms: readonly KastenTransform[];
   /** Objects that are missing and whose kinds the cluster does not serve. */
   readonly unserved: number;
-  /** Present where `resources` or `selector` choose among what the points hold. */
+  /** Set if `resources` or `selector` limits the restore. */
   readonly narrowed?: true;
 }
 
-/** What the steps learn. */
+/** State that the steps record. */
 export interface RestoreMemory extends RevertMemory {
-  /** Attempts made by wave, from 1. */
+  /** The current attempt of each wave, from 1. */
   attempts: number[];
-  /** Restores in the order in which they were made. */
+  /** Restore names, in order of creation. */
   restores: string[];
   saved: StoredList | null;
   judgement: import('../../../activities/restore/core/contract.ts').Judgement | null;
-  /** Volumes that were made, by PersistentVolume, and the attempts that each took. */
+  /** The created EBS volume ids and the creation attempts, by PV name. */
   made?: Record<string, string>;
   volumeTries?: Record<string, number>;
-  /** Of the direct engine: up to where the plan is applied, what each part has done, and in all. */
+  /** The progress of the direct engine. */
   applied?: AppliedUntilNow;
-  /** Claims that came back with the backup's data, as `namespace/name` in the cluster; known once they are checked. */
+  /** PVCs restored with the backup's data, as `namespace/name` in the cluster. Set during verification. */
   filledClaims?: readonly string[];
   /** A PVC may be bound to a new PV, so an undo must keep the new PVs. */
   hasReserved?: true;
   /** Another client restarted a stopped workload, so a retry stops the workloads again. */
   isStopReverted?: true;
-  /** Of K10: how the last action of each point ended, by the name of the action. */
+  /** The final state of each K10 action, by name. */
   actions?: Record<string, ActionState>;
 }
 
@@ -199,12 +204,12 @@ export interface AppliedUntilNow {
   created: number;
   changed: number;
   failed: number;
-  /** What an undo has left: how many objects, and which PersistentVolumes. */
+  /** The number of objects, and the PVs, that a rollback left in place. */
   left?: number;
   keptVolumes?: readonly string[];
 }
 
-/** Where an operator finds a list. Pure. */
+/** The location of a stored list, for display. Pure. */
 export function locateList({ bucket, key, inline }: StoredList): string {
   return inline === undefined ? `s3://${bucket}/${key}` : 'the workflow history (the artefact bucket was unreachable)';
 }

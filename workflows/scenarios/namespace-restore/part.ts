@@ -1,4 +1,4 @@
-/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+/** Other scenarios may import only this module and the contract. */
 
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
@@ -22,7 +22,6 @@ export { directName } from './restore-object.ts';
 export { needsVelero, steps } from './steps.ts';
 export { checks } from './verify.ts';
 
-/** Objects of a backup come back, and each of them is looked for in the cluster itself. */
 export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestoreWork | KastenWork, RestoreMemory> = {
   slug: 'namespace-restore',
   checkpointed: true,

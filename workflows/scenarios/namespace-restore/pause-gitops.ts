@@ -17,7 +17,6 @@ function describeAll(reconcilers: readonly Reconciler[]): string {
   return listWithRest(names, reconcilers.length);
 }
 
-/** Pure. */
 export function listGitOpsWarnings({ gitOps }: Pick<RestoreSurvey, 'gitOps'>): string[] {
   const { reconcilers = [], unpaused = [], externalManagers = [] } = gitOps ?? {};
   const paused = `Paused while the restore writes: ${describeAll(reconcilers)}. Afterwards they sync again, and revert restored objects that differ from Git.`;

@@ -25,7 +25,7 @@ export function identifyPlan(work: RestoreWork | KastenWork, { velero, veleroFai
   };
 }
 
-/** Findings that activities return as sentences are counted. Pure. */
+/** Counts the findings that activities return as sentences, to keep text out of the hash. Pure. */
 export function identifyVeleroRestore(
   work: RestoreWork,
   found: FoundBackup | null,
@@ -61,20 +61,20 @@ function identifyObjects(
   return survey?.actionsSha256 ?? list.sha256;
 }
 
-/** The backup where all of its kinds were restored, and its copy of each claim that came back with data. Pure. */
+/** Keys of the backup, if it was restored in full, and of each PVC that was restored with data. Pure. */
 export function restoredFromVelero(work: RestoreWork, { filledClaims = [] }: RestoreMemory): readonly string[] {
   const { backup, includedResources, labelSelector, namespaceMapping } = work;
   const whole = includedResources === null && labelSelector === null && !work.claimData?.retainedCount;
   const claims = filledClaims.flatMap((path) => {
     const [namespace = '', name] = path.split('/');
     const sources = Object.keys(namespaceMapping).filter((from) => namespaceMapping[from] === namespace);
-    // Of namespaces that became one, nobody knows any more which had the claim.
+    // If namespaces were merged, the PVC's source namespace is unknown.
     return sources.length > 1 ? [] : [`${sources[0] ?? namespace}/${name}`];
   });
   return [...(whole ? [veleroKey(backup)] : []), ...claims.map((claim) => veleroKey(backup, claim))];
 }
 
-/** Each restore point where all of it was restored, and its copy of each claim that came back with data. Pure. */
+/** Keys of each restore point that was restored in full, and of each PVC that was restored with data. Pure. */
 export function restoredFromKasten(
   { points, narrowed }: KastenWork,
   { filledClaims = [] }: RestoreMemory,

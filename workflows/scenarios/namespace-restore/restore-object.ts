@@ -1,14 +1,14 @@
 import type { RestoreWave, RestoreWork } from './model.ts';
 
 /**
- * Name of the Restore of a wave and attempt, counted from 1: the same for every repeat, so that a repeat finds its own, and another
- * one for another attempt. At most 63 characters, since Velero writes it into a label.
+ * Deterministic, so that a repeated activity finds its Restore. `wave` and `attempt` count from 1. At most 63
+ * characters, because Velero uses the name as a label value.
  */
 export function restoreName(recoveryId: string, wave: number, attempt: number): string {
   return `rekindle-${recoveryId}-${wave}-${attempt}`.slice(0, 63);
 }
 
-/** In the label of what is created directly, as of a Restore. */
+/** The restore-name label value for objects that the direct engine creates. */
 export function directName(recoveryId: string): string {
   return `rekindle-${recoveryId}-direct`.slice(0, 63);
 }
@@ -22,10 +22,10 @@ export function listVeleroModifiers({ modifiers, veleroExclusions = [] }: Restor
   return [...modifiers, ...veleroExclusions];
 }
 
-/** Kinds that are created where they are missing, and never changed. */
+/** Kinds that are created if missing and never updated. */
 export const volumeKinds: readonly string[] = ['persistentvolumeclaims', 'persistentvolumes'];
 
-/** The definitions of custom kinds: a Restore takes all of a kind that are missing. */
+/** A Restore of this kind creates all missing CRDs. */
 export const definitionKind = 'customresourcedefinitions.apiextensions.k8s.io';
 
 /** The specification of a Velero Restore. Pure. */
@@ -56,7 +56,7 @@ export function restoreSpec(
   };
 }
 
-/** Velero refuses a kind that is named on both sides. */
+/** Velero rejects a kind that is both included and excluded. */
 function kindsOf(
   { includedResources, excludedResources, createOnlyResources = [] }: RestoreWork,
   { part, resources }: RestoreWave,

@@ -11,12 +11,12 @@ import { stageOrRefuse, stagingSeconds, stagingUndo } from '../../shared/volumes
 import type { RestoreMemory, RestoreWave, RestoreWork } from './model.ts';
 import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.ts';
 
-/** A restarted Velero gives up what was in progress. More than three restarts in one restore are another problem. */
+/** Velero fails a running Restore when it restarts. This limits the automatic retries. */
 const mostAttempts = 3;
 
 /**
- * Makes the Restore of a wave and waits for its end; after a restart of Velero, another one under the name of the next attempt. Each
- * attempt is counted before its Restore is made. Returns one line. Safe to run again: the attempt that runs is found by its name.
+ * Creates the Restore of a wave, waits for it, and retries under a new name if Velero restarted. Idempotent: each
+ * attempt is recorded before its Restore is created, and a running one is found by name.
  */
 export async function runRestore(
   work: RestoreWork,
@@ -27,7 +27,7 @@ export async function runRestore(
 ): Promise<string> {
   const { recoveryId, workflowId } = context;
   const { cluster, veleroNamespace } = work;
-  let given = 0;
+  let failures = 0;
   for (;;) {
     const attempt = memory.attempts[index] ?? 1;
     memory.attempts[index] = attempt;
@@ -39,10 +39,10 @@ export async function runRestore(
     if (ended.phase === 'Completed' || ended.phase === 'PartiallyFailed') {
       return `${name}: ${ended.phase}, ${ended.itemsRestored} items, ${ended.errors} errors, ${ended.warnings} warnings`;
     }
-    // Whoever decides to retry gets a new Restore: one that has failed stays failed.
+    // A failed Restore cannot be resumed, so a retry creates a new one.
     memory.attempts[index] = attempt + 1;
-    given += 1;
-    if (!ended.abandoned || given >= mostAttempts) {
+    failures += 1;
+    if (!ended.abandoned || failures >= mostAttempts) {
       throw failure(
         'restore-failed',
         `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero gives no reason'}`,
@@ -64,7 +64,7 @@ async function untilEnded(
   name: string,
   { changes }: RestoreWave,
 ): Promise<RestoreProgress> {
-  let seen: number | null = null;
+  let lastCount: number | null = null;
   let phase = '';
   let progressAt = Date.now();
   for (;;) {
@@ -72,13 +72,13 @@ async function untilEnded(
       cluster,
       veleroNamespace,
       name,
-      seen,
-      limitSeconds: seen === null ? 2 : limits.watch,
+      seen: lastCount,
+      limitSeconds: lastCount === null ? 2 : limits.watch,
     });
     if (progress.standing === 'ended') return progress;
     const { itemsRestored } = progress;
-    if (itemsRestored !== seen || progress.phase !== phase) progressAt = Date.now();
-    seen = itemsRestored;
+    if (itemsRestored !== lastCount || progress.phase !== phase) progressAt = Date.now();
+    lastCount = itemsRestored;
     phase = progress.phase;
     const still = Math.round((Date.now() - progressAt) / 1000);
     const idle = still < limits.watch ? '' : `, nothing new for ${still} s`;
@@ -98,7 +98,7 @@ export function failure(type: Code, message: string, advice?: string): Applicati
   });
 }
 
-/** kopia notices altered data only when it reads it. One claim at a time, into an emptyDir that is thrown away. */
+/** Kopia detects corruption only on read. Reads one PVC at a time into a temporary emptyDir. */
 export function verifyFileSteps({ cluster, files = [] }: RestoreWork, context: ScenarioContext): readonly Step[] {
   const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
   return files.map(({ claim, from }, index) => {
@@ -121,7 +121,7 @@ export function verifyFileSteps({ cluster, files = [] }: RestoreWork, context: S
   });
 }
 
-/** Volumes from their snapshots, side by side, without Velero; their PersistentVolumes come with the other objects. */
+/** Creates EBS volumes from snapshots in parallel, without Velero. Their PVs are restored with the other objects. */
 export function volumesStep(
   { cluster, region }: RestoreWork,
   volumes: readonly VolumeToMake[],
@@ -145,12 +145,12 @@ export function volumesStep(
       memory.volumeTries[pvName] = tries.attempt;
     }
   };
-  const takeBack = async () => {
+  const rollBack = async () => {
     const kept = memory.applied?.keptVolumes ?? [];
     const deleted: string[] = [];
     const left: string[] = [];
     for (const { pvName } of volumes) {
-      // Its PersistentVolume stands for it, and a pod may have written to it.
+      // Its PV still exists, and a pod may have written to it.
       if (kept.includes(pvName)) left.push(`${made()[pvName]} of ${pvName}`);
       else deleted.push(...(await deleteRecoveryVolume({ ...holder, pvName, volumeId: null })).deleted);
     }
@@ -163,12 +163,12 @@ export function volumesStep(
     target: `${volumes.length} volumes of ${cluster}`,
     effect: 'create',
     expectedSeconds: 15,
-    // A claim without its volume would wait for ever.
+    // A PVC without its volume would stay Pending.
     skippable: false,
-    undo: { kind: 'revert', title: 'Delete the volumes', run: takeBack },
+    undo: { kind: 'revert', title: 'Delete the volumes', run: rollBack },
     run: async () => {
       const settled = await Promise.allSettled(volumes.map(makeOne));
-      // Once all have settled: an undo must not race with a creation.
+      // Throw only after all have settled, so that a rollback cannot race with a creation.
       const failed = settled.find((one) => one.status === 'rejected');
       if (failed !== undefined) throw failed.reason;
       return volumes.map(({ pvName }) => `${made()[pvName]} for ${pvName}`).join(', ');

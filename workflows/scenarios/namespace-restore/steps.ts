@@ -22,7 +22,7 @@ import { withGitOpsPaused } from './pause-gitops.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
 import { runRestore, verifyFileSteps, volumesStep } from './run-restore.ts';
 
-/** Webhooks out of the way, definitions saved and removed where the policy asks for it, one Restore a wave, then the judgement. */
+/** Bypasses unreachable webhooks, deletes the objects to recreate, restores each wave, and compares the result. */
 export function steps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
   return [
     ...verifyFileSteps(work, context),
@@ -46,7 +46,6 @@ function listWritingSteps(work: RestoreWork, memory: RestoreMemory, context: Sce
   ];
 }
 
-/** Whether Velero restores any of it. */
 export function needsVelero(work: RestoreWork): boolean {
   return work.waves.length + laterWaves(work).length > 0;
 }
@@ -181,16 +180,16 @@ function restoreStep(
     title: 'Restore with Velero, and wait for its end',
     target: `${wave.resources === undefined ? partNames[wave.part ?? 'rest'] : `${wave.resources.join(', ')} of `}${wave.namespaces === null ? `backup ${work.backup}` : `namespaces ${wave.namespaces.join(', ')}`}`,
     effect: 'create',
-    // Measured: 47 objects a second on two cores.
+    // Measured: 47 objects per second on two cores.
     expectedSeconds: 10 + Math.ceil(wave.changes / 40),
-    // What was deleted to be recreated must not stay away because of a skip.
+    // Skipping would leave the objects that were deleted for recreation missing.
     skippable: work.recreated === 0,
     undo: settle(work, memory, context, index),
     run: () => runRestore(work, memory, context, index, wave),
   };
 }
 
-/** A Restore that has begun cannot be stopped: what it created is named and stays. */
+/** A running Restore cannot be stopped, so the rollback lists its objects and leaves them in place. */
 function settle(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext, index: number): StepUndo {
   const { cluster, veleroNamespace } = work;
   return {
@@ -201,7 +200,7 @@ function settle(work: RestoreWork, memory: RestoreMemory, context: ScenarioConte
       const names = memory.restores.filter((name) => name.startsWith(`rekindle-${recoveryId}-${index + 1}-`));
       if (names.length === 0) return 'no restore was made';
       const limitSeconds = limits.settle;
-      const seen = await settleRestores({
+      const result = await settleRestores({
         cluster,
         veleroNamespace,
         names,
@@ -210,11 +209,11 @@ function settle(work: RestoreWork, memory: RestoreMemory, context: ScenarioConte
         recoveryId,
         workflowId,
       });
-      if (seen.created === 0 && seen.running.length === 0) return `${names.join(', ')}: nothing was created`;
-      const where = seen.list === null ? '' : `; all of them: ${locateList(seen.list)}`;
-      const on = seen.running.length === 0 ? '' : `${seen.running.join(', ')} goes on, Velero knows no cancel; `;
-      const unseen = seen.silences?.length ? `; not looked for: ${seen.silences.join('; ')}` : '';
-      return { left: `${on}${seen.created} objects are there: ${seen.samples.join(', ')}${where}${unseen}` };
+      if (result.created === 0 && result.running.length === 0) return `${names.join(', ')}: nothing was created`;
+      const where = result.list === null ? '' : `; all of them: ${locateList(result.list)}`;
+      const on = result.running.length === 0 ? '' : `${result.running.join(', ')} goes on, Velero knows no cancel; `;
+      const unchecked = result.silences?.length ? `; not looked for: ${result.silences.join('; ')}` : '';
+      return { left: `${on}${result.created} objects are there: ${result.samples.join(', ')}${where}${unchecked}` };
     },
   };
 }

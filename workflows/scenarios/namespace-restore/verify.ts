@@ -8,10 +8,10 @@ import { describeHeldBack, listDependentChecks } from './held-back.ts';
 import { judgeBound, judgeObjects, judgeReady } from './judge-evidence.ts';
 import type { RestoredWork, RestoreMemory, RestoreWork } from './model.ts';
 
-/** Seconds. Pods that wait for files which will not come are looked at, not waited for. */
+/** Timeouts in seconds if files are missing, because the pods that wait for them will never start. */
 const hopeless = { ready: 10, database: 10 };
 
-/** Restored object by object, then claims bound, workloads ready, databases consistent. */
+/** Checks each object, then the PVCs, workloads and databases. */
 export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
   const patience = memory.judgement?.filesMissing ? hopeless : limits;
   return [
@@ -24,7 +24,7 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
   ];
 }
 
-/** Bound, ready and consistent: the same whichever tool restored. */
+/** The PVC, workload and database checks, which are the same for both tools. */
 export function runningChecks(
   work: RestoredWork,
   memory: RestoreMemory,
@@ -34,12 +34,12 @@ export function runningChecks(
   const state = once(async () => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData, expectations } = work;
     const lists = { region, bucket };
-    const seen = await waitRestoredReady({
+    const readiness = await waitRestoredReady({
       ...{ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready },
       ...(expectations !== undefined && { expectations }),
     });
-    memory.filledClaims = seen.filledClaims.filter((claim) => !seen.retainedClaims?.includes(claim));
-    return seen;
+    memory.filledClaims = readiness.filledClaims.filter((claim) => !readiness.retainedClaims?.includes(claim));
+    return readiness;
   });
   const { claims, workloads } = work.expected;
   return [
@@ -76,7 +76,7 @@ function restored(work: RestoreWork, { judgement }: RestoreMemory): Check {
   };
 }
 
-/** One claim for each object that is not as it was to be. */
+/** One failed check for each object that differs from the plan. */
 function failedObjects({ judgement }: RestoreMemory): Check[] {
   return (judgement?.failures ?? []).map(({ object, reason, next }) => ({
     claim: 'restored',
@@ -92,7 +92,7 @@ function failedObjects({ judgement }: RestoreMemory): Check[] {
   }));
 }
 
-/** What was known before and is no less a problem for that. */
+/** Gaps in the backup fail verification even though the plan showed them. */
 function known({ emptyClaims, backupErrors, backup }: RestoreWork): Check[] {
   const disproved = (claim: Evidence['claim'], target: string, detail: string, next: string): Check => ({
     claim,
@@ -146,13 +146,13 @@ function ready(work: RestoredWork, state: State): Check {
   return {
     ...about,
     run: async () => {
-      const seen = await state();
-      return { ...about, ...judgeReady(seen.workloads, work.expected.workloads, seen) };
+      const readiness = await state();
+      return { ...about, ...judgeReady(readiness.workloads, work.expected.workloads, readiness) };
     },
   };
 }
 
-/** All restored data as one claim, each database with its own answer. */
+/** One check for all restored data, with a result for each database. */
 function consistent(work: RestoredWork, state: State, { recoveryId }: ScenarioContext, limitSeconds: number): Check {
   const { cluster, region, artefactBucket: bucket, dataFrom, namespaceMapping } = work;
   const baselines = { ...(work.countedIn ?? { region, bucket }), namespaceMapping };

@@ -8,9 +8,8 @@ interface Priorities {
 }
 
 /**
- * One wave a priority, lowest number first; what has no priority comes last, together. A namespace that is mapped has the priority of
- * the name that it gets, or else of the one that it had. Cluster-scoped objects, which are meant only where no namespaces are named,
- * come with the first wave, so that everything finds them. Pure.
+ * One wave per priority, lowest number first, then one for all other namespaces. A mapped namespace has the priority
+ * of its new name, or else of its old name. Cluster-scoped objects are restored only with the whole backup. Pure.
  */
 export function planWaves(
   states: readonly NamespaceState[],
@@ -36,22 +35,22 @@ export function planWaves(
       }),
     );
   if (!wholeBackup) return waves;
-  // The last Restore takes the whole backup: what came before is there already, and cluster-scoped objects come with it.
+  // The last Restore covers the whole backup, including cluster-scoped objects. Earlier waves already exist by then.
   const named = waves.filter(({ priority }) => priority !== null);
   const before = named.reduce((sum, one) => sum + one.changes, 0);
   return [...named, { priority: null, namespaces: null, changes: changes - before }];
 }
 
 /**
- * Each wave in two parts where Velero is to change what exists: changing a PersistentVolume that is there, Velero writes the claim's old uid
- * into it, and the claim loses its volume. Pure.
+ * Splits volumes from each wave that updates existing objects. When Velero updates a PV it writes the PVC's old uid
+ * into it, which unbinds the PVC. Pure.
  */
 export function apartFromVolumes(
   waves: readonly RestoreWave[],
   { existing, newClaims, includedResources }: VolumeOptions,
 ): readonly RestoreWave[] {
   if (existing === 'keep') return waves;
-  // To Velero an empty list of kinds means all of them.
+  // Velero treats an empty list of kinds as all kinds.
   const others = includedResources === null || includedResources.some((resource) => !volumeKinds.includes(resource));
   return waves.flatMap((wave) => [
     ...(newClaims ? [{ ...wave, part: 'volumes' as const }] : []),
@@ -73,13 +72,13 @@ export function separateClusterScoped(
     const others = kinds?.filter((kind) => !createOnly.includes(kind) && !volumeKinds.includes(kind));
     return [
       ...(shared.length === 0 ? [] : [{ ...wave, part: 'cluster-scoped' as const, resources: shared }]),
-      // To Velero an empty list of kinds means all of them.
+      // Velero treats an empty list of kinds as all kinds.
       ...(others?.length === 0 ? [] : [{ ...wave, ...(others !== undefined && { resources: others }) }]),
     ];
   });
 }
 
-/** Definitions of kinds that were lost come before everything that needs them. Pure. */
+/** Restores missing CRDs before everything else. Pure. */
 export function definitionsFirst(waves: readonly RestoreWave[], definitions: number): readonly RestoreWave[] {
   if (definitions === 0) return waves;
   return [{ priority: null, namespaces: null, changes: definitions, part: 'definitions' }, ...waves];
@@ -93,19 +92,20 @@ interface VolumeOptions {
 
 export interface SharedPlan {
   readonly engines: EngineShare | undefined;
-  /** As Velero alone would restore. */
+  /** The waves if Velero restored everything. */
   readonly waves: readonly RestoreWave[];
-  /** Namespaces of the backup that anything is changed in; null: the whole backup. */
+  /** Namespaces with changes, by their names in the backup; null for the whole backup. */
   readonly namespaces: readonly string[] | null;
   readonly existing: RestoreWork['existing'];
   readonly onCancel: DirectWork['onCancel'];
-  /** Volumes that we make. */
+  /** Volumes that the direct engine creates. */
   readonly volumes: readonly VolumeToMake[];
 }
 
 /**
- * Who restores what, and when: Velero what others need (volumes with their data, permissions that we may not give), then we, then Velero the
- * rest of what only it can. Each Restore costs seconds, so there are no more of them than that. Pure.
+ * Divides the work between the engines: first Velero restores prerequisites (volumes with data, permissions that the
+ * worker may not grant), then the direct engine runs, then Velero restores the rest. Uses as few Restores as possible,
+ * because each costs seconds. Pure.
  */
 export function shareWaves(plan: SharedPlan): Pick<RestoreWork, 'waves' | 'direct'> {
   const { engines, waves, onCancel, volumes: made } = plan;
@@ -125,8 +125,8 @@ export function shareWaves(plan: SharedPlan): Pick<RestoreWork, 'waves' | 'direc
 }
 
 /**
- * Definitions of kinds belong to no namespace: a Restore of namespaces passes over them, so they have one of their own, before all others. What is
- * there is changed by Velero, but never a volume: it would write the old uid of the claim into it.
+ * CRDs get their own first Restore, because a namespaced Restore skips them. Volumes are never updated, because Velero
+ * would write the PVC's old uid into the PV.
  */
 function wavesFor({ namespaces, existing, engines }: SharedPlan, resources: readonly string[]): readonly RestoreWave[] {
   const changes = engines?.velero ?? 0;

@@ -18,7 +18,7 @@ import type { NodeFacts } from './model.ts';
 import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 import { missingNodes } from './skipped-nodes.ts';
 
-/** Kubernetes calls a silent node NotReady after 50 s: twice that is enough for both to agree. */
+/** Kubernetes marks a silent node NotReady after 50 s. Twice that lets Kubernetes and EC2 agree. */
 const looks = 10;
 const pauseMs = 10_000;
 const fenceOnlyPatch = 'fence-unreplaced-nodes';
@@ -26,16 +26,16 @@ const nodeKindsPatch = 'karpenter-and-groupless-clusters';
 /** Keeps the pod names in one activity result well below Temporal's payload limit. */
 const nodesPerRead = 100;
 
-/** Reads everything that `decide` looks at; changes nothing. Looks again while another look may settle something. */
+/** Reads the input of `decide` without changing anything. Polls while the state of a node is unclear. */
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
-  for (let look = 1; ; look += 1) {
+  for (let poll = 1; ; poll += 1) {
     const facts = await observe(admitted);
-    const judged = judgeNodes(facts);
-    const extent = judgeExtent(judged);
+    const classified = judgeNodes(facts);
+    const extent = judgeExtent(classified);
     const launches = extent.kind === 'isolated' || extent.kind === 'zone-outage' || asksForMore(admitted.input);
-    const awaited = awaitedOf(admitted.input, facts, judged, extent, launches);
-    if (awaited === null || look === looks) {
-      const complete = await addWorkloads(admitted.input, facts, judged);
+    const awaited = awaitedOf(admitted.input, facts, classified, extent, launches);
+    if (awaited === null || poll === looks) {
+      const complete = await addWorkloads(admitted.input, facts, classified);
       return launches ? { ...complete, quota: await quotaOf(admitted, facts) } : complete;
     }
     context.report(awaited);
@@ -43,20 +43,20 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
   }
 }
 
-/** What may be settled by another look, or null. Instances that are about to join matter only where there is nothing else to do. */
+/** The reason to poll again, or null. Joining instances matter only if there is no other work. */
 function awaitedOf(
   input: NodeReplacementInput,
   facts: NodeFacts,
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   { kind }: Extent,
   launches: boolean,
 ): string | null {
   if (kind === 'observer') return null;
-  const settling = settlingNodes(judged).filter(
+  const settling = settlingNodes(classified).filter(
     (one) => one.group !== null || isKarpenterNode(one) || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
   );
   if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${namesOf(settling)}`;
-  const missing = kind === 'none' && !launches ? missingNodes(facts, judged) : [];
+  const missing = kind === 'none' && !launches ? missingNodes(facts, classified) : [];
   return missing.length === 0 ? null : missing.join('; ');
 }
 
@@ -88,13 +88,13 @@ function omitNodeClaims(cluster: NodesView): NodesView {
 async function addWorkloads(
   input: NodeReplacementInput,
   facts: NodeFacts,
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
 ): Promise<NodeFacts> {
   const { cluster } = input;
   const workloads: NodeWorkloads[] = [];
-  const nodes = findFenceCandidates(judged, input).map(({ node }) => node);
+  const nodes = findFenceCandidates(classified, input).map(({ node }) => node);
   if (nodes.length > 0 && patched(fenceOnlyPatch)) workloads.push(...(await readNodeWorkloads({ cluster, nodes })));
-  const ofKarpenter = findDeadKarpenterNodes(judged, input).map(({ node }) => node);
+  const ofKarpenter = findDeadKarpenterNodes(classified, input).map(({ node }) => node);
   for (let from = 0; from < ofKarpenter.length; from += nodesPerRead) {
     workloads.push(...(await readNodeWorkloads({ cluster, nodes: ofKarpenter.slice(from, from + nodesPerRead) })));
   }

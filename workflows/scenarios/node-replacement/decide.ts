@@ -24,7 +24,7 @@ const defaults = {
 /** Share of a wave's pods that may still be starting when the next one begins. */
 const startingShare = 0.1;
 
-/** Whether and which nodes are replaced. Pure: equal facts give an equal plan. */
+/** Plans which nodes are replaced or fenced. Pure. */
 export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFacts): Verdict<ReplacementWork> {
   const verdict = planReplacement(admitted, facts);
   const { waves = [], groups = [], fenced = [], karpenter } = verdict.kind === 'proceed' ? verdict.work : {};
@@ -53,32 +53,32 @@ function planReplacement(
   facts: NodeFacts,
 ): Verdict<ReplacementWork> {
   const { cloud } = facts;
-  const judged = judgeNodes(facts);
-  const fenced = planFencing(facts, judged, input);
+  const classified = judgeNodes(facts);
+  const fenced = planFencing(facts, classified, input);
   const podsPerWave = input.maxPodsPerWave ?? defaults.maxPodsPerWave;
   const waveLimits = { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave };
-  const karpenter = planKarpenter(facts, judged, input, waveLimits);
+  const karpenter = planKarpenter(facts, classified, input, waveLimits);
   const outsideGroups = [...fenced, ...(karpenter?.waves.flat() ?? [])];
   const lacksGroups = cloud.groups.length === 0 && outsideGroups.length === 0;
-  // A group of the inventory that is gone keeps nobody from repairing the others.
+  // An inventory group that no longer exists does not block the repair of the others.
   const unknown = `Auto Scaling knows no group ${cloud.unknown.join(', ')} in ${settings.region}`;
   if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || lacksGroups)) {
     return refuse('group-unknown', unknown);
   }
   if (lacksGroups && facts.requiresGroups) {
     const message = `no Auto Scaling group is named for cluster ${input.cluster}`;
-    return refuse('group-unknown', [message, ...leftAlone(judged, new Set(), 'cluster')].join('; '));
+    return refuse('group-unknown', [message, ...leftAlone(classified, new Set(), 'cluster')].join('; '));
   }
   const held = cloud.groups.find(({ heldBy }) => heldBy !== null);
   if (held !== undefined) return refuse('scope-held', `group ${held.name} is held by recovery ${held.heldBy}`);
-  const extent = judgeExtent(judged);
+  const extent = judgeExtent(classified);
   if (extent.kind === 'observer') return refuse('observer-suspected', extent.reason);
-  const refused = undrainable(facts, judged, input.drainNodes ?? []);
+  const refused = undrainable(facts, classified, input.drainNodes ?? []);
   if (refused !== null) return refuse(refused.code, refused.message);
-  const drained = drainedNodes(judged, input.drainNodes ?? []);
-  const dead = deadNodes(judged, cloud.groups, outsideGroups.length > 0);
+  const drained = drainedNodes(classified, input.drainNodes ?? []);
+  const dead = deadNodes(classified, cloud.groups, outsideGroups.length > 0);
   const replaced = [...dead, ...drained];
-  const groups = groupPlans(facts, judged, replaced, input.desiredCapacity ?? null);
+  const groups = groupPlans(facts, classified, replaced, input.desiredCapacity ?? null);
   const names = groups.map(({ name }) => name).join(', ');
   const shrunk = groups.find(({ grownTo, desired }) => grownTo !== null && grownTo < desired);
   if (shrunk !== undefined) {
@@ -91,22 +91,22 @@ function planReplacement(
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
   const aside = [
     ...(cloud.unknown.length === 0 ? [] : [`${unknown}: correct the inventory`]),
-    ...leftAlone(judged, new Set([...replaced, ...outsideGroups].map(({ instanceId }) => instanceId)), scope),
+    ...leftAlone(classified, new Set([...replaced, ...outsideGroups].map(({ instanceId }) => instanceId)), scope),
   ];
-  const missing = [...missingNodes(facts, judged), ...checkHasNodes(facts, judged)];
+  const missing = [...missingNodes(facts, classified), ...checkHasNodes(facts, classified)];
   if (replaced.length === 0 && outsideGroups.length === 0 && !growing) {
-    const seen = `${tally(judged)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
-    return idle(extent, [...aside, ...missing, ...reports(judged)], seen);
+    const overview = `${tally(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
+    return idle(extent, [...aside, ...missing, ...reports(classified)], overview);
   }
   const involved = groups.filter(
     ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
   );
   const stopped = cloud.groups.filter((group) => involved.some(({ name }) => name === group.name) && isStopped(group));
   if (stopped.length > 0) {
-    const told = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
-    return refuse('launch-suspended', `processes are suspended that a replacement needs: ${told}`);
+    const processes = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
+    return refuse('launch-suspended', `processes are suspended that a replacement needs: ${processes}`);
   }
-  const unreplaceable = findUnreplaceable(judged, scope);
+  const unreplaceable = findUnreplaceable(classified, scope);
   const work: ReplacementWork = {
     cluster: input.cluster,
     region: settings.region,
@@ -122,36 +122,37 @@ function planReplacement(
     startingPods: Math.ceil(podsPerWave * startingShare),
   };
   const maxUnhealthyPercent = input.maxUnhealthyPercent ?? defaults.maxUnhealthyPercent;
-  const draft = draftOf({ work, facts, judged, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
+  const draft = draftOf({ work, facts, classified, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
   const fallback =
     fenced.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : 'no node is dead';
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
-  return { kind: 'proceed', reason: [reason, tally(judged), ...missing].join('; '), work, draft };
+  return { kind: 'proceed', reason: [reason, tally(classified), ...missing].join('; '), work, draft };
 }
 
 /** Without groups and nodes nothing shows that the cluster is healthy, unless Karpenter has scaled it to zero. */
-function checkHasNodes({ cluster, cloud }: NodeFacts, judged: readonly JudgedNode[]): readonly string[] {
+function checkHasNodes({ cluster, cloud }: NodeFacts, classified: readonly JudgedNode[]): readonly string[] {
   const isScaledToZero = cluster.nodePools !== undefined && cluster.pending.length === 0;
-  if (judged.length > 0 || cloud.groups.length > 0 || isScaledToZero) return [];
+  if (classified.length > 0 || cloud.groups.length > 0 || isScaledToZero) return [];
   return [
     'the cluster has no nodes and no known Auto Scaling group: check its node groups, NodePools or Fargate profiles',
   ];
 }
 
-/** Nothing is to be replaced or added. Only a cluster in which every node and every member is accounted for is called healthy. */
-function idle({ kind }: Extent, open: readonly string[], seen: string): Verdict<ReplacementWork> {
-  if (open.length === 0) return { kind: 'nothing-to-do', code: 'nodes-healthy', message: `no node is dead; ${seen}` };
+/** The verdict if there is no work. The cluster is healthy only if every node and group member is accounted for. */
+function idle({ kind }: Extent, open: readonly string[], overview: string): Verdict<ReplacementWork> {
+  if (open.length === 0)
+    return { kind: 'nothing-to-do', code: 'nodes-healthy', message: `no node is dead; ${overview}` };
   const code = kind === 'partition' ? 'nodes-partitioned' : kind === 'settling' ? 'nodes-settling' : 'nodes-unhealthy';
-  return refuse(code, `nothing can be replaced; ${open.join('; ')}; ${seen}`);
+  return refuse(code, `nothing can be replaced; ${open.join('; ')}; ${overview}`);
 }
 
 function groupPlans(
   { cloud }: NodeFacts,
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   replaced: readonly Candidate[],
   grownTo: number | null,
 ): readonly GroupPlan[] {
-  const alive = new Set(judged.flatMap(({ node, state }) => (state === 'alive' ? (node.instanceId ?? []) : [])));
+  const alive = new Set(classified.flatMap(({ node, state }) => (state === 'alive' ? (node.instanceId ?? []) : [])));
   const going = new Set(replaced.map(({ instanceId }) => instanceId));
   return cloud.groups.map(({ name, min, max, desired, memberIds }) => ({
     name,
@@ -166,15 +167,15 @@ function groupPlans(
 }
 
 /**
- * Dead workers, each with its group. Control-plane and etcd nodes are never replaced here: their quorum is not ours to judge. Those of a
- * group that is stopped, refreshed or updated by EKS are left for later if the run has other work.
+ * Dead workers with their groups. Control-plane and etcd nodes are never replaced, because this scenario does not
+ * check quorum. Nodes of a suspended, refreshing or updating group are skipped if the run has other work.
  */
 function deadNodes(
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   groups: NodeFacts['cloud']['groups'],
   hasOtherWork: boolean,
 ): readonly Candidate[] {
-  const all = judged.flatMap((one) => (one.state === 'dead' ? (candidateOf(one) ?? []) : []));
+  const all = classified.flatMap((one) => (one.state === 'dead' ? (candidateOf(one) ?? []) : []));
   const busy = new Set(
     groups.filter((one) => isStopped(one) || one.refresh !== null || one.busyNodeGroup).map(({ name }) => name),
   );
@@ -186,15 +187,15 @@ function isStopped({ suspended }: NodeFacts['cloud']['groups'][number]): boolean
   return suspended.includes('Launch') || suspended.includes('Terminate');
 }
 
-/** Why the named nodes cannot be drained, or null. A silent node cannot: nobody would end the pods that are evicted. Pure. */
+/** Why the named nodes cannot be drained, or null. An unresponsive kubelet would never stop the evicted pods. Pure. */
 function undrainable(
   { cluster }: NodeFacts,
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   named: readonly string[],
 ): { readonly code: RefusalCode; readonly message: string } | null {
   const unknown = cluster.unknown.filter((name) => named.includes(name));
   if (unknown.length > 0) return { code: 'node-unknown', message: `the cluster has no node ${unknown.join(', ')}` };
-  const unfit = judged.filter(
+  const unfit = classified.filter(
     (one) => named.includes(one.node.name ?? '') && one.state !== 'dead' && !isDrainable(one),
   );
   if (unfit.length === 0) return null;
@@ -207,9 +208,9 @@ function undrainable(
   return { code: 'node-not-drainable', message: `${namesOf(unfit)}: ${[...new Set(why)].join(', ')}` };
 }
 
-/** The named nodes that live; a named one that is dead is replaced as such. */
-function drainedNodes(judged: readonly JudgedNode[], named: readonly string[]): readonly Candidate[] {
-  return judged.flatMap((one) =>
+/** The named nodes that are alive. A named node that is dead is replaced as a dead node. */
+function drainedNodes(classified: readonly JudgedNode[], named: readonly string[]): readonly Candidate[] {
+  return classified.flatMap((one) =>
     named.includes(one.node.name ?? '') && isDrainable(one) ? (candidateOf(one) ?? []) : [],
   );
 }
@@ -218,7 +219,7 @@ function isDrainable(one: JudgedNode): boolean {
   return (one.state === 'alive' || one.state === 'ill') && one.lifecycle === null && candidateOf(one) !== null;
 }
 
-/** Null for nodes of the control plane or of etcd, whose quorum is not ours to judge, and of no named group. */
+/** Null for control-plane and etcd nodes, and for nodes outside the named groups. */
 function candidateOf({ node, machine, group }: JudgedNode): Candidate | null {
   const { name, uid, zone, pods = 0 } = node;
   if (name === undefined || uid === undefined || machine === null || group === null || node.controlPlane) return null;
@@ -227,15 +228,19 @@ function candidateOf({ node, machine, group }: JudgedNode): Candidate | null {
 
 /** What the plan hash covers. Pure. */
 export function identifyPlan(work: ReplacementWork, facts: NodeFacts, input: NodeReplacementInput): unknown {
-  const judged = judgeNodes(facts);
+  const classified = judgeNodes(facts);
   const dead = new Set(listDeadInstances(work));
   const planned = [...work.waves.flatMap(({ nodes }) => nodes), ...(work.fenced ?? [])];
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
-  const leftAlone = findLeftAlone(judged, new Set([...dead, ...planned.map(({ instanceId }) => instanceId)]), scope);
+  const leftAlone = findLeftAlone(
+    classified,
+    new Set([...dead, ...planned.map(({ instanceId }) => instanceId)]),
+    scope,
+  );
   const { controlPlane, repairers, shiftedZones } = facts.cluster;
   return {
     ...work,
-    statefulNodes: judged
+    statefulNodes: classified
       .map(({ node: { instanceId, statefulPods = 0, attachments = 0 } }) => ({ instanceId, statefulPods, attachments }))
       .filter(
         ({ instanceId, statefulPods, attachments }) => dead.has(instanceId ?? '') && statefulPods + attachments > 0,

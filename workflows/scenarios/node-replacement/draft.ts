@@ -9,26 +9,26 @@ import { listDeadInstances, nodesOf, type ReplacementWork } from './model.ts';
 export interface DraftParts {
   readonly work: ReplacementWork;
   readonly facts: NodeFacts;
-  readonly judged: readonly JudgedNode[];
-  /** What is not well and not touched, one sentence each. */
+  readonly classified: readonly JudgedNode[];
+  /** One sentence for each set of unhealthy nodes that is not replaced. */
   readonly leftAlone: readonly string[];
   readonly maxUnhealthyPercent: number;
   readonly approval: 'automatic' | 'required';
 }
 
-/** Nodes that a plan names one by one; the plan of a mass failure must stay readable. */
+/** Limits the per-node warnings, so that the plan for a mass failure stays readable. */
 const mostToldNodes = 20;
 
-/** What an operator reads before approving. Pure. */
+/** The plan text. Pure. */
 export function draftOf(parts: DraftParts): PlanDraft {
-  const { work, judged } = parts;
+  const { work, classified } = parts;
   const { members, ready } = parts.facts.cluster.controlPlane;
   const dead = nodesOf(work, 'dead');
   const drained = nodesOf(work, 'drained');
   const replaced = new Set(listDeadInstances(work));
   const { repairers, shiftedZones = [] } = parts.facts.cluster;
   const paused = work.karpenter?.nodePools.map((name) => `Karpenter NodePool ${name}`) ?? [];
-  const ours = judged.filter(({ node }) => replaced.has(node.instanceId ?? ''));
+  const ours = classified.filter(({ node }) => replaced.has(node.instanceId ?? ''));
   return {
     summary: [
       ...summaryOf(work, dead.length, drained.length),
@@ -84,12 +84,12 @@ function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: nu
   return [growth === '' ? replace : `${replace}, then add nodes: ${growth}`];
 }
 
-function preconditionsOf({ work, facts, judged, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
+function preconditionsOf({ work, facts, classified, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
   const dead = listDeadInstances(work);
   const groups = facts.cloud.groups.filter(({ name }) => work.groups.some((one) => one.name === name));
   const refreshed = groups.filter(({ refresh }) => refresh !== null);
   const updated = groups.flatMap(({ busyNodeGroup }) => busyNodeGroup ?? []);
-  const ours = judged.filter(({ state }) => state !== 'foreign').length;
+  const ours = classified.filter(({ state }) => state !== 'foreign').length;
   const share = ours === 0 ? 0 : Math.round((100 * dead.length) / ours);
   const beyond = share > maxUnhealthyPercent;
   return [
@@ -119,15 +119,15 @@ function preconditionsOf({ work, facts, judged, maxUnhealthyPercent, approval }:
   ];
 }
 
-/** Code under which AWS raises it: running on-demand vCPUs of the standard families. */
+/** The Service Quotas code for running On-Demand vCPUs of the standard instance families. */
 const code = 'L-1216C47A';
 const name = `the vCPU quota ${code} covers the launches`;
 
 type Known = Exclude<VcpuQuota, { readonly unread: string }>;
 
 /**
- * Whether the instances that the waves launch fit beside what runs. Blocking where not even the first wave does: nothing would come of
- * it. A later wave that does not fit stops the run there, as `quota-exceeded`, until the quota was raised. Pure.
+ * Checks that the launches fit within the vCPU quota. Blocks only if the first wave does not fit; a later wave stops
+ * with `quota-exceeded` until the quota is raised. Pure.
  */
 function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): Precondition {
   if (quota === null) return { name, blocking: false, met: true, detail: 'nothing is launched' };
@@ -140,7 +140,8 @@ function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): P
       detail: `not read: ${quota.unread}`,
     };
   const unknown = work.groups.map((group) => group.name).filter((group) => eachOf(quota, group) === null);
-  const blind = unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to judge by`;
+  const unknownNote =
+    unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to judge by`;
   const running = new Set(
     cloud.machines.filter(({ state }) => state === 'running').map(({ instanceId }) => instanceId),
   );
@@ -148,17 +149,23 @@ function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): P
   for (const [index, wave] of work.waves.entries()) {
     const needed = used + launchedBy(wave, work, quota);
     if (needed > quota.limit)
-      return tooMuch(quota, needed, `wave ${index + 1} of ${work.waves.length}`, index === 0, blind);
+      return tooMuch(quota, needed, `wave ${index + 1} of ${work.waves.length}`, index === 0, unknownNote);
     used = needed - endedBy(wave, quota, running);
   }
   const needed = used + work.groups.reduce((sum, group) => sum + grownBy(group) * (eachOf(quota, group.name) ?? 0), 0);
-  if (needed > quota.limit) return tooMuch(quota, needed, 'the added nodes', work.waves.length === 0, blind);
-  return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs run${blind}` };
+  if (needed > quota.limit) return tooMuch(quota, needed, 'the added nodes', work.waves.length === 0, unknownNote);
+  return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs run${unknownNote}` };
 }
 
-function tooMuch({ used, limit }: Known, needed: number, what: string, blocking: boolean, blind: string): Precondition {
+function tooMuch(
+  { used, limit }: Known,
+  needed: number,
+  what: string,
+  blocking: boolean,
+  unknownNote: string,
+): Precondition {
   const lower = blocking ? ', or lower maxParallel or desiredCapacity' : '';
-  const detail = `${used} of ${limit} vCPUs run, ${what} would need ${needed}: raise ${code} to that${lower}${blind}`;
+  const detail = `${used} of ${limit} vCPUs run, ${what} would need ${needed}: raise ${code} to that${lower}${unknownNote}`;
   return {
     name,
     blocking,
@@ -175,7 +182,7 @@ function launchedBy(wave: Wave, work: ReplacementWork, quota: Known): number {
   }, 0);
 }
 
-/** An instance that was stopped or terminated before takes nothing from the quota; one that is drained, or impaired, does until its end. */
+/** Only instances that still run (drained or impaired) free quota when they are terminated. */
 function endedBy({ kind, nodes }: Wave, quota: Known, running: ReadonlySet<string>): number {
   return nodes
     .filter(({ instanceId }) => kind === 'drained' || running.has(instanceId))

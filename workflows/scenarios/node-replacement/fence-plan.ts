@@ -16,8 +16,11 @@ export function isFenceOnly(one: JudgedNode, { autoScalingGroups }: NodeReplacem
 }
 
 /** Only `stopped` and `terminated` prove that nothing writes to the volumes. An impaired or unknown instance may still run. */
-export function findFenceCandidates(judged: readonly JudgedNode[], input: NodeReplacementInput): readonly FencedNode[] {
-  return judged.flatMap((one) => {
+export function findFenceCandidates(
+  classified: readonly JudgedNode[],
+  input: NodeReplacementInput,
+): readonly FencedNode[] {
+  return classified.flatMap((one) => {
     const { node, machine, state } = one;
     if (state !== 'dead' || !isFenceOnly(one, input) || node.name === undefined || node.uid === undefined) return [];
     if (machine === null || (machine.state !== 'stopped' && machine.state !== 'terminated')) return [];
@@ -39,11 +42,11 @@ export function findFenceCandidates(judged: readonly JudgedNode[], input: NodeRe
 /** The candidates on which the out-of-service taint frees at least one pod that a controller recreates. */
 export function planFencing(
   { workloads = [] }: NodeFacts,
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   input: NodeReplacementInput,
 ): readonly FencedNode[] {
   const byNode = new Map(workloads.map((one) => [one.node, one]));
-  return findFenceCandidates(judged, input)
+  return findFenceCandidates(classified, input)
     .map((candidate) => ({ ...candidate, ...byNode.get(candidate.node) }))
     .filter((node) => countMovablePods([node]) > 0)
     .sort((left, right) => (left.node < right.node ? -1 : 1));

@@ -5,7 +5,7 @@ import { checkpointedInputFields } from '../../../contracts/recovery/input-schem
 const seconds = (least: number) =>
   z.number().int('a whole number').min(least, `${least} to 7200 s`).max(7_200, `${least} to 7200 s`);
 
-/** Unknown fields are an error: a misspelt option must not be taken for its default. */
+/** Strict, so that a misspelt option does not silently get its default. */
 export const inputSchema = z
   .strictObject({
     ...checkpointedInputFields,

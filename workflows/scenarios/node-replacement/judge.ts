@@ -3,40 +3,40 @@ import type { NodeView } from '../../../activities/kubernetes/nodes/contract.ts'
 import type { NodeFacts } from './model.ts';
 
 /**
- * What two independent signals say of a node.
+ * The state of a node according to both Kubernetes and EC2.
  *
- * - `alive`       Kubernetes says Ready
- * - `dead`        NotReady beyond the grace with a stale Lease, and EC2 says stopped, terminated, gone or impaired
- * - `partitioned` the same in Kubernetes, but EC2 finds the instance well: its pods may still run
- * - `settling`    one of the two has not noticed yet, or EC2 does not report the instance
- * - `ill`         the kubelet is heard but not Ready: nothing that a new instance would surely fix
- * - `aside`       not Ready, and Auto Scaling says that somebody or something else has its instance in hand
- * - `changing`    Karpenter is launching or terminating it, which is routine
- * - `foreign`     its `spec.providerID` names no instance of AWS
+ * - `alive`       Ready
+ * - `dead`        NotReady with a stale Lease, and the instance is stopped, terminated, missing or impaired
+ * - `partitioned` NotReady with a stale Lease, but the instance is healthy, so its pods may still run
+ * - `settling`    Kubernetes and EC2 disagree, or EC2 does not report the instance
+ * - `ill`         NotReady with a live kubelet, which a new instance may not fix
+ * - `aside`       NotReady, and its Auto Scaling lifecycle state shows that another actor manages the instance
+ * - `changing`    Karpenter is launching or terminating it
+ * - `foreign`     `spec.providerID` names no EC2 instance
  */
 export type NodeState = 'alive' | 'dead' | 'partitioned' | 'settling' | 'ill' | 'aside' | 'changing' | 'foreign';
 
 export interface JudgedNode {
   readonly node: Judged;
   readonly machine: Pick<Machine, 'instanceId' | 'state' | 'checks' | 'group'> | null;
-  /** The named Auto Scaling group that it is or was a member of; null for a node of none of them. */
+  /** The named Auto Scaling group that it is or was a member of, or null. */
   readonly group: string | null;
-  /** Auto Scaling's word for a member that is left alone, `Standby` for example; null for every other. */
+  /** The Auto Scaling lifecycle state of a member that is skipped, such as `Standby`; otherwise null. */
   readonly lifecycle: string | null;
   readonly state: NodeState;
 }
 
-/** What the verdict needs of a node; of Ready nodes no more is known. */
+/** The fields that classification needs. Healthy nodes have only these. */
 export type Judged = Pick<NodeView, 'instanceId' | 'zone' | 'ready' | 'leaseAgeSeconds'> & Partial<NodeView>;
 
-/** Two signals that have not agreed for so long will not agree by being waited for. */
+/** After this long, waiting will not resolve a disagreement between Kubernetes and EC2. */
 const settlingSeconds = 300;
 /** A kubelet renews its Lease every 10 s and Kubernetes waits 50 s. */
 const staleLeaseSeconds = 40;
 
 export function judgeNodes({ cluster, cloud }: NodeFacts): readonly JudgedNode[] {
   const machines = new Map(cloud.machines.map((machine) => [machine.instanceId, machine]));
-  // An account or region that knows none of the instances is the wrong place to ask: "missing" then proves nothing.
+  // If EC2 knows none of the instances, the account or region is wrong, and "missing" proves nothing.
   const rightPlace = cloud.well > 0 || cloud.machines.some(({ state }) => state !== 'missing' && state !== 'unknown');
   const plain = cluster.ready.map(
     ([instanceId, zone]): Judged => ({ instanceId, zone, ready: 'True', leaseAgeSeconds: 0 }),
@@ -73,7 +73,7 @@ export function isKarpenterNode({ node, group }: JudgedNode): boolean {
   return node.nodeClaim !== undefined && group === null && node.controlPlane !== true;
 }
 
-/** A member that is not listed runs well. */
+/** Only unhealthy members are listed. */
 function wellMachine(instanceId: string) {
   return { instanceId, state: 'running', checks: 'ok', group: null } as const;
 }
@@ -98,7 +98,7 @@ function stateOf(node: Judged, machine: JudgedNode['machine'], rightPlace: boole
   if (!silent) return gone ? 'settling' : 'ill';
   if (gone || machine.checks === 'impaired') return 'dead';
   if (machine.state === 'running') return machine.checks === 'initializing' ? 'settling' : 'partitioned';
-  // On its way up or down, or missing where nothing is known: no proof of anything.
+  // The instance is starting or stopping, or is missing from what may be the wrong account.
   return machine.state === 'missing' ? 'partitioned' : 'settling';
 }
 
@@ -106,9 +106,9 @@ function isGone({ state }: Pick<Machine, 'state'>, rightPlace: boolean): boolean
   return state === 'stopped' || state === 'terminated' || (state === 'missing' && rightPlace);
 }
 
-/** Nodes on which the two signals may agree within moments. One that has been so for long is not waited for. */
-export function settlingNodes(judged: readonly JudgedNode[]): readonly JudgedNode[] {
-  return judged.filter(
+/** Nodes whose state may resolve soon. Those that have been unclear for long are not waited for. */
+export function settlingNodes(classified: readonly JudgedNode[]): readonly JudgedNode[] {
+  return classified.filter(
     ({ state, machine, node }) =>
       state === 'settling' &&
       machine?.checks !== 'initializing' &&
@@ -124,17 +124,18 @@ export type Extent =
   | { readonly kind: 'zone-outage' | 'isolated'; readonly reason: string };
 
 /**
- * The overall extent across the named groups and Karpenter's nodes. Dead nodes decide it: what is cut off or undecided beside them keeps nobody from replacing
- * them. Whether the observer is to be trusted is judged over the whole cluster: when no node at all is Ready, nothing is done.
+ * The extent of the failure across the named groups and Karpenter's nodes. Partitioned or unclear nodes do not block
+ * the replacement of dead ones. If no node in the whole cluster is Ready, the view itself is suspect and nothing is
+ * done.
  */
-export function judgeExtent(judged: readonly JudgedNode[]): Extent {
+export function judgeExtent(classified: readonly JudgedNode[]): Extent {
   const of = (state: NodeState) =>
-    judged.filter((one) => one.state === state && (one.group !== null || isKarpenterNode(one)));
+    classified.filter((one) => one.state === state && (one.group !== null || isKarpenterNode(one)));
   const dead = of('dead');
   const partitioned = of('partitioned');
-  const ours = judged.filter(({ state }) => state !== 'foreign');
-  if (ours.length > 1 && ours.every(({ node }) => node.ready !== 'True') && !judged.some(isWitness)) {
-    const well = judged.filter(({ state }) => state === 'partitioned' || state === 'ill').length;
+  const ours = classified.filter(({ state }) => state !== 'foreign');
+  if (ours.length > 1 && ours.every(({ node }) => node.ready !== 'True') && !classified.some(isWitness)) {
+    const well = classified.filter(({ state }) => state === 'partitioned' || state === 'ill').length;
     return {
       kind: 'observer',
       reason: `none of ${ours.length} nodes is Ready, and EC2 finds ${well} of their instances well`,
@@ -165,20 +166,22 @@ function isWitness({ node }: JudgedNode): boolean {
   return node.ready === 'True' && (node.computeType === 'fargate' || node.computeType === 'hybrid');
 }
 
-export function namesOf(judged: readonly JudgedNode[]): string {
-  const told = judged
+export function namesOf(classified: readonly JudgedNode[]): string {
+  const descriptions = classified
     .slice(0, 10)
     .map(
       ({ node, machine }) => `${node.name ?? 'a node'} (${[...machineTold(machine), ...sinceTold(node)].join(', ')})`,
     );
-  return judged.length > 10 ? `${told.join(', ')} and ${judged.length - 10} more` : told.join(', ');
+  return classified.length > 10
+    ? `${descriptions.join(', ')} and ${classified.length - 10} more`
+    : descriptions.join(', ');
 }
 
 function machineTold(machine: JudgedNode['machine']): readonly string[] {
   return machine === null ? ['no instance'] : [machine.instanceId, machine.state];
 }
 
-/** By the clock, not as an age: the text of a plan stays the same while it waits for its approval. */
+/** Uses a timestamp, not an age, so that the plan text stays the same while it waits for approval. */
 function sinceTold({ ready, since }: Judged): readonly string[] {
   return ready === 'True' || !since ? [] : [`not Ready since ${since.slice(0, 16).replace('T', ' ')} UTC`];
 }

@@ -12,11 +12,11 @@ const essentialController = /karpenter|ebs-csi-controller/;
 
 /** A run that names `autoScalingGroups` touches no node outside them. */
 export function findDeadKarpenterNodes(
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   { autoScalingGroups }: NodeReplacementInput,
 ): readonly KarpenterNode[] {
   if (autoScalingGroups !== undefined) return [];
-  return judged.flatMap((one) => {
+  return classified.flatMap((one) => {
     const { name, uid, instanceId, zone, nodeClaim, pods = 0 } = one.node;
     if (one.state !== 'dead' || !isKarpenterNode(one)) return [];
     if (name === undefined || uid === undefined || instanceId === null || nodeClaim === undefined) return [];
@@ -27,17 +27,17 @@ export function findDeadKarpenterNodes(
 /** Null if no Karpenter node is dead. */
 export function planKarpenter(
   { cluster, workloads = [] }: NodeFacts,
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   input: NodeReplacementInput,
   limits: WaveLimits,
 ): KarpenterWork | null {
-  const dead = findDeadKarpenterNodes(judged, input);
+  const dead = findDeadKarpenterNodes(classified, input);
   if (dead.length === 0) return null;
   const names = new Set(dead.map(({ node }) => node));
   const displaced = workloads.filter(({ node }) => names.has(node));
   const urgent = new Set(displaced.filter(runsEssentialController).map(({ node }) => node));
   const waves = [dead.filter(({ node }) => urgent.has(node)), dead.filter(({ node }) => !urgent.has(node))];
-  const [notReadySince = null] = judged
+  const [notReadySince = null] = classified
     .flatMap(({ node }) => (names.has(node.name ?? '') ? (node.since ?? []) : []))
     .sort();
   return {

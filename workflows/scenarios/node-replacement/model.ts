@@ -11,7 +11,7 @@ import type {
 
 export type { PlannedNode } from '../../../activities/kubernetes/node-groups/contract.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface NodeFacts {
   readonly cluster: NodesView;
   readonly cloud: GroupsView;
@@ -23,7 +23,7 @@ export interface NodeFacts {
   readonly quota: VcpuQuota | null;
 }
 
-/** A group as the plan saw it, and as it is to be in the end. */
+/** A group at planning time, and its final size. */
 export interface GroupPlan {
   readonly name: string;
   readonly min: number;
@@ -32,17 +32,17 @@ export interface GroupPlan {
   readonly members: readonly string[];
   /** Members that were Ready when the plan was made. */
   readonly ready: number;
-  /** Members that are not Ready and are not replaced here: cut off, say. */
+  /** Members that are NotReady and are not replaced, such as partitioned ones. */
   readonly leftAlone: readonly string[];
-  /** Desired capacity in the end, where another one was asked for. */
+  /** The requested final desired capacity, if any. */
   readonly grownTo: number | null;
 }
 
-/** Nodes that are replaced together: dead ones, or living ones that are drained first. */
+/** Nodes that are replaced together: dead ones, or live ones that are drained first. */
 export interface Wave {
   readonly kind: 'dead' | 'drained';
   readonly nodes: readonly PlannedNode[];
-  /** By group, where something is launched or awaited: desired capacity meanwhile, and Ready nodes before anything is retired. */
+  /** For each group, the temporary desired capacity and the number of Ready nodes required before any termination. */
   readonly groups: readonly { readonly name: string; readonly desired: number; readonly ready: number }[];
 }
 
@@ -78,7 +78,7 @@ export interface UnreplaceableNode {
   readonly computeType: NonNullable<NodeView['computeType']>;
 }
 
-/** All that the steps need; JSON, and stable while the plan waits for its approval. */
+/** The JSON input of the steps. It must not change while the plan waits for approval. */
 export interface ReplacementWork {
   readonly cluster: string;
   readonly region: string;
@@ -98,9 +98,9 @@ export interface ReplacementWork {
   readonly startingPods: number;
 }
 
-/** What the steps learn. */
+/** State that the steps record. */
 export interface ReplacementMemory {
-  /** The capacity that was asked for is there: from then on it is what the groups are put back to. */
+  /** The requested capacity was reached, so releasing the groups keeps it. */
   grown: boolean;
 }
 
@@ -109,7 +109,6 @@ export function listDeadInstances(work: ReplacementWork): readonly string[] {
   return [...nodesOf(work, 'dead'), ...(work.karpenter?.waves.flat() ?? [])].map(({ instanceId }) => instanceId);
 }
 
-/** The nodes of all waves of a kind. */
 export function nodesOf({ waves }: Pick<ReplacementWork, 'waves'>, kind: Wave['kind']): readonly PlannedNode[] {
   return waves.flatMap((wave) => (wave.kind === kind ? wave.nodes : []));
 }

@@ -1,4 +1,4 @@
-/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+/** Other scenarios may import only this module and the contract. */
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { NodeReplacementInput } from './contract.ts';
@@ -7,7 +7,6 @@ import type { NodeFacts, ReplacementMemory, ReplacementWork } from './model.ts';
 import { steps } from './steps.ts';
 import { checks, getOutcomeScope } from './verify.ts';
 
-/** Dead nodes are proved dead, replaced in waves, and their pods back on their feet. */
 export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementWork, ReplacementMemory> = {
   slug: 'node-replacement',
   checkpointed: true,

@@ -7,13 +7,13 @@ import type { S3Activities, SaveDefinitionsInput } from '../../../activities/sto
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
-/** Limits of the waits, seconds, each with its reason. */
+/** Timeouts, in seconds. */
 export const limits = {
-  /** Auto Scaling ends an instance in a few minutes. In a managed node group, EKS first drains it for up to 15 minutes. */
+  /** Termination takes a few minutes. In a managed node group, EKS first drains the node for up to 15 minutes. */
   terminated: 1_500,
   /** Covers a restart of the Karpenter controller, its drain and the termination. */
   nodeClaimsRemoved: 600,
-  /** With the taint pods go within half a minute; without it volumes are detached by force after six. */
+  /** With the taint, pods are deleted within 30 s. Without it, volumes are force-detached after six minutes. */
   empty: 480,
   /** Longer than a usual image pull; after that the next wave does not wait. */
   started: 180,
@@ -21,9 +21,9 @@ export const limits = {
   rescheduled: 600,
 } as const;
 
-/** An activity gives up by itself and says why; the server's limit lies behind it. */
+/** Added to Temporal's timeout, so that the activity times out first and reports the cause. */
 const margin = 30;
-/** Behind the longest limit that an input may name, and what comes on top of it. */
+/** The longest timeout that the input allows, plus the wait that follows it. */
 const longest = 7_200 + limits.empty;
 
 export const { readNodes, readNodeWorkloads } = proxyActivities<NodeActivities>(reading);

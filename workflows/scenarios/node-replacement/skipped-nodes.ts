@@ -2,7 +2,7 @@ import { instanceStates, memberState } from '../../../contracts/aws-states.ts';
 import { isKarpenterNode, type JudgedNode, namesOf } from './judge.ts';
 import type { NodeFacts, UnreplaceableNode } from './model.ts';
 
-/** What is wrong with a node that is not replaced, and what a person can do. Equal texts are listed once, with all their nodes. */
+/** The problem of a node that is not replaced, and its fix. Equal remarks are listed once, with all their nodes. */
 interface Remark {
   readonly what: string;
   readonly next: string;
@@ -25,9 +25,9 @@ export const unreplaceableRemarks: Readonly<Record<UnreplaceableNode['computeTyp
 };
 
 /** The nodes in scope that are down and that this scenario cannot replace because of their kind. Pure. */
-export function findUnreplaceable(judged: readonly JudgedNode[], scope: 'cluster' | 'groups'): UnreplaceableNode[] {
+export function findUnreplaceable(classified: readonly JudgedNode[], scope: 'cluster' | 'groups'): UnreplaceableNode[] {
   if (scope === 'groups') return [];
-  return judged.flatMap((one) => {
+  return classified.flatMap((one) => {
     const { name, uid, computeType, ready } = one.node;
     if (name === undefined || uid === undefined || computeType === undefined || one.group !== null) return [];
     const isDown = computeType === 'karpenter' ? one.state === 'dead' && !isKarpenterNode(one) : ready !== 'True';
@@ -36,17 +36,16 @@ export function findUnreplaceable(judged: readonly JudgedNode[], scope: 'cluster
 }
 
 /**
- * Every node that is not as it should be and that this recovery leaves alone, with what a person can do. `scope` says whether all nodes of
- * the cluster are asked about or those of the named groups; one without an instance may be of any group. Pure, and the same for as long as
- * the nodes are in this state, because an approval is given for it.
+ * Describes each unhealthy node in scope that is not replaced. A node without an instance may belong to any group, so
+ * it is always in scope. Pure, and stable while the nodes keep their state.
  */
 export function leftAlone(
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   replaced: ReadonlySet<string>,
   scope: 'cluster' | 'groups',
 ): readonly string[] {
   const lines = new Map<string, { readonly remark: Remark; readonly nodes: JudgedNode[] }>();
-  for (const one of findLeftAlone(judged, replaced, scope)) {
+  for (const one of findLeftAlone(classified, replaced, scope)) {
     const remark = remarkOn(one);
     if (remark === null) continue;
     const key = `${remark.what} ${remark.next}`;
@@ -59,11 +58,11 @@ export function leftAlone(
 
 /** The unhealthy nodes in scope that are not replaced. Pure. */
 export function findLeftAlone(
-  judged: readonly JudgedNode[],
+  classified: readonly JudgedNode[],
   replaced: ReadonlySet<string>,
   scope: 'cluster' | 'groups',
 ): readonly JudgedNode[] {
-  return judged
+  return classified
     .filter(({ machine }) => !replaced.has(machine?.instanceId ?? ''))
     .filter(
       ({ group, state, node }) => scope === 'cluster' || group !== null || (state === 'foreign' && !node.computeType),
@@ -73,14 +72,14 @@ export function findLeftAlone(
 
 function remarkOn(one: JudgedNode): Remark | null {
   const { node, machine, lifecycle, group, state } = one;
-  const told = node.troubles?.join(', ') || 'without a reason';
+  const troubles = node.troubles?.join(', ') || 'without a reason';
   const replace = isKarpenterNode(one) ? '`kubectl delete node`' : '`drainNodes`';
   switch (state) {
     case 'changing':
       return null;
     case 'alive':
       if ((node.troubles ?? []).length === 0) return null;
-      return { what: `Ready, but reports ${told}`, next: `look at these nodes; ${replace} replaces them` };
+      return { what: `Ready, but reports ${troubles}`, next: `look at these nodes; ${replace} replaces them` };
     case 'dead':
       if (node.controlPlane) return { what: 'dead, but of the control plane', next: 'see etcd-restore' };
       if (group === null && node.computeType !== undefined) return unreplaceableRemarks[node.computeType];
@@ -100,7 +99,7 @@ function remarkOn(one: JudgedNode): Remark | null {
       return remarkOnSettling(one);
     case 'ill':
       return {
-        what: `NotReady although its kubelet reports (${told})`,
+        what: `NotReady although its kubelet reports (${troubles})`,
         next: `repair what it reports, or have these nodes replaced with ${replace}`,
       };
     case 'aside':
@@ -147,9 +146,12 @@ function remarkOnSettling({ machine }: JudgedNode): Remark {
   return { what: `NotReady while its instance is ${state}`, next: instanceStates[state].next };
 }
 
-/** Members that no node stands for, and groups that are short of members: launches under way, or ones that never join. Pure. */
-export function missingNodes({ cloud }: NodeFacts, judged: readonly JudgedNode[]): readonly string[] {
-  const joined = new Set(judged.flatMap(({ machine }) => machine?.instanceId ?? []));
+/**
+ * Members without a Node, and groups below their desired capacity: launches in progress, or instances that never join.
+ * Pure.
+ */
+export function missingNodes({ cloud }: NodeFacts, classified: readonly JudgedNode[]): readonly string[] {
+  const joined = new Set(classified.flatMap(({ machine }) => machine?.instanceId ?? []));
   const machines = new Map(cloud.machines.map((machine) => [machine.instanceId, machine.state]));
   return cloud.groups.flatMap(({ name, memberIds, desired, lastFailure, busyNodeGroup }) => {
     // EKS is launching and terminating its members.
@@ -169,17 +171,17 @@ export function missingNodes({ cloud }: NodeFacts, judged: readonly JudgedNode[]
   });
 }
 
-/** Different words in which nodes are listed. */
+/** Maximum number of distinct kubelet messages. */
 const mostReports = 3;
 
-/** What kubelets say is wrong, once for all that say the same. Not part of the plan: the words change from look to look. Pure. */
-export function reports(judged: readonly JudgedNode[]): readonly string[] {
-  const said = new Map<string, string>();
-  for (const { node, state } of judged) {
-    if (!node.message || (state !== 'ill' && state !== 'alive') || said.has(node.message)) continue;
-    said.set(node.message, `${node.name} reports: ${node.message}`);
+/** Distinct kubelet messages. They are not part of the plan, because they change between polls. Pure. */
+export function reports(classified: readonly JudgedNode[]): readonly string[] {
+  const messages = new Map<string, string>();
+  for (const { node, state } of classified) {
+    if (!node.message || (state !== 'ill' && state !== 'alive') || messages.has(node.message)) continue;
+    messages.set(node.message, `${node.name} reports: ${node.message}`);
   }
-  return [...said.values()].slice(0, mostReports);
+  return [...messages.values()].slice(0, mostReports);
 }
 
 const words: Readonly<Record<JudgedNode['state'], string>> = {
@@ -193,12 +195,12 @@ const words: Readonly<Record<JudgedNode['state'], string>> = {
   foreign: 'of no EC2 instance',
 };
 
-/** How many nodes were seen, and what became of each: the numbers add up. Pure. */
-export function tally(judged: readonly JudgedNode[]): string {
+/** The number of nodes in each state. Pure. */
+export function tally(classified: readonly JudgedNode[]): string {
   const states = Object.keys(words) as JudgedNode['state'][];
   const counts = states.flatMap((state) => {
-    const count = judged.filter((one) => one.state === state).length;
+    const count = classified.filter((one) => one.state === state).length;
     return count === 0 ? [] : [`${count} ${words[state]}`];
   });
-  return `${judged.length} nodes seen${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
+  return `${classified.length} nodes seen${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
 }

@@ -6,11 +6,11 @@ import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
 import { identityOf, waitFor, waveSteps } from './wave-steps.ts';
 
 /**
- * The steps in order: the groups held, then wave by wave capacity first, the proof and the taint for dead nodes or the drain for
- * living ones, and only then the end of the old instances. A wave begins only when the one before it is through, so new instances that
- * do not join stop it all. Nodes that are only fenced follow the dead waves, which provide capacity for their pods, and precede the
- * drains, which a PodDisruptionBudget would block while those pods are down. Karpenter's nodes come last of the dead ones,
- * because its controller usually runs on the others.
+ * Suspends the groups' own replacement. Each wave then launches capacity, fences or drains the old nodes, and only
+ * then terminates them. Waves are sequential, so instances that do not join stop the run.
+ * Fence-only nodes follow the dead waves, which provide capacity for their pods, and precede the drains, which a
+ * PodDisruptionBudget would block while those pods are down. Karpenter's nodes are the last of the dead ones, because
+ * its controller usually runs on the others.
  */
 export function steps(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): readonly Step[] {
   const listWaveSteps = (kind: Wave['kind']): readonly Step[] =>
@@ -65,7 +65,7 @@ function holdStep(work: ReplacementWork, memory: ReplacementMemory, context: Sce
 function growStep(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): readonly Step[] {
   const growing = work.groups.flatMap(({ name, desired, grownTo, ready, members }) => {
     if (grownTo === null || grownTo <= desired) return [];
-    // Members that were not Ready and are not replaced here (cut off, say) are not waited for.
+    // Do not wait for NotReady members that are not replaced, such as partitioned ones.
     const replaced = nodesOf(work, 'dead').filter(
       (dead) => dead.group === name && members.includes(dead.instanceId),
     ).length;

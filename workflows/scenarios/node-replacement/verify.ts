@@ -11,18 +11,18 @@ import { readGroups, readNodes } from './proxies.ts';
 import { unreplaceableRemarks } from './skipped-nodes.ts';
 
 /**
- * What must hold before the groups' hold is a thing of the past is checked after it was put back: capacity restored, nodes Ready,
- * and nothing left on what died. All checks look at one and the same moment, however many groups there are.
+ * Runs after the groups are released. Checks capacity, node readiness, and that dead nodes are empty. The group checks
+ * share one read.
  */
 export function checks(work: ReplacementWork, memory: ReplacementMemory): readonly Check[] {
-  let seen: Promise<Seen> | null = null;
-  const look = () => {
-    seen ??= lookAt(work);
-    return seen;
+  let cached: Promise<Seen> | null = null;
+  const readState = () => {
+    cached ??= lookAt(work);
+    return cached;
   };
   return [
-    ...work.groups.flatMap((group) => [capacity(memory, group, look), ...bystanders(work, group, look)]),
-    ...(work.groups.length === 0 ? [] : [left(work, look)]),
+    ...work.groups.flatMap((group) => [capacity(memory, group, readState), ...bystanders(work, group, readState)]),
+    ...(work.groups.length === 0 ? [] : [left(work, readState)]),
     ...createKarpenterChecks(work),
     ...createRescheduleChecks(work),
     ...createUnreplaceableChecks(work),
@@ -75,7 +75,7 @@ async function lookAt(work: ReplacementWork) {
   return { groups, nodes: await readNodes({ cluster, named: [] }) };
 }
 
-function capacity(memory: ReplacementMemory, planned: GroupPlan, look: () => Promise<Seen>): Check {
+function capacity(memory: ReplacementMemory, planned: GroupPlan, readState: () => Promise<Seen>): Check {
   const { name } = planned;
   const about = {
     claim: 'restored',
@@ -85,7 +85,7 @@ function capacity(memory: ReplacementMemory, planned: GroupPlan, look: () => Pro
   return {
     ...about,
     run: async (): Promise<Evidence> => {
-      const { groups, nodes } = await look();
+      const { groups, nodes } = await readState();
       const group = groups.find((one) => one.name === name);
       if (group === undefined) return { ...about, outcome: 'disproved', detail: 'the group is gone' };
       const ready = new Set(readyIds(nodes));
@@ -99,11 +99,11 @@ function capacity(memory: ReplacementMemory, planned: GroupPlan, look: () => Pro
   };
 }
 
-/** Whether anything died that was not to be replaced. Not asked where all of a group was. */
+/** Checks that the members that were not replaced are still Ready. */
 function bystanders(
   work: ReplacementWork,
   { name, members, leftAlone, desired }: GroupPlan,
-  look: () => Promise<Seen>,
+  readState: () => Promise<Seen>,
 ): readonly Check[] {
   const replaced = new Set(work.waves.flatMap(({ nodes }) => nodes.map(({ instanceId }) => instanceId)));
   const others = members.filter((id) => !replaced.has(id) && !leftAlone.includes(id));
@@ -114,7 +114,7 @@ function bystanders(
     source: 'Auto Scaling DescribeAutoScalingGroups, GET nodes',
   } as const;
   const run = async (): Promise<Evidence> => {
-    const { groups, nodes } = await look();
+    const { groups, nodes } = await readState();
     const memberIds = new Set(groups.find((one) => one.name === name)?.memberIds);
     const ready = new Set(readyIds(nodes));
     const lost = others.filter((id) => !memberIds.has(id) || !ready.has(id));
@@ -137,7 +137,7 @@ function readyIds({ ready, nodes }: Seen['nodes']): readonly string[] {
   return [...ready.map(([instanceId]) => instanceId), ...inFull].flatMap((id) => id ?? []);
 }
 
-function left(work: ReplacementWork, look: () => Promise<Seen>): Check {
+function left(work: ReplacementWork, readState: () => Promise<Seen>): Check {
   const about = {
     claim: 'ready',
     target: `cluster ${work.cluster}`,
@@ -146,7 +146,7 @@ function left(work: ReplacementWork, look: () => Promise<Seen>): Check {
   return {
     ...about,
     run: async (): Promise<Evidence> => {
-      const { nodes, pending } = (await look()).nodes;
+      const { nodes, pending } = (await readState()).nodes;
       const dead = new Set(nodesOf(work, 'dead').map(({ nodeUid }) => nodeUid));
       const busy = nodes.filter(({ uid, pods, attachments }) => dead.has(uid) && pods + attachments > 0);
       const waiting = pending.map(({ cause, count, examples }) => `${count} for ${cause} (${examples.join(', ')})`);

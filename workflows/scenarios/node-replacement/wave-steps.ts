@@ -17,7 +17,7 @@ interface WaveContext {
   readonly work: ReplacementWork;
   readonly wave: Wave;
   readonly context: ScenarioContext;
-  /** Of 1 to the number of waves. */
+  /** From 1. */
   readonly number: number;
   /** `Wave 3 of 12`. */
   readonly title: string;
@@ -53,7 +53,7 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
     effect: 'create',
     expectedSeconds: 120,
     skippable: false,
-    // The size of the groups is put back with their hold.
+    // The undo of `hold-groups` restores the group sizes.
     undo: null,
     run: async () => {
       const groups = wave.groups.map(({ name, desired }) => ({ name, desired }));
@@ -78,7 +78,8 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
     },
     run: async () => {
       const fenced = await fenceNodes({ ...identityOf(work, context), nodes: refsOf(wave) });
-      // Before the instances are ended: with the node object the taint goes, and volumes would wait six minutes.
+      // Clear before terminating: the taint is deleted with the Node, and volumes would then detach only after six
+      // minutes.
       return `${fenced}; ${await clear(work, wave, context, 'fenced')}`;
     },
   };
@@ -118,7 +119,7 @@ function retireStep({ work, wave, context, number, title, target }: WaveContext)
     run: async () => {
       const identity = identityOf(work, context);
       const ended = await retireMachines({ ...identity, nodes, as: kind, limitSeconds: limits.terminated });
-      // Those that EC2 only called impaired are proved dead by now.
+      // Instances that were only impaired are terminated by now, so their nodes can be fenced.
       if (kind === 'dead') await fenceNodes({ ...identity, nodes: refsOf(wave) });
       return ended;
     },

@@ -1,9 +1,8 @@
 import type { GroupPlan, PlannedNode, Wave } from './model.ts';
 
-/** How large a wave may be. */
 export interface WaveLimits {
   readonly nodes: number;
-  /** Pods that are set free to start elsewhere; a single node may have more. */
+  /** Displaced pods. A wave of one node may have more. */
   readonly pods: number;
 }
 
@@ -16,7 +15,7 @@ export interface Candidate extends PlannedNode {
 
 type Placed = Pick<Candidate, 'instanceId' | 'zone' | 'pods'>;
 
-/** Nodes in waves within the limits, taken from the zones in turn, so that no zone waits for another. Pure. */
+/** Splits nodes into waves within the limits, round-robin across zones so that no zone waits for another. Pure. */
 export function splitIntoWaves<T extends Placed>(nodes: readonly T[], limits: WaveLimits): readonly (readonly T[])[] {
   const waves: T[][] = [];
   let pods = 0;
@@ -43,8 +42,8 @@ function inTurn<T extends Placed>(nodes: readonly T[]): readonly T[] {
 }
 
 /**
- * Capacity first: each wave asks for as many instances as it retires, and waits until that many more nodes are Ready. Dead nodes go
- * before living ones: what is down is repaired before what still works is touched. Pure.
+ * Each wave launches as many instances as it terminates, and first waits for them to be Ready. Dead nodes are replaced
+ * before live ones. Pure.
  */
 export function planWaves(
   dead: readonly Candidate[],
@@ -52,7 +51,7 @@ export function planWaves(
   groups: readonly GroupPlan[],
   limits: WaveLimits,
 ): readonly Wave[] {
-  /** Nodes by group that a wave made Ready for good. */
+  /** Ready nodes that earlier waves added, by group. */
   const gained = new Map<string, number>();
   const plan = (kind: Wave['kind'], nodes: readonly Candidate[]): Wave => {
     const names = [...new Set(nodes.map(({ group }) => group))].sort();
@@ -62,9 +61,9 @@ export function planWaves(
       const own = nodes.filter((one) => one.group === name);
       const before = gained.get(name) ?? 0;
       gained.set(name, before + own.filter(({ ready }) => !ready).length);
-      // A dead instance that its group gave up already is being replaced by the group itself.
+      // A group replaces by itself a dead instance that has already left it.
       const launched = own.filter(({ instanceId }) => group.members.includes(instanceId)).length;
-      // Living nodes count until they are retired, so all of the launched come on top.
+      // Live nodes count until they are terminated, so all launches add to the total.
       const most = kind === 'dead' ? group.desired : group.desired + launched;
       return [{ name, desired: group.desired + launched, ready: Math.min(most, group.ready + before + own.length) }];
     });

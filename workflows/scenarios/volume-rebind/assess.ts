@@ -23,8 +23,8 @@ import { orWithout, trySource, withOtherSources } from './sources/assess.ts';
 import { believed, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
 
 /**
- * Reads everything that `decide` looks at; changes nothing. What the facts lead to is tried as a dry run in EC2 and in the cluster, so
- * that a missing permission, a zone without EBS, a policy or a quota shows in the plan, before anybody approves it.
+ * Reads the input of `decide` without changing anything. Dry-runs the resulting changes in EC2 and the cluster, so
+ * that the plan shows a missing permission, an unusable zone, a policy or a quota before approval.
  */
 export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
   const facts = await withSiblings(admitted, await withOtherSources(admitted, await look(admitted)));
@@ -32,7 +32,7 @@ export async function assess(admitted: Admitted<VolumeRebindInput>, context: Sce
   if (verdict.kind !== 'proceed') return facts;
   const { work } = verdict;
   const tried = await trySource(work, facts, context);
-  // Runs that began before the cluster was asked go on without it.
+  // Runs that started before this patch skip the dry run.
   if (!patched('volume-rebind-dry-run')) return { ...facts, ...tried };
   const dryRun = await dryRunChanges(dryRunInput(work, context));
   const refusal = dryRun.refused.find(({ change }) => /^(patch|delete) Pod /.test(change));
@@ -104,7 +104,7 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
       driver: route.kind === 'csi' ? route.driver : null,
       named: route.kind === 'csi' ? (input.snapshotId ?? null) : null,
     });
-  // EC2 knows the snapshots of its volumes by itself.
+  // VolumeSnapshots are optional for EBS, because EC2 lists the snapshots itself.
   const clusterSnapshots =
     route.kind === 'csi' ? await list() : await orWithout('VolumeSnapshots', list, noSnapshots, unread);
   unread.push(...(clusterSnapshots.skipped ?? []));
@@ -132,7 +132,7 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
     const ask = () => findMoreSnapshots({ region: other, ...search, snapshotId: input.snapshotId ?? null });
     copies.push(await orWithout(`snapshots in ${other}`, ask, nothing, unread));
   }
-  // A snapshot remembers its volume, also when every object that named it is gone. Copies carry an id that means nothing.
+  // A snapshot records its volume id even if every object that named it was deleted. A copy has a dummy id.
   const remembered = ec2Snapshots.candidates.find(
     ({ matches, volumeId }) =>
       volumeId !== null && volumeId !== unrelatedVolume && matches.some((match) => match !== 'named'),

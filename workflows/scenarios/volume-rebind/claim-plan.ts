@@ -7,7 +7,7 @@ import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract
 import { claimFromNothing, claimFromVolume } from '../../shared/volumes/claim-object.ts';
 import type { RebindFacts, RebindWork } from './model.ts';
 
-/** What is left of the claim. */
+/** `going` means terminating, and `gone` deleted. */
 export type ClaimStanding = 'bound' | 'never-bound' | 'going' | 'gone';
 
 export function standingOf(claim: ClaimFacts['claim']): ClaimStanding {
@@ -18,11 +18,11 @@ export function standingOf(claim: ClaimFacts['claim']): ClaimStanding {
 
 export interface FoundDefinition {
   readonly definition: PersistentVolumeClaim;
-  /** Where it comes from, for people. */
+  /** Its origin, for display. */
   readonly basis: string;
 }
 
-/** The surest definition of the claim that is left; null when there is nothing to go by. Pure. */
+/** The most reliable remaining definition of the PVC, or null. Pure. */
 export function claimDefinition(
   namespace: string,
   name: string,
@@ -51,8 +51,8 @@ export function claimDefinition(
 }
 
 /**
- * The owners of the claim, which one that is created again does without: where an owner is gone as well, the cluster would collect the
- * claim at once. A StatefulSet writes itself down again. Null when there are none.
+ * Warns that a recreated PVC has no ownerReferences: with a deleted owner it would be garbage-collected at once. A
+ * StatefulSet restores its own reference. Null if there are no other owners.
  */
 export function ownersLeftOut({ metadata }: PersistentVolumeClaim): string | null {
   const lasting = (metadata.ownerReferences ?? []).filter(({ kind }) => kind !== 'StatefulSet');
@@ -65,7 +65,7 @@ function asClaim(definition: unknown): PersistentVolumeClaim {
   return definition as PersistentVolumeClaim;
 }
 
-/** The claim first, then its PersistentVolume: the order in which they would be applied again. */
+/** The PVC, then its PV: the order in which they would be reapplied. */
 export function definitionsToSave({ cluster, saved }: RebindFacts): RebindWork['save'] {
   const live = [cluster.claim?.definition, cluster.volume?.definition].filter((definition) => definition !== undefined);
   return live.length > 0 ? (live as unknown as RebindWork['save']) : saved;

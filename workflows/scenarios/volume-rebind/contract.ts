@@ -1,30 +1,33 @@
+/**
+ * Restores the data of one PVC whose volume is lost, from a snapshot, a backup or a surviving volume. The PVC is kept
+ * if it still exists and its storage is EBS.
+ */
 import { boundedId } from '../../../contracts/recovery/identity.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-/** A claim whose volume is lost, and how it is to come back. */
 export interface VolumeRebindInput extends RecoveryInput {
   readonly namespace: string;
   /** Name of the PersistentVolumeClaim. */
   readonly pvc: string;
   /** Snapshot to use instead of the newest: an EBS snapshot id, or for other drivers the name or handle of a CSI snapshot. */
   readonly snapshotId?: string;
-  /** Living EBS volume that the claim is bound to, instead of one made from a snapshot. */
+  /** Existing EBS volume to bind instead of restoring a snapshot. */
   readonly volumeId?: string;
-  /** Velero backup or K10 restore point whose copy of the claim is restored. */
+  /** Velero backup or K10 restore point whose copy of the PVC is restored. */
   readonly backup?: string;
-  /** Default: the newest data that is usable within the recovery time target. */
+  /** Default: the newest data that is usable within the RTO. */
   readonly prefer?: 'newest' | 'fastest';
-  /** Availability zone of the new volume; default: the old one where the pods can run there. */
+  /** Availability Zone of the new volume. Default: the old zone, if the pods can run there. */
   readonly zone?: string;
-  /** Paid initialization rate of EBS, MiB/s, 100-300; default: none, blocks are fetched when they are first read. */
+  /** Paid EBS initialization rate, 100 to 300 MiB/s. By default, blocks are fetched on first read. */
   readonly initializationRateMiBps?: number;
-  /** The operator declares the volume lost, where that cannot be proved or the volume is there but its data is not. */
+  /** Treats the data as lost, even if the volume exists or its loss cannot be confirmed. */
   readonly force?: boolean;
 }
 
 export const workflowType = 'volumeRebind';
 
-/** One recovery of a claim at a time: the id is the claim. */
+/** Allows one run at a time for each PVC. */
 export function workflowId({
   cluster,
   namespace,

@@ -17,33 +17,37 @@ import { chooseAmongSources } from './sources/choose.ts';
 import { amended, withMirror } from './sources/offer.ts';
 import { storageRoute } from './storage.ts';
 
-/** Whether and how the claim gets its data back. Pure: equal facts give an equal plan. */
+/** Plans whether and how the PVC's data is restored. Pure. */
 export function decide(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Verdict<RebindWork> {
   const { namespace, pvc, cluster, force = false } = admitted.input;
-  const { cluster: seen } = facts;
-  if (!seen.namespaceFound) return refuse('namespace-unknown', `namespace ${namespace} is not in cluster ${cluster}`);
-  const standing = standingOf(seen.claim);
-  if (standing === 'gone' && nothingKnown(facts)) {
+  const { cluster: observed } = facts;
+  if (!observed.namespaceFound)
+    return refuse('namespace-unknown', `namespace ${namespace} is not in cluster ${cluster}`);
+  const lifecycle = standingOf(observed.claim);
+  if (lifecycle === 'gone' && nothingKnown(facts)) {
     return refuse(
       'claim-unknown',
       `claim ${namespace}/${pvc} is not in cluster ${cluster}, and there is no record that it ever existed`,
     );
   }
-  if (standing === 'never-bound' && !force && admitted.input.volumeId === undefined) {
+  if (lifecycle === 'never-bound' && !force && admitted.input.volumeId === undefined) {
     const where = orBindVolume(facts, null);
-    return refuse('claim-never-bound', `claim ${namespace}/${pvc} is ${seen.claim?.phase} and names no volume${where}`);
+    return refuse(
+      'claim-never-bound',
+      `claim ${namespace}/${pvc} is ${observed.claim?.phase} and names no volume${where}`,
+    );
   }
-  const owner = otherOwner(seen, namespace, pvc);
+  const owner = otherOwner(observed, namespace, pvc);
   if (owner !== null) {
-    const message = `claim ${namespace}/${pvc} names PersistentVolume ${seen.volume?.name}, which belongs to claim ${owner}`;
+    const message = `claim ${namespace}/${pvc} names PersistentVolume ${observed.volume?.name}, which belongs to claim ${owner}`;
     return refuse('claim-names-foreign-volume', message);
   }
   // A run that replays facts read by release 0.1.0 must decide as that release did.
-  if (seen.siblings === undefined) return bySource(admitted, facts, now);
+  if (observed.siblings === undefined) return bySource(admitted, facts, now);
   const chosen = decideWithLineage(admitted, facts, now, (narrowed) => bySource(admitted, narrowed, now));
   const verdict = checkOptions(chosen, admitted.input, facts);
   if (verdict.kind !== 'proceed') return verdict;
-  const disruptions = findDisruptions(verdict.work.workloads, seen.consumers, force);
+  const disruptions = findDisruptions(verdict.work.workloads, observed.consumers, force);
   return amended(verdict, {
     warnings: disruptions.map(({ message }) => message),
     doubts: disruptions.filter(({ needsApproval }) => needsApproval).map(({ message }) => message),
@@ -55,7 +59,7 @@ function bySource(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now
   return facts.tools === undefined ? direct : withMirror(chooseAmongSources(admitted, facts, direct, now), facts);
 }
 
-/** From the volume itself, or from a snapshot that can be used as it is. */
+/** Plans from the existing volume, or from a snapshot that needs no copy or unarchiving. */
 function bySnapshot(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Verdict<RebindWork> {
   const { namespace, pvc } = admitted.input;
   const route = storageRoute(facts.cluster, facts.saved);
@@ -78,14 +82,14 @@ function bySnapshot(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, n
   }
 }
 
-/** The claim that the PersistentVolume is reserved for, where that is another one: nothing of that may be replaced. */
+/** The other PVC that the PV is reserved for, if any. Such a PV must not be replaced. */
 function otherOwner({ claim, volume }: RebindFacts['cluster'], namespace: string, pvc: string): string | null {
   const { claimRef } = (volume?.definition as unknown as PersistentVolume | undefined)?.spec ?? {};
   if (claim === null || claimRef?.name === undefined) return null;
   return claimRef.namespace === namespace && claimRef.name === pvc ? null : `${claimRef.namespace}/${claimRef.name}`;
 }
 
-/** No claim, no PersistentVolume, no saved definition, no workload that asks for it, no snapshot or volume that names it. */
+/** True if no PV, saved definition, workload, snapshot or volume refers to the PVC. */
 function nothingKnown({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes, tools }: RebindFacts): boolean {
   const candidates = [...(ec2Snapshots?.candidates ?? []), ...(volumes?.candidates ?? [])];
   const named = candidates.some(({ matches }) => matches.some((match) => match !== 'named'));
@@ -131,8 +135,8 @@ function identifySource(source: DataSource, { ec2Snapshots, copies = [] }: Rebin
 }
 
 /**
- * A claim or volume is made again from definitions in the bucket. Where nothing proves that a recovery saved them, whoever may write there
- * would decide which volume a workload gets: so a person looks at the plan first. Pure.
+ * Requires approval if the plan uses unsigned saved definitions. Otherwise anyone with write access to the bucket
+ * could choose a workload's volume. Pure.
  */
 export function approvedIfDoubtful(
   verdict: Verdict<RebindWork>,

@@ -6,7 +6,7 @@ import type { PlanDraft, Precondition, RecoveryPoint } from '../../../contracts/
 import { type Code, entryOf } from '../../../errors/codes.ts';
 import type { HeldWorkloadPlan, RebindFacts } from './model.ts';
 
-/** Data loss when coming back from a snapshot: at most from its start until now, for the moment of the loss is not known. */
+/** The time of the failure is unknown, so the data loss is at most the age of the snapshot. */
 export function recoveryPointOf(snapshot: string, startedAt: string | null, now: number): RecoveryPoint {
   if (startedAt === null) return { seconds: null, basis: `it is not known when ${snapshot} was taken` };
   const seconds = Math.max(0, Math.round((now - Date.parse(startedAt)) / 1000));
@@ -19,24 +19,24 @@ export interface DraftParts {
   readonly targetSeconds: number | null;
   readonly workloads: readonly HeldWorkloadPlan[];
   readonly consumers: readonly Consumer[];
-  /** About the choice of the source. */
+  /** Preconditions on the choice of source. */
   readonly conditions?: readonly Precondition[];
-  /** Null when pods mount through no CSI driver that must be there. */
+  /** Null if no CSI driver is required. */
   readonly driver: { readonly name: string; readonly installed: boolean } | null;
-  /** Absent where no volume is made in EC2. */
+  /** The EC2 dry run; absent if no EBS volume is created. */
   readonly rehearsal?: CreationRehearsal | undefined;
-  /** Whether the rehearsal is that of a fetch: the creation cannot be tried before it. */
+  /** Whether the dry run was of the snapshot fetch, which must precede the creation. */
   readonly fetches?: boolean;
   readonly dryRun: DryRunOutcome | undefined;
-  /** What the plan deletes of what is there; null where it stays, or is gone already. */
+  /** The existing objects that the plan deletes; null for one that is kept or already deleted. */
   readonly deleted: { readonly volume: VolumeState | null; readonly claim: ClaimState | null };
   readonly formerPolicy: string | null;
   readonly warnings: readonly (string | null)[];
-  /** Why a person must approve, whatever the policy says. */
+  /** Reasons that require approval regardless of the policy. */
   readonly doubts: readonly string[];
 }
 
-/** What an operator reads before approving. Pure. Preconditions may contain what changes by the minute; warnings may not. */
+/** The plan text. Preconditions may contain values that change over time; warnings may not. Pure. */
 export function draftOf(parts: DraftParts): PlanDraft {
   const { summary, recoveryPoint, workloads, consumers, formerPolicy, doubts } = parts;
   return {
@@ -58,7 +58,7 @@ export function draftOf(parts: DraftParts): PlanDraft {
   };
 }
 
-/** What the verification will not be able to say. */
+/** Warns about checks that verification cannot make. */
 function notChecked(workloads: readonly HeldWorkloadPlan[], consumers: readonly Consumer[]): string | null {
   if (workloads.every(({ minimumReady }) => minimumReady === 0)) {
     return 'no pod will run on the claim: neither its mount nor the data on it is checked, so the recovery ends as partial';
@@ -140,41 +140,41 @@ function preconditionsOf(parts: DraftParts): Precondition[] {
   ];
 }
 
-/** What is deleted must be able to go, or the workload is stopped in vain. */
+/** A finalizer that blocks a deletion would leave the workload stopped for nothing. */
 function unguarded({ volume, claim }: DraftParts['deleted']): Precondition {
   const guards = [
     ...volumeGuards(volume?.finalizers ?? []).map((finalizer) => ({ target: 'the old PersistentVolume', finalizer })),
     ...claimGuards(claim?.finalizers ?? []).map((finalizer) => ({ target: 'the old claim', finalizer })),
   ];
-  const told = guards.map(({ target, finalizer }) => `${target} carries ${finalizer} (${releaseOf(finalizer)})`);
+  const lines = guards.map(({ target, finalizer }) => `${target} carries ${finalizer} (${releaseOf(finalizer)})`);
   return {
     name: 'no unknown finalizer on what is deleted',
     blocking: true,
     fix: 'Have the controller that owns the finalizer remove it, or remove it with `kubectl patch`, then start again.',
     met: guards.length === 0,
-    detail: guards.length === 0 ? 'known finalizers only' : told.join('; '),
+    detail: guards.length === 0 ? 'known finalizers only' : lines.join('; '),
   };
 }
 
-/** What the plan was made without. */
+/** Warns about sources that could not be read. */
 export function unreadWarnings({ unread = [] }: Pick<RebindFacts, 'unread'>): readonly string[] {
   return unread.map((member) => `left out, because it cannot be read: ${member}`);
 }
 
-/** How many different refusals are listed. */
+/** Maximum number of distinct rejections listed. */
 const mostTold = 3;
 
-/** What the API server said to the changes of the plan. Pure. */
+/** Turns the server-side dry run into preconditions. Pure. */
 export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Precondition[] {
   if (dryRun === undefined) return [];
   const { asked, refused, unanswered } = dryRun;
-  // A change and its undo are often refused for one reason.
+  // A change and its rollback are often rejected for the same reason.
   const reasons = [...new Set(refused.map(({ code, message }) => `${message}. ${adviceOf(code)}`))];
-  const told = reasons.slice(0, mostTold).map((reason) => {
+  const lines = reasons.slice(0, mostTold).map((reason) => {
     const changes = refused.filter(({ code, message }) => reason === `${message}. ${adviceOf(code)}`);
     return `${changes.map(({ change }) => change).join('; ')}: ${reason}`;
   });
-  if (reasons.length > mostTold) told.push(`and ${reasons.length - mostTold} more reasons`);
+  if (reasons.length > mostTold) lines.push(`and ${reasons.length - mostTold} more reasons`);
   const accepted = `it accepts ${asked} changes as a dry run, those of the undo included; that the workload starts again is not tried`;
   return [
     {
@@ -182,7 +182,7 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
       blocking: true,
       fix: 'Adjust the admission policy, ResourceQuota or RBAC rule that rejects the change, then start again.',
       met: refused.length === 0,
-      detail: refused.length === 0 ? accepted : told.join('; '),
+      detail: refused.length === 0 ? accepted : lines.join('; '),
     },
     ...(unanswered.length === 0
       ? []
@@ -198,7 +198,7 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
   ];
 }
 
-/** The registry speaks to somebody whose step waits for a decision; here nothing has begun. */
+/** The registry's advice assumes a blocked step, so the part about `decide` is removed. */
 function adviceOf(code: Code): string {
   return entryOf(code).next.replace(/, then decide [^.]{1,60}\.$/, '.');
 }

@@ -6,9 +6,9 @@ import { withLineage } from './lineage/record.ts';
 import type { EbsWork, HeldWorkloadPlan, RebindWork } from './model.ts';
 import { identityOf } from './model.ts';
 
-/*
- * What the activities that change the cluster are given: by their steps, and by the dry run that goes before all of them. Null where the
- * plan does without the change. Pure.
+/**
+ * Inputs of the activities that change the cluster, shared by the steps and the dry run. Null if the plan does not
+ * make that change. Pure.
  */
 
 export function holdInput({ workload, reconcilers, pod }: HeldWorkloadPlan): DryRunInput['holds'][number] {
@@ -27,7 +27,7 @@ export function retainInput(work: RebindWork, context: RecoveryIdentity): DryRun
   return { ...identityOf(work, context), name: oldVolume.name, uid: oldVolume.uid };
 }
 
-/** Of a claim that comes from a snapshot the name of its VolumeSnapshot is known only once that was imported. */
+/** The name of the VolumeSnapshot is known only after the import. */
 export function recreateClaimInput(
   work: RebindWork,
   context: RecoveryIdentity,
@@ -87,7 +87,7 @@ function importInput(work: RebindWork, context: RecoveryIdentity): DryRunInput['
   return source.kind === 'csi-snapshot' ? { ...identityOf(work, context), namespace, claim, ...source.snapshot } : null;
 }
 
-/** Stand for what only the recovery will know, in the form that the API server asks of it. */
+/** Well-formed placeholders for ids that do not exist yet during the dry run. */
 const unknownVolume = 'vol-00000000000000000';
 const unknownClaim = '00000000-0000-4000-8000-000000000000';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { label, subdomain, volumeId, zone } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
 
-/** Unknown fields are an error: a misspelt option must not be taken for its default. */
+/** Strict, so that a misspelt option does not silently get its default. */
 export const inputSchema = z.strictObject({
   ...checkpointedInputFields,
   namespace: label('the name of a namespace'),

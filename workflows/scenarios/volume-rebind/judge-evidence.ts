@@ -8,12 +8,12 @@ import { parseLineage } from './lineage/record.ts';
 import type { DataSource, EbsWork, RebindMemory, RebindWork } from './model.ts';
 import { formatCommand } from './options.ts';
 
-/** What an answer proves. Without a positive answer nothing is proved. */
+/** The result of a check, which passes only on positive evidence. */
 type Found = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 
 const notCompared = 'what is on it was not compared';
 
-/** EC2 knows the volume, it was created from the chosen snapshot, and it is what the plan said and the PVC requests. Pure. */
+/** Checks that the volume exists, comes from the chosen snapshot, and matches the plan and the PVC's request. Pure. */
 export function restoredByEc2(
   from: EbsWork['source'],
   volume: VolumeFacts,
@@ -22,24 +22,24 @@ export function restoredByEc2(
 ): Found {
   const { volumeId, vantage, health, state, shape, zone, sourceSnapshotId, initialization } = volume;
   const there = state === 'available' || state === 'in-use';
-  const seen = `${state}, ${shape?.type ?? '?'}, ${shape?.sizeGiB ?? '?'} GiB in ${zone}`;
+  const observed = `${state}, ${shape?.type ?? '?'}, ${shape?.sizeGiB ?? '?'} GiB in ${zone}`;
   if (health?.status === 'impaired') {
     const next = 'Start volume-rebind for this PVC again: it lists the commands for an impaired volume.';
-    return { outcome: 'disproved', detail: `${seen}; ${describeHealth(volume)}`, next };
+    return { outcome: 'disproved', detail: `${observed}; ${describeHealth(volume)}`, next };
   }
   if (from.kind === 'ebs-volume') {
-    return { outcome: there ? 'proved' : 'disproved', detail: `${seen}: the volume itself, never replaced` };
+    return { outcome: there ? 'proved' : 'disproved', detail: `${observed}: the volume itself, never replaced` };
   }
   const origin = `from ${sourceSnapshotId}; blocks ${initialization.state}; ${notCompared}`;
   const differs = there ? differences(from.volume, volume) : [];
   const right = there && sourceSnapshotId === (fetchedId ?? from.volume.snapshotId) && differs.length === 0;
-  const detail = `${seen}, ${origin}${differs.length === 0 ? '' : `; not as planned: ${differs.join(', ')}`}`;
+  const detail = `${observed}, ${origin}${differs.length === 0 ? '' : `; not as planned: ${differs.join(', ')}`}`;
   if (!right || attributes === undefined || shape === null) return { outcome: right ? 'proved' : 'disproved', detail };
   const requested = checkAttributes(attributes, shape, { volumeId, region: vantage.region });
   return { ...requested, detail: `${detail}; ${requested.detail}` };
 }
 
-/** What EC2 made otherwise than it was asked to. What it was not asked for is its own choice. */
+/** Differences from the requested properties. Properties left to EC2 are not compared. */
 function differences(
   planned: Extract<DataSource, { kind: 'ebs-snapshot' }>['volume'],
   { shape, zone }: VolumeFacts,
@@ -61,7 +61,7 @@ function differences(
   return pairs.flatMap(([name, wanted, is]) => (wanted === is ? [] : [`${name} ${is} instead of ${wanted}`]));
 }
 
-/** No API shows where the driver's volume comes from; the bound claim names the snapshot that it was filled from. Pure. */
+/** No API shows the origin of a CSI volume, so this checks the data source of the bound PVC. Pure. */
 export function restoredByDriver(
   { snapshot }: Extract<DataSource, { kind: 'csi-snapshot' }>,
   { snapshotName, volumeId }: RebindMemory,
@@ -82,7 +82,7 @@ export function restoredByDriver(
   return { outcome: 'unknown', detail };
 }
 
-/** The tool has completed, and the claim is bound to the very volume that it filled. Pure. */
+/** Checks that the tool finished and that the PVC is bound to the volume it filled. Pure. */
 export function restoredByTool(label: string, { staged }: RebindMemory, binding: ClaimBinding | null): Found {
   if (staged?.outcome === 'filled' && binding?.phase === 'Bound' && binding.volumeName === staged.volumeName)
     return { outcome: 'proved', detail: `${staged.volumeName} was filled from ${label}: ${staged.detail}` };
@@ -114,13 +114,13 @@ export function restoredSibling(
   };
 }
 
-/** The claim is bound to the volume of the recovery and to no other. `recreated`: the claim is not the one that was there before. Pure. */
+/** Checks that the PVC is bound to the recovered volume. `recreated`: the PVC has a new uid. Pure. */
 export function boundTo(binding: ClaimBinding | null, volumeId: string | null, recreated: boolean): Found {
   if (binding === null) return { outcome: 'disproved', detail: 'the claim is gone' };
   const { phase, volumeName, volumePhase, handle, claimUid } = binding;
   const right = phase === 'Bound' && volumePhase === 'Bound' && sameVolume(handle ?? volumeName, volumeId);
-  const seen = `claim ${claimUid} is ${phase} to ${volumeName} (${volumePhase}), volume ${handle ?? 'without a handle'}`;
-  const detail = recreated ? `${seen}; created again, and what refers to its old uid was not looked for` : seen;
+  const observed = `claim ${claimUid} is ${phase} to ${volumeName} (${volumePhase}), volume ${handle ?? 'without a handle'}`;
+  const detail = recreated ? `${observed}; created again, and what refers to its old uid was not looked for` : observed;
   return { outcome: right ? 'proved' : 'disproved', detail };
 }
 
@@ -129,7 +129,7 @@ function sameVolume(handle: string | null, volumeId: string | null): boolean {
   return handle !== null && volumeId !== null && (handle === volumeId || handle.endsWith(`/${volumeId}`));
 }
 
-/** A pod that is ready has mounted the volume. Where none is wanted, nothing has. Pure. */
+/** A Ready pod has mounted the volume. With no desired pods the check is inconclusive. Pure. */
 export function readyWith(
   { missing, pods, detail, unreadyReplicas }: Omit<WorkloadReadiness, 'heldBy'> & { readonly missing: string | null },
   workloads: number,

@@ -22,60 +22,59 @@ import type { RevertMemory } from '../../shared/volumes/paused-workloads.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
 import type { Lineage } from './lineage/record.ts';
 
-/** Everything that `decide` looks at. */
+/** The input of `decide`. */
 export interface RebindFacts {
   readonly cluster: ClaimFacts;
-  /** Definitions that an earlier recovery saved; read only when the claim or its PersistentVolume is gone. */
+  /** Definitions that an earlier recovery saved; read only if the PVC or its PV was deleted. */
   readonly saved: readonly KubernetesDefinition[];
-  /** When they were saved; what is younger may have replaced what they name. */
+  /** Anything created after this time may have replaced the objects that they name. */
   readonly savedAt?: string | null;
-  /** Where they lie, when nothing proves that a recovery saved them. */
+  /** Their URI, if they are unsigned. */
   readonly savedByAnybody?: string;
-  /** EBS volume behind the claim, or null when it is no EBS volume or its id is not known. */
+  /** The PVC's EBS volume; null if it is not EBS or its id is unknown. */
   readonly ec2Volume: VolumeFacts | null;
-  /** How the volume's id came to be known. */
+  /** The source of the volume's id. */
   readonly volumeIdBasis: 'PersistentVolume' | 'saved definition' | 'snapshot' | null;
-  /** Every volume that some record connects with the claim; absent when the driver is not EBS. */
+  /** Every volume that any record links to the PVC; absent if the driver is not EBS. */
   readonly volumes?: VolumeSearchResult;
-  /** Who in the cluster uses those that are alive; absent when none is. */
+  /** The users of the existing volumes; absent if none exists. */
   readonly volumeUsers?: VolumeUsers;
   /** Null when the driver is not EBS. */
   readonly ec2Snapshots: SnapshotSearchResult | null;
-  /** Copies in other regions, one answer a region; absent where the inventory names none. */
+  /** Snapshot copies, one result per region; absent if the inventory names no other region. */
   readonly copies?: readonly SnapshotSearchResult[];
   readonly clusterSnapshots: ClusterSnapshots;
   /** The facts of the pod's other PVCs, as far as they could be read; only if data is restored. */
   readonly siblings?: readonly { readonly claim: string; readonly facts: RebindFacts }[];
-  /** What backup tools hold of the claim; absent in runs that began before sources were compared. */
+  /** Copies of the PVC in backup tools; absent in runs that started before sources were compared. */
   readonly tools?: ClaimCopies;
-  /** Set by the decision itself, to plan with snapshots as they would be once fetched. */
+  /** Set during planning: the snapshots as they would be after a copy or unarchiving. */
   readonly fetched?: SnapshotSearchResult;
   /** Zones with Fast Snapshot Restore for the chosen snapshot; absent where that is not known. */
   readonly fastZones?: readonly string[];
-  /** What the worker lacks to restore the chosen copy of a tool. */
+  /** Permissions that the worker lacks to restore the chosen backup copy. */
   readonly missingRights?: readonly string[];
-  /** Absent unless the claim lies on Ceph RBD. */
+  /** Absent unless the PVC is on Ceph RBD. */
   readonly mirrors?: readonly MirroredPool[];
-  /** What could not be read and was left out, one line each. */
+  /** Sources that could not be read, one line each. */
   readonly unread?: readonly string[];
-  /** What EC2 would say to the creation that the other facts lead to; absent where they lead to none. */
+  /** The EC2 dry run of the planned creation; absent if none is planned. */
   readonly rehearsal?: CreationRehearsal;
-  /** What the API server would say to the changes of the plan that the other facts lead to; absent where they lead to none. */
+  /** The server-side dry run of the planned changes; absent if there is no plan. */
   readonly dryRun?: DryRunOutcome;
 }
 
-/** A workload that is stopped while its volume is exchanged. */
+/** A workload that is stopped while its volume is replaced. */
 export interface HeldWorkloadPlan {
   readonly workload: WorkloadRef;
   readonly reconcilers: readonly Reconciler[];
-  /** Replicas that come back; null where the kind has none. */
+  /** Replicas to restore; null if the kind has none. */
   readonly replicas: number | null;
   readonly minimumReady: number;
   /** Set if only this pod of a StatefulSet is restarted. */
   readonly pod?: PodHold;
 }
 
-/** Where the data comes from. */
 export type DataSource =
   | {
       readonly kind: 'ebs-snapshot';
@@ -83,12 +82,12 @@ export type DataSource =
       /** Absent where the snapshot can be used as it is. */
       readonly fetch?: SnapshotFetch;
     }
-  /** The volume is there; only its claim or its PersistentVolume is gone. */
+  /** The volume exists, and only its PVC or PV was deleted. */
   | { readonly kind: 'ebs-volume'; readonly volumeId: string }
   | {
       readonly kind: 'csi-snapshot';
       readonly snapshot: Pick<ImportSnapshotInput, 'driver' | 'snapshotHandle' | 'sourceVolumeMode' | 'snapshotClass'>;
-      /** With `WaitForFirstConsumer` the claim is bound only once a pod asks for it. */
+      /** False with `WaitForFirstConsumer`, where the PVC binds only once a pod uses it. */
       readonly boundBeforeStart: boolean;
     }
   | { readonly kind: 'tool-copy'; readonly label: string; readonly staging: Staging; readonly seconds: number };
@@ -98,16 +97,15 @@ export interface DatabasePlan {
   readonly container: string;
 }
 
-/** What all routes need. */
 interface CommonWork {
   readonly cluster: string;
   readonly region: string;
   readonly bucket: string;
   readonly namespace: string;
   readonly claim: string;
-  /** Uid of the claim that stays; null when it is recreated. */
+  /** Uid of the PVC that is kept; null if it is recreated. */
   readonly claimUid: string | null;
-  /** The claim as the undo creates it; null when there was none, or it was being deleted. */
+  /** The PVC that a rollback creates; null if it was missing or terminating. */
   readonly undoClaim: PersistentVolumeClaim | null;
   readonly oldVolume: {
     readonly name: string;
@@ -118,7 +116,7 @@ interface CommonWork {
   readonly workloads: readonly HeldWorkloadPlan[];
   readonly save: readonly KubernetesDefinition[];
   readonly database: DatabasePlan | null;
-  /** When the snapshot was begun; `now` where the volume itself is bound again. */
+  /** When the snapshot started; `now` if the existing volume is rebound. */
   readonly dataFrom: string | 'now' | 'unknown';
   /** The type and performance that the PVC requests for a new EBS volume; absent if it requests none. */
   readonly attributes?: VolumeAttributes;
@@ -136,29 +134,29 @@ interface CommonWork {
 
 interface NewClaim {
   readonly desired: PersistentVolumeClaim;
-  /** Uid of the claim that it takes the place of; null when there is none. */
+  /** Uid of the PVC that it replaces, or null. */
   readonly replaceUid: string | null;
 }
 
-/** Through EC2: a volume, and the PersistentVolume that stands for it, are put under the claim. */
+/** The recovery binds the PVC to an EBS volume through a new PV. */
 export interface EbsWork extends CommonWork {
-  /** Null when the claim stays. */
+  /** Null if the PVC is kept. */
   readonly newClaim: NewClaim | null;
   readonly volumeObject: VolumeObjectPlan;
   readonly source: Extract<DataSource, { kind: 'ebs-snapshot' | 'ebs-volume' }>;
 }
 
-/** Through a snapshot of the cluster: a new claim names it, and the driver makes volume and PersistentVolume. */
+/** A new PVC names a VolumeSnapshot, and the driver provisions the volume and PV. */
 export interface SnapshotWork extends CommonWork {
   readonly newClaim: NewClaim;
   readonly volumeObject: null;
   readonly source: Extract<DataSource, { kind: 'csi-snapshot' }>;
 }
 
-/** Through a backup tool: it fills a volume in a scratch namespace, which a new claim takes over. */
+/** A backup tool fills a volume in a scratch namespace, and a new PVC takes it over. */
 export interface CopyWork extends Omit<SnapshotWork, 'source'> {
   readonly source: Extract<DataSource, { kind: 'tool-copy' }>;
-  /** The old PersistentVolume, where EC2 proves its volume lost. */
+  /** The old PV, if EC2 confirms that its volume is lost. */
   readonly lostVolume: string | null;
 }
 
@@ -166,29 +164,29 @@ export function isCopyWork(work: RebindWork): work is CopyWork {
   return work.source.kind === 'tool-copy';
 }
 
-/** All that the steps need, by the route; JSON, and stable while the plan waits for its approval. */
+/** The JSON input of the steps. It must not change while the plan waits for approval. */
 export type RebindWork = EbsWork | SnapshotWork | CopyWork;
 
-/** What the steps learn. */
+/** State that the steps record. */
 export interface RebindMemory extends RevertMemory {
-  /** Counts up when EC2 gave a volume up: its client token is burnt. */
+  /** Incremented after a failed creation, whose client token cannot be reused. */
   attempt: number;
-  /** EBS id or CSI handle of the volume that the claim is bound to in the end; of a local volume, the name of its PersistentVolume. */
+  /** The EBS id or CSI handle of the recovered volume; for a local volume, its PV name. */
   volumeId: string | null;
-  /** Claim that was created, or the surviving one. */
+  /** The created or surviving PVC. */
   claimUid: string | null;
   volumeName: string | null;
   snapshotName: string | null;
   definitionsUri: string | null;
   /** A pod may have started since the workloads were stopped, so they are stopped again before each further change. */
   isStopUnsure?: true;
-  /** The snapshot that was fetched: the copy, where one was made. */
+  /** The unarchived snapshot, or its copy. */
   fetchedId?: string;
-  /** How the restore by a tool ended. */
+  /** The final state of a backup tool's restore. */
   staged?: StagingState;
 }
 
-/** What every effect on the cluster carries. */
+/** Identifies the recovery in every change to the cluster. */
 export function identityOf({ cluster }: RebindWork, { recoveryId, workflowId }: RecoveryIdentity) {
   return { cluster, recoveryId, workflowId };
 }
@@ -197,7 +195,7 @@ export function claimTarget({ namespace, claim }: RebindWork): string {
   return `claim ${namespace}/${claim}`;
 }
 
-/** `pvc-<uid>`, as provisioners name what they make: no two PersistentVolumes ever share it. */
+/** Matches `pvc-<uid>`, the unique name that provisioners give a PV. */
 export function isGeneratedName(value: string): boolean {
   return /^pvc-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/.test(value);
 }

@@ -1,4 +1,4 @@
-/** What other scenarios may use of this one: the only module here that they may import beside the contract. */
+/** Other scenarios may import only this module and the contract. */
 import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
@@ -10,7 +10,6 @@ import { checks } from './verify.ts';
 
 export { quiesce } from './quiesce.ts';
 
-/** A lost volume comes back from a snapshot, under the same claim where that is still there. */
 export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindWork, RebindMemory> = {
   slug: 'volume-rebind',
   checkpointed: true,
@@ -18,7 +17,7 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindWork, Rebi
   assess,
   decide: (admitted, facts, now) => approvedIfDoubtful(decide(admitted, facts, now), facts),
   identify: identifyPlan,
-  // Two claims of one workload may be recovered side by side: the hold of the workload is shared.
+  // Two PVCs of one workload can be recovered in parallel, and share its scale-down.
   scopes: ({ namespace, claim }) => [`namespaces/${namespace}/claims/${claim}`],
   memory: ({ claimUid }) => ({
     attempt: 1,

@@ -6,8 +6,8 @@ export type Quiesce =
   | { readonly kind: 'impossible'; readonly message: string };
 
 /**
- * The workloads to stop, all that use the claim; or why one of them cannot be stopped. Pure. A completed pod uses nothing, but it
- * keeps a claim from being deleted: `claimMustGo` says whether that is in the way.
+ * The workloads to stop, or the reason that one cannot be stopped. A completed pod blocks only the deletion of a PVC,
+ * so it matters only if `claimMustGo`. Pure.
  */
 export function quiesce(consumers: readonly Consumer[], accessModes: readonly string[], claimMustGo: boolean): Quiesce {
   const workloads: HeldWorkloadPlan[] = [];
@@ -41,7 +41,7 @@ export function quiesce(consumers: readonly Consumer[], accessModes: readonly st
   return { kind: 'possible', workloads };
 }
 
-/** Pods on several nodes share a volume only where its access mode lets them; else one ready pod proves the mount. */
+/** Unless the access mode allows several nodes, one Ready pod is enough to verify the mount. */
 function minimumReady(replicas: number, accessModes: readonly string[]): number {
   const shared = accessModes.includes('ReadWriteMany') || accessModes.includes('ReadOnlyMany');
   return shared ? replicas : Math.min(1, replicas);

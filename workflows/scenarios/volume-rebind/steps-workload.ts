@@ -17,7 +17,7 @@ import { findHeldPod, holdInput } from './effects.ts';
 import type { HeldWorkloadPlan, RebindMemory, RebindWork } from './model.ts';
 import { claimTarget, identityOf } from './model.ts';
 
-/** Stops each workload. Taken back at any end: whatever was held or paused is put back exactly. */
+/** Stops each workload. Replicas and paused controllers are restored however the run ends. */
 export function holdSteps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   return work.workloads.map((held, index) => {
     const { replicas, pod } = held;
@@ -106,7 +106,7 @@ export function whileStopped(step: Step, work: RebindWork, memory: RebindMemory,
   return { ...step, run };
 }
 
-/** The point of no return. Others that hold the same workload keep it stopped until they are done. */
+/** The point of no return. The workload stays stopped until other recoveries that stopped it have finished. */
 export function startWorkloads(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   if (work.workloads.length === 0) return [];
   return [
@@ -188,9 +188,9 @@ function idOf({ workload, pod }: HeldWorkloadPlan): string {
 }
 
 /**
- * Lets those leave the hold of a workload that ended without leaving it: a run that was terminated puts nothing back, and whoever
- * shares the hold with it would wait for ever. Only runs of which Temporal says that they ended; one that it does not know may be
- * of another Temporal. Returns the workflow ids of those that were taken out.
+ * Releases the holds of terminated runs, which would otherwise keep a shared workload stopped. Only runs that Temporal
+ * reports as closed are released, because an unknown run may belong to another Temporal service. Returns their
+ * workflow ids.
  */
 async function releaseEnded(
   { cluster }: RebindWork,

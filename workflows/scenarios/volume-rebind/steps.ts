@@ -16,9 +16,9 @@ import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { holdSteps, startWorkloads, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
 
 /**
- * The steps in order. Nothing of the workload is touched before the new volume is there, and nothing is deleted before its
- * definition is saved and its PersistentVolume is Retain. The point of no return is the start of the workload: from then on the new
- * volume holds writes that exist nowhere else.
+ * The workload is untouched until the new volume exists. Nothing is deleted until its definition is saved and the PV
+ * is set to Retain. Starting the workload is the point of no return, because the new volume then holds writes that
+ * exist nowhere else.
  */
 export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   // The saved copy of the lineage outlives the PVC, the PV and the new volume.
@@ -42,7 +42,7 @@ export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioC
   }
   if (work.volumeObject === null) {
     const exchange = [...importSnapshot(work, memory, context), guard(replaceClaim(work, memory, context))];
-    // A claim that waits for its first consumer is bound only once there is one.
+    // With WaitForFirstConsumer, the PVC binds only after a pod is created.
     return work.source.boundBeforeStart
       ? [...before, ...stop, ...exchange, bound, ...start, ...ready]
       : [...before, ...stop, ...exchange, ...start, bound, ...ready];
@@ -61,7 +61,7 @@ export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioC
   ];
 }
 
-/** Definitions leave the cluster before anything is deleted. Nothing to save when nothing is left. */
+/** Saves the definitions outside the cluster before anything is deleted. */
 function saveObjects(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   if (work.save.length === 0) return [];
   return [
@@ -100,7 +100,7 @@ function saveObjects(work: RebindWork, memory: RebindMemory, context: ScenarioCo
   ];
 }
 
-/** First of all changes: from here on no deletion of an object can delete the volume behind it. */
+/** The first change to the cluster. After it, deleting the PVC or PV cannot delete the volume. */
 function retainOldVolume(work: RebindWork, context: ScenarioContext): readonly Step[] {
   const { oldVolume, cluster } = work;
   const input = retainInput(work, context);

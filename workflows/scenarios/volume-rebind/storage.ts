@@ -2,13 +2,13 @@ import type { KubernetesDefinition, PersistentVolume } from '../../../activities
 import type { ClaimFacts, VolumeSource } from '../../../activities/kubernetes/volumes/contract.ts';
 import { ebsDriver, inTreeEbs, isEbsDriver, parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 
-/** How the claim's storage is reached: by EC2, by snapshots through the cluster, or not at all. Pure. */
+/** How the PVC's storage is restored: through EC2, through VolumeSnapshots, or not at all. */
 export type StorageRoute =
   | { readonly kind: 'ebs'; readonly driver: string }
   | { readonly kind: 'csi'; readonly driver: string; readonly handle: string | null }
   | { readonly kind: 'unsupported'; readonly what: string };
 
-/** Taken from the PersistentVolume, else from a saved one, else by the storage class of the claim; EBS by default. */
+/** Uses the PV, or else the saved PV, or else the StorageClass. Defaults to EBS. */
 export function storageRoute(
   { volume, storageClass }: Pick<ClaimFacts, 'volume' | 'storageClass'>,
   saved: readonly KubernetesDefinition[],
@@ -35,7 +35,7 @@ function routeOf(source: VolumeSource): StorageRoute {
   }
 }
 
-/** Saved definitions without a PersistentVolume that the claim has left behind: it names another one now. */
+/** Drops a saved PV if the PVC now names another one. */
 export function believed(
   saved: readonly KubernetesDefinition[],
   claim: ClaimFacts['claim'],
@@ -44,7 +44,6 @@ export function believed(
   return saved.filter(({ kind, metadata }) => kind !== 'PersistentVolume' || named === null || metadata.name === named);
 }
 
-/** The saved PersistentVolume, if there is one. */
 export function savedVolume(saved: readonly KubernetesDefinition[]): PersistentVolume | null {
   const found = saved.find(({ kind }) => kind === 'PersistentVolume');
   return found === undefined ? null : (found as unknown as PersistentVolume);
@@ -57,7 +56,7 @@ function savedSource(saved: readonly KubernetesDefinition[]): VolumeSource | nul
   return null;
 }
 
-/** The EBS volume behind a PersistentVolume or a saved one, and where that was read. Pure. */
+/** The EBS volume id in the live or saved PV, and its source. Pure. */
 export function knownVolumeId(
   volume: ClaimFacts['volume'],
   saved: readonly KubernetesDefinition[],

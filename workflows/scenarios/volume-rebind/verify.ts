@@ -16,10 +16,10 @@ import { readyInput } from './steps-workload.ts';
 
 const objects = 'GET persistentvolumeclaims, persistentvolumes';
 
-/** Four claims, each with evidence of its own: restored, bound, ready, consistent. Only a positive answer proves one. */
+/** Checks that the volume is restored, the PVC bound, the pods Ready and the data consistent. */
 export function checks(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Check[] {
-  const look = oneLook(work, context);
-  const list: Check[] = [restored(work, memory, look), bound(work, memory, look), ready(work, look)];
+  const readUse = oneLook(work, context);
+  const list: Check[] = [restored(work, memory, readUse), bound(work, memory, readUse), ready(work, readUse)];
   const { checkedNamespaces = [] } = context.settings;
   if (work.database !== null || checkedNamespaces.includes(work.namespace)) list.push(consistent(work, context));
   return [...list, ...checkSiblings(work, context), ...listRevertChecks(memory)];
@@ -40,45 +40,51 @@ function checkSiblings(work: RebindWork, { recoveryId }: ScenarioContext): Check
 
 type Look = () => ReturnType<typeof readClaimUse>;
 
-/** The claim and its pods as they are at the verification: one look for all claims that speak of them. */
+/** Reads the PVC and its pods once for all checks. */
 function oneLook(work: RebindWork, { recoveryId }: ScenarioContext): Look {
-  let look: ReturnType<typeof readClaimUse> | undefined;
+  let readUse: ReturnType<typeof readClaimUse> | undefined;
   return () => {
-    look ??= readClaimUse(readyInput(work, recoveryId));
-    return look;
+    readUse ??= readClaimUse(readyInput(work, recoveryId));
+    return readUse;
   };
 }
 
-/** The volume that the claim is bound to is the one that was made from the snapshot. */
-function restored({ source, region, attributes }: RebindWork, memory: RebindMemory, look: Look): Check {
+/** Checks that the bound volume comes from the chosen source. */
+function restored({ source, region, attributes }: RebindWork, memory: RebindMemory, readUse: Look): Check {
   const volumeId = memory.volumeId ?? '';
   const about = { claim: 'restored', target: `volume ${volumeId}` } as const;
   return {
     ...about,
     run: async () => {
       if (source.kind === 'tool-copy')
-        return { ...about, ...restoredByTool(source.label, memory, (await look()).binding), source: objects };
+        return { ...about, ...restoredByTool(source.label, memory, (await readUse()).binding), source: objects };
       if (source.kind !== 'csi-snapshot') {
         const found = restoredByEc2(source, await readVolume({ region, volumeId }), memory.fetchedId, attributes);
         return { ...about, ...found, source: 'EC2 DescribeVolumes' };
       }
-      return { ...about, ...restoredByDriver(source, memory, (await look()).binding), source: objects };
+      return { ...about, ...restoredByDriver(source, memory, (await readUse()).binding), source: objects };
     },
   };
 }
 
-function bound(work: RebindWork, memory: RebindMemory, look: Look): Check {
+function bound(work: RebindWork, memory: RebindMemory, readUse: Look): Check {
   const about = { claim: 'bound', target: claimTarget(work), source: objects } as const;
   const recreated = work.newClaim !== null;
-  return { ...about, run: async () => ({ ...about, ...boundTo((await look()).binding, memory.volumeId, recreated) }) };
+  return {
+    ...about,
+    run: async () => ({ ...about, ...boundTo((await readUse()).binding, memory.volumeId, recreated) }),
+  };
 }
 
-function ready(work: RebindWork, look: Look): Check {
+function ready(work: RebindWork, readUse: Look): Check {
   const about = { claim: 'ready', target: claimTarget(work), source: 'GET pods' } as const;
-  return { ...about, run: async () => ({ ...about, ...readyWith((await look()).readiness, work.workloads.length) }) };
+  return {
+    ...about,
+    run: async () => ({ ...about, ...readyWith((await readUse()).readiness, work.workloads.length) }),
+  };
 }
 
-/** The data on the claim, by the checks of the inventory and of the database that its pods run. */
+/** Runs the inventory's data checks and the checks of the detected database. */
 function consistent(work: RebindWork, { recoveryId }: ScenarioContext): Check {
   const { cluster, region, bucket, namespace, claim, dataFrom } = work;
   const about = { claim: 'consistent', target: `data on ${claimTarget(work)}`, source: 'exec in its pods' } as const;

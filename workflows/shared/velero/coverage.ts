@@ -6,37 +6,36 @@ import type {
 } from '../../../activities/velero/backup/contract.ts';
 import { takesNamespace } from '../../../contracts/backup-scope.ts';
 
-/** What would be lost of one namespace if the cluster died now. */
+/** The backup coverage of one namespace. */
 export interface NamespaceCoverage {
   readonly namespace: string;
-  /** Newest completed backup that holds the namespace; null for none. */
+  /** The newest completed backup that contains the namespace, or null. */
   readonly backup: string | null;
-  /** Age of its data, seconds. */
   readonly ageSeconds: number | null;
-  /** Schedules that take the namespace, as `rekindle-default (17 2 * * *)`. */
+  /** Schedules that include the namespace, as `rekindle-default (17 2 * * *)`. */
   readonly schedules: readonly string[];
-  /** Since when its schedule owes a newer backup; null when it is in time or there is no schedule. */
+  /** When a scheduled backup became overdue; null if none is. */
   readonly overdueSince: string | null;
   readonly claims: number;
-  /** Claims that have no usable copy in that backup, each with the reason. */
+  /** PVCs with no usable copy in that backup. */
   readonly unprotected: readonly { readonly claim: string; readonly why: string }[];
 }
 
 export interface CoverageSources {
   readonly standing: BackupStanding;
-  /** How a backup saved its volumes; null where that could not be read; absent where it was not asked. */
+  /** The saved volumes of each backup; null if unreadable, absent if not read. */
   readonly saved: Readonly<Record<string, readonly SavedVolume[] | null>>;
-  /** Snapshots of EC2 that are there and completed. */
+  /** Ids of completed EBS snapshots. */
   readonly completedSnapshots: readonly string[];
 }
 
-/** Why a backup covers no namespace, whatever it holds; null when it covers those that it takes. Pure. */
+/** Why a backup covers no namespace, or null. Pure. */
 export function backupObstacle({ phase, narrowedTo }: Pick<StandingBackup, 'phase' | 'narrowedTo'>): string | null {
   if (phase !== 'Completed') return `Velero calls it ${phase || 'not begun'}`;
   return narrowedTo === null ? null : `it lacks a part of each namespace: ${narrowedTo}`;
 }
 
-/** The backup that each namespace would be restored from: the newest that completed and is not narrowed to a part of it. Pure. */
+/** The newest completed, unfiltered backup of each namespace. Pure. */
 export function coveringBackups({ namespaces, backups }: BackupStanding): ReadonlyMap<string, string> {
   const covering = new Map<string, string>();
   for (const namespace of namespaces) {
@@ -48,13 +47,13 @@ export function coveringBackups({ namespaces, backups }: BackupStanding): Readon
   return covering;
 }
 
-/** By namespace, in their order. Pure; `now` in milliseconds since the epoch. */
+/** `now` is in milliseconds since the epoch. Pure. */
 export function coverageOf(sources: CoverageSources, now: number): NamespaceCoverage[] {
   const { standing } = sources;
   const covering = coveringBackups(standing);
   return standing.namespaces.map((namespace) => {
     const name = covering.get(namespace) ?? null;
-    const backup = standing.backups.find((seen) => seen.name === name);
+    const backup = standing.backups.find((one) => one.name === name);
     const started = backup?.startedAt ?? null;
     const schedules = standing.schedules.filter(
       (schedule) => !schedule.paused && schedule.narrowedTo === null && takesNamespace(schedule.namespaces, namespace),
@@ -84,7 +83,7 @@ function unprotectedBecause(claim: ScopeClaim, backup: string | null, sources: C
   return unsavedBecause(saved, backup, sources.completedSnapshots);
 }
 
-/** Why a claim has no usable copy in a backup; null when it has one. A snapshot counts when EC2 has it, completed. Pure. */
+/** Why a PVC has no usable copy in a backup, or null. An EBS snapshot counts only if EC2 reports it completed. Pure. */
 export function unsavedBecause(
   saved: SavedVolume | undefined,
   backup: string,
@@ -99,7 +98,7 @@ export function unsavedBecause(
   return null;
 }
 
-/** `3 h 5 min`, for people. */
+/** For example, `3 h 5 min`. */
 export function age(seconds: number): string {
   const minutes = Math.floor(seconds / 60);
   if (minutes < 1) return `${seconds} s`;
@@ -109,7 +108,7 @@ export function age(seconds: number): string {
   return `${Math.floor(hours / 24)} days`;
 }
 
-/** One line on a namespace: `backup nightly, 3 h old, schedule …, in time; 2 claims, 1 unprotected: data (why)`. */
+/** Summarises the backup, schedule and PVCs of a namespace in one line. */
 export function coverageLine(coverage: NamespaceCoverage): string {
   const { backup, ageSeconds, schedules, overdueSince, claims, unprotected } = coverage;
   const saved =

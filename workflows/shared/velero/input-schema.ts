@@ -10,7 +10,7 @@ const rule = z.looseObject({
   conditions: z.looseObject({ groupResource: z.string().min(1, 'a kind such as deployments.apps') }),
 });
 
-/** What every restore from Velero takes; also of the restore into another cluster. */
+/** The input fields common to namespace-restore and cross-cluster-restore. */
 export const restoreSelectionFields = {
   namespaces: z
     .array(namespace)

@@ -11,13 +11,13 @@ export interface Need {
   readonly cluster: string;
   /** Name of a storage location; null for the default one. */
   readonly location: string | null;
-  /** `write` for backups: a location that is ReadOnly does not do. */
+  /** Backups need `write`, which a ReadOnly location does not allow. */
   readonly access: 'read' | 'write';
 }
 
 /**
- * Whether Velero can be trusted with a backup or restore now, and through which storage location. `Available` alone says nothing:
- * it stays when the server has died. Pure.
+ * Checks that Velero can back up or restore now, and chooses the storage location. `Available` is not enough, because
+ * that phase persists after the server dies. Pure.
  */
 export function judgeHealth(
   { server, locations, absent = null }: VeleroHealth,
@@ -27,9 +27,9 @@ export function judgeHealth(
   if (server === null) {
     return ill('velero-down', `the Velero of ${cluster} did not answer: its server does not run, or hangs`);
   }
-  const location = locations.find((seen) => (name === null ? seen.isDefault : seen.name === name));
+  const location = locations.find((one) => (name === null ? one.isDefault : one.name === name));
   if (location === undefined) {
-    const there = locations.map((seen) => seen.name).join(', ') || 'none';
+    const there = locations.map((one) => one.name).join(', ') || 'none';
     const wanted = name === null ? 'no default storage location' : `no storage location ${name}`;
     return ill('backup-location-unusable', `the Velero of ${cluster} has ${wanted}; there is: ${there}`);
   }
@@ -54,15 +54,15 @@ export function listVersionWarnings(health: HealthVerdict): Precondition[] {
   return health.kind === 'well' && health.versionWarning !== undefined ? [health.versionWarning] : [];
 }
 
-/** Velero's own rule: a provider without a prefix is one of `velero.io`. */
+/** As in Velero, a provider without a prefix belongs to `velero.io`. */
 function pluginOf(provider: string): string {
   return provider.includes('/') ? provider : `velero.io/${provider}`;
 }
 
 function unusable(cluster: string, { name, phase, validatedSecondsAgo, message }: StorageLocationSummary): string {
-  const seen = validatedSecondsAgo === null ? 'never looked at' : `last looked at ${validatedSecondsAgo} s ago`;
+  const validation = validatedSecondsAgo === null ? 'never looked at' : `last looked at ${validatedSecondsAgo} s ago`;
   const why = message === null || message === '' ? '' : `: ${message.replaceAll(/\s+/g, ' ').slice(0, 300)}`;
-  return `storage location ${name} of ${cluster} is ${phase || 'without a phase'}, ${seen}${why}`;
+  return `storage location ${name} of ${cluster} is ${phase || 'without a phase'}, ${validation}${why}`;
 }
 
 function ill(code: RefusalCode, message: string): HealthVerdict {

@@ -2,7 +2,7 @@ import { patched } from '@temporalio/workflow';
 import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { failureFacts } from '../../engine/failure.ts';
 
-/** Backups that are looked into for a namespace that was gone for days: each is read whole. */
+/** Maximum number of backups to search, because each is read in full. */
 const mostLooks = 5;
 
 export interface Looked<Found, Survey> {
@@ -11,32 +11,33 @@ export interface Looked<Found, Survey> {
 }
 
 /**
- * The newest backup by what it holds, not by what it was configured to hold: a namespace that was deleted before the last backup is in none of
- * its files. Where none of the newest has it, the first is the answer. A backup that was named is taken as it is.
+ * Finds the newest backup that actually contains the namespaces. A namespace that was deleted before a backup is
+ * missing from it, even if the backup includes it by name. Falls back to the newest backup. A named backup is used as
+ * is.
  */
 export async function newestHolding<Found extends FoundBackup, Survey extends RestoreSurvey>(
   backup: string,
   find: (empty: readonly string[]) => Promise<Found>,
-  look: (found: Found) => Promise<Survey | null>,
+  surveyBackup: (found: Found) => Promise<Survey | null>,
 ): Promise<Looked<Found, Survey>> {
-  const first = await lookAt(find, look, []);
+  const first = await lookAt(find, surveyBackup, []);
   let last = first;
   const empty: string[] = [];
   while (backup === 'latest' && last.survey !== null && last.survey.emptyNamespaces.length > 0) {
     empty.push(last.survey.backup.name);
     if (empty.length === mostLooks) return first;
-    last = await lookAt(find, look, empty);
+    last = await lookAt(find, surveyBackup, empty);
   }
   return last.survey === null && empty.length > 0
     ? { ...first, found: { ...first.found, others: last.found.others } }
     : last;
 }
 
-/** The same, and `latest` also passes over backups that cannot be read. Where no older one can be, the refusal of the newest stands. */
+/** Also skips unreadable backups for `latest`. If no older one is readable, throws the error of the newest. */
 export async function newestReadable(
   backup: string,
   find: (passed: Pick<FindBackupInput, 'empty' | 'unreadable'>) => Promise<FoundBackup>,
-  look: (found: FoundBackup) => Promise<RestoreSurvey | null>,
+  surveyBackup: (found: FoundBackup) => Promise<RestoreSurvey | null>,
 ): Promise<Looked<FoundBackup, RestoreSurvey> & { readonly unreadable?: readonly string[] }> {
   const unreadable: Record<string, string> = {};
   const refusals: unknown[] = [];
@@ -48,10 +49,10 @@ export async function newestReadable(
   };
   while (refusals.length < mostLooks) {
     try {
-      const looked = await newestHolding(backup, next, look);
-      if (refusals.length === 0) return looked;
-      if (looked.survey === null) break;
-      return { ...looked, unreadable: Object.keys(unreadable) };
+      const surveyed = await newestHolding(backup, next, surveyBackup);
+      if (refusals.length === 0) return surveyed;
+      if (surveyed.survey === null) break;
+      return { ...surveyed, unreadable: Object.keys(unreadable) };
     } catch (error) {
       const { code, message } = failureFacts(error);
       if (backup !== 'latest' || code !== 'backup-unreadable' || !patched('latest-readable')) throw error;
@@ -64,14 +65,14 @@ export async function newestReadable(
 
 async function lookAt<Found, Survey>(
   find: (empty: readonly string[]) => Promise<Found>,
-  look: (found: Found) => Promise<Survey | null>,
+  surveyBackup: (found: Found) => Promise<Survey | null>,
   empty: readonly string[],
 ): Promise<Looked<Found, Survey>> {
   const found = await find([...empty]);
-  return { found, survey: await look(found) };
+  return { found, survey: await surveyBackup(found) };
 }
 
-/** Whether there is one, and its files are complete. */
+/** Whether a backup was found and has finished. */
 export function isUsable<Found extends FoundBackup>(
   found: Found,
 ): found is Found & { readonly backup: NonNullable<Found['backup']> } {

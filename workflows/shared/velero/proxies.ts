@@ -1,3 +1,7 @@
+/**
+ * Workflow code shared by the scenarios that use Velero. It covers health checks, backup selection, coverage and the
+ * restore activities.
+ */
 import { proxyActivities, sleep } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
@@ -5,34 +9,34 @@ import type { VeleroActivities } from '../../../activities/velero/api/contract.t
 import { changing, reading, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 
-/** Limits, seconds, each with its reason. */
+/** Timeouts, in seconds. */
 export const limits = {
-  /** A server that runs answers within its next loop. */
+  /** A running server responds within one reconcile loop. */
   health: 20,
-  /** A namespace that ends by itself does so within its pods' grace and the finalizers of its claims. */
+  /** Covers the pods' grace period and the PVCs' finalizers. */
   terminating: 60,
-  /** EC2 detaches a volume within seconds; one that was in use on a node that is gone is let go by force after six minutes. */
+  /** EC2 detaches a volume in seconds. A volume on a dead node is force-detached after six minutes. */
   leavingVolumes: 480,
-  /** One look at a restore: short, so that progress shows, long enough for a history of a few hundred events. */
+  /** One poll of a Restore: short enough to show progress, long enough to keep the history to a few hundred events. */
   watch: 30,
-  /** Velero's own longest wait for one item is 10 minutes: without any progress for more than that, a person is asked. */
+  /** Velero waits up to 10 minutes for one item. After this long without progress, the step waits for an operator. */
   stall: 900,
-  /** Pods, claims and images after a restore. */
+  /** Covers binding PVCs, pulling images and starting pods. */
   ready: 600,
   /** How long admission webhooks stay disabled for pods to start. Verification then waits with the webhooks enabled. */
   webhookHold: 300,
-  /** After a cancel: what one restore of moderate size still takes. */
+  /** How long a cancel waits for a running Restore to finish. */
   settle: 90,
   database: 120,
-  /** A part of the plan on a busy API server; a cancel is heard between two objects. */
+  /** One batch on a busy API server. A cancel takes effect between objects. */
   applying: 600,
-  /** Deleted objects are looked for until they are gone. */
+  /** Includes waiting for deleted objects to disappear. */
   takingBack: 600,
 } as const;
 
 const margin = 30;
 
-/** A backup of many thousand objects is downloaded and compared. */
+/** Covers downloading and comparing a backup of many thousand objects. */
 const surveying = { ...waiting(600), retry: { ...reading.retry, maximumAttempts: 5 } };
 
 export const { readVeleroSettings } = proxyActivities<InventoryActivities>(reading);
@@ -58,16 +62,16 @@ const firstPauseSeconds = 5;
 const longestPauseSeconds = 20;
 
 /**
- * Surveys until nothing that is on its way out is in the way: namespaces that terminate, and the PersistentVolumes of claims that are
- * gone, which stay until their volume is detached and deleted. What is still there at its limit is in the survey that is returned.
+ * Repeats the survey while namespaces are terminating or the PVs of deleted PVCs still exist. After the timeout, the
+ * returned survey still contains them.
  */
 export async function settledSurvey<Survey extends object & Settling>(
-  ask: () => Promise<Survey>,
+  runSurvey: () => Promise<Survey>,
   context: ScenarioContext,
 ): Promise<Survey> {
   let pause = firstPauseSeconds;
   for (let waited = 0; ; waited += pause) {
-    const survey = await ask();
+    const survey = await runSurvey();
     const leaving = whatLeaves(survey, waited);
     if (leaving.length === 0) return survey;
     context.report(`waiting for the end of ${leaving.join(', ')}`);
@@ -76,7 +80,7 @@ export async function settledSurvey<Survey extends object & Settling>(
   }
 }
 
-/** What a survey found on its way out and is worth waiting for after so many seconds. Pure. */
+/** The terminating objects that are still worth waiting for. Pure. */
 export function whatLeaves({ namespaces = [], claims = [] }: Settling, waitedSeconds: number): string[] {
   const ending = waitedSeconds < limits.terminating ? namespaces.filter(({ state }) => state === 'terminating') : [];
   const leaving = waitedSeconds < limits.leavingVolumes ? claims.filter((claim) => claim.leaving === true) : [];

@@ -28,13 +28,12 @@ export function getRestoreOutcomeScope(
   };
 }
 
-/** What changes objects on their way, and does not come with Velero. */
+/** Matches third-party plugins that modify objects during a restore. */
 const foreignAction = /^RestoreItemAction(V\d+)? (?!velero\.io\/)(.+)$/;
 
-/** Where the input names none. */
 export const defaultEngine: EngineChoice = 'auto';
 
-/** Who is to restore, and what speaks against doing it directly: a plugin whose changes nobody else makes. Pure. */
+/** Chooses the engine. `auto` uses Velero if a third-party plugin would modify the restored objects. Pure. */
 export function engineWanted(
   { engine = defaultEngine }: Pick<RestoreSelection, 'engine'>,
   { server }: Pick<VeleroHealth, 'server'>,

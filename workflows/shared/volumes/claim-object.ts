@@ -1,6 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
 
-/** Annotations of a bound claim. In a new one they would make it `Lost`, or tie it to a node that may be gone (facts section 3). */
+/** Annotations of a bound PVC. They would make a new PVC `Lost`, or tie it to a node that may no longer exist. */
 const bindingAnnotations: ReadonlySet<string> = new Set([
   'pv.kubernetes.io/bind-completed',
   'pv.kubernetes.io/bound-by-controller',
@@ -9,16 +9,16 @@ const bindingAnnotations: ReadonlySet<string> = new Set([
   'volume.beta.kubernetes.io/storage-provisioner',
 ]);
 
-/** What is asked for beside what the definition says. */
+/** Overrides for the PVC's definition. */
 export interface ClaimBinding {
-  /** Volume object that the claim names; absent: its driver makes one. */
+  /** The PV to bind; if absent, the driver provisions one. */
   readonly volumeName?: string;
-  /** VolumeSnapshot that its driver fills the volume from. */
+  /** The VolumeSnapshot to use as the data source. */
   readonly snapshotName?: string;
   readonly storage?: string;
 }
 
-/** The claim of a definition as it is recreated: unbound, without owner, finalizer or status. Pure. */
+/** The PVC to recreate from a definition: unbound, without owners, finalizers or status. Pure. */
 export function claimToCreate(definition: PersistentVolumeClaim, binding: ClaimBinding): PersistentVolumeClaim {
   const { name, namespace = '', labels, annotations = {} } = definition.metadata;
   const { volumeName: _volume, dataSource: _source, dataSourceRef: _reference, ...spec } = definition.spec;
@@ -46,7 +46,7 @@ export function claimToCreate(definition: PersistentVolumeClaim, binding: ClaimB
   };
 }
 
-/** A claim that would take this PersistentVolume, where no definition of the claim is left. Pure. */
+/** Derives a PVC from its PV, if no definition of the PVC remains. Pure. */
 export function claimFromVolume(volume: PersistentVolume, namespace: string, name: string): PersistentVolumeClaim {
   const {
     accessModes = ['ReadWriteOnce'],

@@ -1,28 +1,28 @@
 import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
 
 /**
- * What becomes of a parameter of a StorageClass when a volume comes back from a snapshot.
+ * How a StorageClass parameter applies to a volume that is restored from a snapshot.
  *
- * - `volume`     a property of the new volume: `wantedShape` reads it
- * - `tag`        a tag of the new volume
- * - `attribute`  travels in the PersistentVolume's volumeAttributes, where the driver puts it for its own node part
- * - `object`     a property of the PersistentVolume
- * - `none`       has no effect on a volume from a snapshot
- * - `warning`    is kept, and the plan says what follows from it
+ * - `volume`     a property of the EBS volume
+ * - `tag`        a tag of the EBS volume
+ * - `attribute`  an entry in the PV's volumeAttributes, for the driver's node plugin
+ * - `object`     a property of the PV
+ * - `none`       no effect
+ * - `warning`    kept as an attribute, with a warning in the plan
  */
 type Treatment =
   | { readonly as: 'volume' | 'tag' | 'attribute' | 'object' | 'none' }
   | { readonly as: 'warning'; readonly warning: string };
 
 /**
- * Every parameter that the EBS CSI driver (1.64) takes, in lower case as it compares them. The driver refuses a class with any other.
- * What formats a file system has no effect on one that the snapshot brings along, but stays with the PersistentVolume.
+ * Every parameter of EBS CSI driver 1.64, in lower case; the driver rejects any other. Formatting options do not
+ * affect a restored file system, but are kept on the PV.
  */
 export const classParameters: Readonly<Record<string, Treatment>> = {
   type: { as: 'volume' },
   iops: { as: 'volume' },
   iopspergb: { as: 'volume' },
-  // A recovery always raises IOPS to what EC2 accepts: a volume with more of them is better than none.
+  // A recovery always raises IOPS to the minimum that EC2 accepts, rather than fail.
   allowautoiopspergbincrease: { as: 'none' },
   allowautoiopsincreaseonmodify: { as: 'tag' },
   throughput: { as: 'volume' },
@@ -46,28 +46,28 @@ export const classParameters: Readonly<Record<string, Treatment>> = {
   },
 };
 
-/** Begins the name of each parameter that holds one tag, `key=value`. */
+/** The prefix of parameters that each hold one `key=value` tag. */
 const tagPrefix = 'tagspecification';
 
-/** Tags by which the driver finds the wanted ratio when the volume grows. */
+/** The driver reads these tags to keep the IOPS ratio when the volume is resized. */
 const ratioTag = 'ebs.csi.aws.com/IOPSPerGb';
 const keepRatioTag = 'ebs.csi.aws.com/AllowAutoIOPSIncreaseOnModify';
 
 type WithParameters = Pick<StorageClassState, 'parameters'>;
 
-/** The driver takes the names of its parameters in any case. */
+/** Parameter names are case-insensitive, as in the driver. */
 export function parameterOf(storageClass: WithParameters | null, name: string): string | null {
   const wanted = name.toLowerCase();
   const found = Object.entries(storageClass?.parameters ?? {}).find(([key]) => key.toLowerCase() === wanted);
   return found === undefined || found[1] === '' ? null : found[1];
 }
 
-/** The file system that volumes of the class have; `ext4` is the driver's default. */
+/** `ext4` is the driver's default. */
 export function fileSystemOf(storageClass: StorageClassState | null): string {
   return parameterOf(storageClass, 'csi.storage.k8s.io/fstype') ?? parameterOf(storageClass, 'fstype') ?? 'ext4';
 }
 
-/** What the driver hands to its node part through the PersistentVolume. */
+/** The parameters that the driver passes to its node plugin through the PV. */
 export function volumeAttributesOf(storageClass: StorageClassState | null): Readonly<Record<string, string>> {
   const entries = Object.entries(storageClass?.parameters ?? {}).map(
     ([key, value]) => [key.toLowerCase(), value] as const,
@@ -86,7 +86,7 @@ interface CreatedFor {
   readonly volumeName: string;
 }
 
-/** The tags that the class asks for. Of the templates in their values the plain names are known; any other leaves its tag out. */
+/** The tags that the class specifies. A tag whose template uses more than plain names is omitted. */
 export function classTags(storageClass: WithParameters | null, made: CreatedFor): Readonly<Record<string, string>> {
   const tags: Record<string, string> = {};
   const perGiB = parameterOf(storageClass, 'iopsPerGB');
@@ -97,7 +97,7 @@ export function classTags(storageClass: WithParameters | null, made: CreatedFor)
   return tags;
 }
 
-/** What a person must know about the class before the volume is made in its likeness. */
+/** Warnings about class parameters that are unsupported or have side effects. */
 export function classWarnings(storageClass: StorageClassState | null, made: CreatedFor): readonly string[] {
   if (storageClass === null) return [];
   const of = `StorageClass ${storageClass.name}`;

@@ -3,18 +3,18 @@ import type { CreateVolumeInput } from '../../../activities/aws/ec2/contract.ts'
 import { failureFacts } from '../../engine/failure.ts';
 import { createVolumeFromSnapshot, deleteFailedVolume, limits, waitVolumeAvailable } from './proxies.ts';
 
-/** Creations that one run of the step makes before a person is asked. */
+/** Creation attempts before the step waits for an operator. */
 const attemptsPerRun = 3;
 
 export interface MadeVolume {
   readonly volumeId: string;
   /** One line for the timeline. */
-  readonly told: string;
+  readonly summary: string;
 }
 
 /**
- * A volume from a snapshot, available. `memory.attempt` counts up when EC2 gave one up: its client token is burnt. Safe to run again
- * from its start: the volume of the attempt is found by its tags.
+ * Creates a volume from a snapshot and waits until it is available. `memory.attempt` is incremented after a failed
+ * creation, whose client token cannot be reused. Idempotent: the current attempt's volume is found by its tags.
  */
 export async function makeVolume(
   volume: Omit<CreateVolumeInput, 'attempt'>,
@@ -33,11 +33,11 @@ export async function makeVolume(
     }
     const settled = await waitVolumeAvailable({ region, volumeId, limitSeconds: limits.volume });
     if (settled.outcome === 'available') {
-      return { volumeId, told: `${volumeId} is available${attempt > 1 ? `, attempt ${attempt}` : ''}` };
+      return { volumeId, summary: `${volumeId} is available${attempt > 1 ? `, attempt ${attempt}` : ''}` };
     }
     report(`${volumeId} ended in state ${settled.state}; it is deleted and another one is made`);
     await deleteFailedVolume({ region, recoveryId, workflowId, pvName, volumeId, attempt });
-    // The token of a failed creation is burnt: the next one gets a fresh one.
+    // The next attempt needs a new client token.
     memory.attempt = attempt + 1;
     if (attempt >= last) {
       throw creationFailed(`${volumeId}, the last of ${attemptsPerRun} attempts, ended in state ${settled.state}`);
@@ -46,8 +46,8 @@ export async function makeVolume(
 }
 
 /**
- * The volume's id, or null when the attempt's token is burnt: its creation failed and its volume vanished while the answer was lost,
- * and EC2 refuses that token for half a day.
+ * Null if the client token is spent: the creation failed, the response was lost and the volume disappeared. EC2
+ * rejects that token for about 12 hours.
  */
 async function createOrBurned(input: CreateVolumeInput): Promise<string | null> {
   try {

@@ -1,4 +1,4 @@
-/** What the scenarios that stop workloads and pause their GitOps controllers have in common. */
+/** Shared by the scenarios that stop workloads and pause their GitOps controllers. */
 import type {
   HoldWorkloadInput,
   Reconciler,

@@ -1,3 +1,7 @@
+/**
+ * Workflow code shared by the scenarios that restore volumes. It builds PVCs, PVs and EBS volumes, stops workloads,
+ * and proxies the activities for them.
+ */
 import { proxyActivities } from '@temporalio/workflow';
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { BackupToolActivities } from '../../../activities/backup-tools/contract.ts';
@@ -9,7 +13,7 @@ import type { StagingActivities } from '../../../activities/volume-staging/contr
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { changing, reading, soon, undoing, waiting } from '../../engine/retries.ts';
 
-/** Limits of the waits, seconds, each with its reason. */
+/** Timeouts, in seconds. */
 export const limits = {
   /** A pod's own grace period, then the force-detach of a dead node after 6 minutes. */
   quiet: 600,
@@ -22,18 +26,18 @@ export const limits = {
   /** A driver may copy the snapshot. */
   snapshot: 900,
   database: 180,
-  /** AWS allows itself 72 hours for a restore from the archive tier. */
+  /** A restore from the archive tier takes up to 72 hours. */
   fetch: 73 * 3_600,
-  /** One look at a restore into a scratch namespace; after it the run says how far that is. */
+  /** One poll of a restore into a scratch namespace, after which progress is reported. */
   stagingLook: 60,
-  /** Velero's own limit for getting a data mover started. */
+  /** Velero's own timeout for starting a data mover. */
   stagingStall: 1_800,
 } as const;
 
-/** After so long in a workload that others hold their runs are looked at: one that was terminated never lets go by itself. */
+/** How long to wait on other recoveries' holds before checking whether those runs were terminated. */
 export const heldLimitSeconds = 45;
 
-/** An activity gives up by itself and says why; the server's limit lies behind it. */
+/** Added to Temporal's timeout, so that the activity times out first and reports the cause. */
 const margin = 30;
 const wait = (seconds: number) => waiting(seconds + margin);
 
@@ -41,7 +45,7 @@ export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, fin
   proxyActivities<ClaimActivities>(reading);
 export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
   proxyActivities<Ec2Activities>(reading);
-/** For what a recovery can do without. */
+/** For optional reads. */
 export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(soon);
 export const { readDefinitions } = proxyActivities<S3Activities>(withBucketRetries(reading));
 export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);

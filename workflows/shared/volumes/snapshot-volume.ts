@@ -13,10 +13,10 @@ import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import { wantedShape } from './volume-shape.ts';
 
-/** A volume of a backup that is to be made, complete but for who makes it. */
+/** A volume to create from a backup, without the identity of the recovery. */
 export type VolumeToMake = Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
 
-/** The snapshot as EC2 has it, where a volume can be made from it now. Pure. */
+/** The snapshot, if a volume can be created from it now. Pure. */
 export function usableSnapshot(
   { snapshotId }: SnapshotVolume,
   asked: SnapshotSearchResult | undefined,
@@ -26,17 +26,17 @@ export function usableSnapshot(
 }
 
 export interface SnapshotQuestions {
-  /** Those that the survey names, of `count` in all. */
+  /** The volumes that the survey lists, out of `count`. */
   readonly volumes: readonly SnapshotVolume[];
   readonly count: number;
-  /** What EC2 answered, one for each volume, in their order. */
+  /** One EC2 result for each volume, in the same order. */
   readonly snapshots: readonly SnapshotSearchResult[];
 }
 
 export const snapshotsFix =
   'Wait for pending snapshots, copy or share missing ones to this account and region, or choose another `backup` or fewer `namespaces`.';
 
-/** Whether all of them can be made now, and what keeps them from it; `nameOf` says whose snapshot is missed. Pure. */
+/** Checks that all volumes can be created now. `nameOf` names a volume whose snapshot is missing. Pure. */
 export function judgeSnapshots(
   { volumes, count, snapshots }: SnapshotQuestions,
   nameOf: (volume: SnapshotVolume) => string,
@@ -49,7 +49,10 @@ export function judgeSnapshots(
   return { met: false, detail };
 }
 
-/** Like the former volume, with the size and performance that its PVC requests, with the tags of the EBS driver of `cluster`, wherever the snapshot is from. Pure. */
+/**
+ * Copies the former volume's shape, with the size and performance that its PVC requests and the EBS driver tags of
+ * `cluster`. Pure.
+ */
 export function volumeToMake(cluster: string, one: SnapshotVolume, snapshot: SnapshotCandidate): VolumeToMake {
   const { volume, claim, zone, type, iops, attributes, awsClusterName = cluster } = one;
   const { name } = volume.metadata;
@@ -95,11 +98,11 @@ type Judged = Pick<
 export interface SnapshotObstacle {
   readonly code: Extract<RefusalCode, `snapshot-${string}`>;
   readonly message: string;
-  /** What a person does about it, and how long that takes. */
+  /** The fix, and how long it takes. */
   readonly next: string;
 }
 
-/** Why no volume can be made of a snapshot now, in the account and region of the cluster; null when one can. Pure. */
+/** Why the snapshot cannot be restored now in the cluster's account and region, or null. Pure. */
 export function snapshotObstacle(snapshot: Judged, { accountId, region }: AwsVantage): SnapshotObstacle | null {
   const { snapshotId, state, ownerAccountId, storageTier, progressPercent } = snapshot;
   if (ownerAccountId !== accountId) {
@@ -125,16 +128,16 @@ export function snapshotObstacle(snapshot: Judged, { accountId, region }: AwsVan
   };
 }
 
-/** EC2 copies one snapshot no faster than this, where it is asked for a time, which it is in steps. */
+/** The maximum throughput of a time-based copy. EC2 accepts durations in 15-minute steps. */
 const copiedMiBps = 500;
 const stepMinutes = 15;
 
-/** The shortest time that EC2 promises for a copy, seconds. Pure. */
+/** The shortest duration that EC2 guarantees for a copy, in seconds. Pure. */
 export function copySeconds(sizeGiB: number): number {
   return Math.max(1, Math.ceil((sizeGiB * 1024) / copiedMiBps / 60 / stepMinutes)) * stepMinutes * 60;
 }
 
-/** The command that copies a snapshot to where the cluster is, and how long that takes. Pure. */
+/** The command that copies a snapshot to the cluster's region, and its duration. Pure. */
 export function copyAdvice({ snapshotId, sizeGiB }: Pick<Judged, 'snapshotId' | 'sizeGiB'>, from: string, to: string) {
   return (
     `Copy it, then name the copy as snapshotId: aws ec2 copy-snapshot --region ${to} --source-region ${from} --source-snapshot-id ${snapshotId}. ` +

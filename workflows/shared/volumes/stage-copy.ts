@@ -1,4 +1,4 @@
-/** Has a tool restore the copy of one claim into a scratch namespace, where it can harm nothing. */
+/** Restores a backup tool's copy of one PVC into an isolated scratch namespace. */
 import { ApplicationFailure } from '@temporalio/workflow';
 import type { StagingInput, StagingPlace, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
@@ -6,7 +6,7 @@ import { EndedByStep } from '../../engine/failure.ts';
 import type { ScenarioContext, StepUndo } from '../../engine/scenario.ts';
 import { limits, removeStaging, startStaging, watchStaging } from './proxies.ts';
 
-/** An assumption for plans: somewhat below what a gp3 volume writes by default. */
+/** An assumption for estimates, slightly below the default gp3 throughput. */
 const bytesPerSecond = 100 * 1024 ** 2;
 /** To provision a volume and start two pods. */
 const setUpSeconds = 60;
@@ -15,7 +15,7 @@ export function stagingSeconds(bytes: number): number {
   return setUpSeconds + Math.ceil(bytes / bytesPerSecond);
 }
 
-/** Ends `filled` or `failed`. Safe to run again: it resumes the wait. */
+/** Ends as `filled` or `failed`. Idempotent: a rerun resumes the wait. */
 export async function stageCopy(
   input: StagingInput,
   { report }: Pick<ScenarioContext, 'report'>,
@@ -23,16 +23,16 @@ export async function stageCopy(
   await startStaging(input);
   let [shown, changedAt] = ['', Date.now()];
   for (;;) {
-    const seen = await watchStaging({ ...input, limitSeconds: limits.stagingLook });
-    if (seen.outcome !== 'running') return seen;
-    if (seen.detail !== shown) [shown, changedAt] = [seen.detail, Date.now()];
+    const state = await watchStaging({ ...input, limitSeconds: limits.stagingLook });
+    if (state.outcome !== 'running') return state;
+    if (state.detail !== shown) [shown, changedAt] = [state.detail, Date.now()];
     report(shown);
     if (Date.now() - changedAt >= limits.stagingStall * 1000)
       throw ApplicationFailure.nonRetryable(`no progress for ${limits.stagingStall} s: ${shown}`, 'staging-stalled');
   }
 }
 
-/** For the first step of a recovery: nothing was touched yet, so a copy that cannot be restored refuses it. */
+/** For the first step of a recovery. Nothing has changed yet, so a failed restore ends the run as refused. */
 export async function stageOrRefuse(
   input: StagingInput,
   target: string,
@@ -58,7 +58,6 @@ export function stagingUndo(place: StagingPlace): StepUndo {
   };
 }
 
-/** Pure. */
 export function stagingAllowed(missing: readonly string[]): Precondition {
   return {
     name: 'the worker may restore into a scratch namespace',

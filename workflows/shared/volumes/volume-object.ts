@@ -3,13 +3,13 @@ import type { ClaimState, StorageClassState } from '../../../activities/kubernet
 import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { fileSystemOf, volumeAttributesOf } from './class-parameters.ts';
 
-/** Written by the volume controller when it bound the object by itself; ours is bound by its claimRef. */
+/** Set by the volume controller when it binds a PV itself. The new PV is pre-bound through its claimRef. */
 const boundByController = 'pv.kubernetes.io/bound-by-controller';
 
-/** The object that stands for the volume in the cluster, whole but for the volume's id. */
+/** The PV to create, without the volume id. */
 export interface VolumeObjectPlan {
   readonly name: string;
-  /** Its handle is empty; `volumeObject` fills it in. */
+  /** The volume handle is empty until the volume exists. */
   readonly template: PersistentVolume;
   readonly handleForm: 'csi' | 'in-tree' | 'in-tree-with-zone';
 }
@@ -25,8 +25,8 @@ interface NewVolume {
 }
 
 /**
- * The object for the new volume after the pattern of the old one: same driver, attributes, secrets, file system, mode, class and
- * mount options; another volume, `Retain`, and the new zone wherever the old one named its own. Pure.
+ * Copies the old PV (driver, attributes, secrets, file system, mode, class and mount options), with a new volume, the
+ * reclaim policy `Retain` and the new zone. Pure.
  */
 export function planVolumeObject(old: PersistentVolume, wanted: NewVolume): VolumeObjectPlan {
   const { awsElasticBlockStore, csi } = old.spec;
@@ -59,7 +59,7 @@ export function planVolumeObject(old: PersistentVolume, wanted: NewVolume): Volu
   };
 }
 
-/** The object where no pattern is left: as `driver` would make it for this claim. Pure. */
+/** Builds the PV as `driver` would provision it, if no old PV remains. Pure. */
 export function newVolumeObject(
   wanted: NewVolume,
   claim: Pick<ClaimState, 'accessModes' | 'volumeMode' | 'storageClassName'>,
@@ -96,7 +96,7 @@ export function newVolumeObject(
   };
 }
 
-/** The object to create once the volume and the claim's uid are known. Pure. */
+/** Completes the PV with the volume id and the PVC's uid. Pure. */
 export function volumeObject(
   { template, handleForm }: VolumeObjectPlan,
   volume: { readonly volumeId: string; readonly zone: string; readonly claimUid: string },
@@ -115,7 +115,6 @@ export function volumeObject(
   };
 }
 
-/** Where the template's volume lies. */
 export function zoneOfTemplate({ template }: VolumeObjectPlan): string {
   for (const { matchExpressions = [] } of template.spec.nodeAffinity?.required?.nodeSelectorTerms ?? []) {
     const zone = matchExpressions.find(({ key }) => isZoneLabel(key))?.values?.[0];
@@ -132,7 +131,7 @@ function zoneTerm(zone: string): NodeSelectorTerm {
   return { matchExpressions: [{ key: zoneLabels[0], operator: 'In', values: [zone] }] };
 }
 
-/** Every zone of the old terms becomes the new one; an object without a place gets one, or pods could land in another zone. */
+/** Replaces the zone in every term. A PV without a zone gets one, or pods could be scheduled in another zone. */
 function movedTerms(old: PersistentVolume, zone: string): readonly NodeSelectorTerm[] {
   const terms = old.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   const named = terms.some(({ matchExpressions }) => matchExpressions?.some(({ key }) => isZoneLabel(key)));

@@ -16,7 +16,7 @@ import { parameterOf } from './class-parameters.ts';
 
 export interface WantedShape extends VolumeShape {
   readonly multiAttach: boolean;
-  /** Where type and performance were taken from, for people. */
+  /** The origin of type and performance, for display. */
   readonly basis: string;
   readonly warnings: readonly string[];
 }
@@ -33,9 +33,9 @@ export interface ShapeFacts {
 }
 
 /**
- * Type and performance, which no snapshot holds: what the PVC requests, else those of the old volume where EC2 still describes it, else what the
- * EBS driver makes of the storage class, else gp3. Never slower than an old volume of the same type. As large as the largest of snapshot, request
- * and former capacity. Never less encrypted than before. Pure.
+ * Snapshots record neither type nor performance. These come from the PVC's request, or else the old volume, the
+ * StorageClass, or gp3. The volume is never slower than an old one of the same type, never smaller than the snapshot,
+ * request or former capacity, and never less encrypted. Pure.
  */
 export function wantedShape(facts: ShapeFacts): WantedShape {
   const { snapshot, old, storageClass, attributes, requestBytes, capacityBytes } = facts;
@@ -48,7 +48,7 @@ export function wantedShape(facts: ShapeFacts): WantedShape {
     old?.sizeGiB ?? 0,
     leastSizeOf(type),
   );
-  // The driver takes a key as the wish to encrypt.
+  // As in the driver, a KMS key implies encryption.
   const classKey = parameterOf(storageClass, 'kmsKeyId');
   const classEncrypts = classKey !== null || parameterOf(storageClass, 'encrypted') === 'true';
   const encrypted = snapshot.encrypted || (old?.encrypted ?? classEncrypts);
@@ -78,7 +78,7 @@ interface Chosen {
 function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string, sizeGiB: number): Chosen {
   if (!takesIops(type)) return { value: null, warnings: [] };
   const requested = attributes === undefined ? null : getRequestedIops(attributes, sizeGiB);
-  // EC2 also shows IOPS for types that take none: they follow from the size.
+  // EC2 also reports IOPS for types where they only follow from the size.
   const previous = old !== null && takesIops(old.type) ? old.iops : null;
   if (old?.type === type && previous !== null && previous >= (requested ?? 0)) return { value: previous, warnings: [] };
   const perGiB = number(parameterOf(storageClass, 'iopsPerGB'));
@@ -113,7 +113,7 @@ function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iop
   return { value, warnings: value === wanted ? [] : [warning] };
 }
 
-/** The driver lets several nodes attach a volume where the claim is a block device for many writers; of the io2 types alone. */
+/** The driver enables Multi-Attach for ReadWriteMany block PVCs, on io2 types only. */
 function multiAttach({ old, claim }: ShapeFacts, type: string): { enabled: boolean; warnings: readonly string[] } {
   if (old?.multiAttach !== undefined) return { enabled: old.multiAttach, warnings: [] };
   const asked = claim.volumeMode === 'Block' && claim.accessModes.includes('ReadWriteMany');

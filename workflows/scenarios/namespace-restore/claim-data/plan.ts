@@ -105,7 +105,7 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
   };
 }
 
-/** The live definition stays, so that GitOps finds its PVC. A string says why the PVC cannot be replaced. */
+/** Keeps the live definition, so that GitOps finds its PVC. Returns the reason if the PVC cannot be replaced. */
 function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined): Replacement | string {
   const { namespace, name, uid, volumeName, storageClassName, capacity } = wanted;
   if (facts?.claim?.uid !== uid) return 'it was deleted or recreated while the plan was made';
@@ -133,15 +133,13 @@ function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined
   };
 }
 
-// Reports PVCs that exist without the saved data, with the command that brings the data back. Pure.
-
 /** How the operator started this restore. */
 export interface Restart {
   readonly slug: 'namespace-restore' | 'cross-cluster-restore';
   readonly input: RecoveryInput & RestoreSelection;
 }
 
-/** They belong to one run, and are not repeated. */
+/** Fields that apply to one run and are omitted from a suggested command. */
 const runFields: ReadonlySet<string> = new Set([
   ...['cluster', 'dryRun', 'approval', 'reason'],
   ...['planHash', 'discardCheckpoint', 'requestedBy', 'requestProof', 'requesterAccount'],

@@ -10,7 +10,7 @@ import { extendDraft, objectLines } from '../draft.ts';
 import { listIgnoredByKasten } from '../ignored-options.ts';
 import type { KastenWork } from '../model.ts';
 
-/** Whether K10 is to restore what is missing. Pure. */
+/** Plans a K10 restore of the missing objects. Pure. */
 export function decideKasten(
   { input, settings }: Admitted<NamespaceRestoreInput>,
   survey: KastenSurvey,
@@ -67,7 +67,7 @@ function describeRetained({ claim, volumeName }: { readonly claim: string; reado
   return `retained PV ${volumeName} has newer data of PVC ${claim}, and K10 does not use it. To keep that data, use \`tool: velero\`, or bind the PV with volume-rebind first`;
 }
 
-/** Several namespaces are as old as the oldest of their points. */
+/** The time of the oldest restore point, which determines the data loss. */
 export function oldestOf(points: readonly ChosenPoint[]): string {
   return new Date(Math.min(...points.map(({ takenAt }) => Date.parse(takenAt)))).toISOString();
 }

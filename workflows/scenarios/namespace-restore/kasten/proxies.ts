@@ -2,13 +2,13 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { KastenRestoreActivities } from '../../../../activities/kasten/contract.ts';
 import { changing, reading, undoing, waiting } from '../../../engine/retries.ts';
 
-/** Limits, seconds, each with its reason. */
+/** Timeouts, in seconds. */
 export const limits = {
-  /** One look at an action: a restore of hours stays a history of a few thousand events. */
+  /** One poll of an action. A restore of several hours adds a few thousand history events. */
   watch: 60,
-  /** K10's percentage stands still while a large volume is filled; after an hour of that a person is asked. */
+  /** K10's percentage does not change while it fills a large volume. After an hour the step waits for an operator. */
   stall: 3_600,
-  /** K10 hears a cancel between two phases. */
+  /** K10 acts on a cancel only between phases. */
   cancel: 60,
 } as const;
 

@@ -18,7 +18,7 @@ export function kastenSteps(work: KastenWork, memory: RestoreMemory, context: Sc
       title: 'Restore with Kasten K10, and wait for its end',
       target: `namespace ${point.target} from ${point.name}`,
       effect: 'create',
-      // Not measured: it depends on the size of the volumes, which K10 does not give for an export.
+      // An assumption: K10 does not report the volume sizes of an export.
       expectedSeconds: work.claimsWithData > 0 ? 300 : 60,
       skippable: true,
       undo: {
@@ -27,7 +27,7 @@ export function kastenSteps(work: KastenWork, memory: RestoreMemory, context: Sc
         run: () => cancel(work, point, name(), context),
       },
       run: async () => {
-        // K10 has tried three times by itself: only an operator's retry makes another action.
+        // K10 has already retried three times, so only an operator's retry creates another action.
         const before = memory.actions?.[name()];
         if (before !== undefined && before.state !== 'Complete')
           memory.attempts[index] = (memory.attempts[index] ?? 1) + 1;
@@ -41,7 +41,7 @@ export function kastenSteps(work: KastenWork, memory: RestoreMemory, context: Sc
   });
 }
 
-/** Of the current attempt. */
+/** The name for the current attempt. */
 export function actionName({ attempts }: RestoreMemory, { recoveryId }: ScenarioContext, index: number): string {
   return restoreName(recoveryId, index + 1, attempts[index] ?? 1);
 }
@@ -56,9 +56,9 @@ async function untilEnded(action: Omit<ActionInput, 'limitSeconds'>, context: Sc
   let shown = '';
   let changedAt = Date.now();
   for (;;) {
-    const seen = await watchKastenRestore({ ...action, limitSeconds: shown === '' ? 2 : limits.watch });
-    if (seen.ended) return seen;
-    const line = described(action.name, seen);
+    const current = await watchKastenRestore({ ...action, limitSeconds: shown === '' ? 2 : limits.watch });
+    if (current.ended) return current;
+    const line = described(action.name, current);
     if (line !== shown) changedAt = Date.now();
     shown = line;
     context.report(line);
@@ -74,7 +74,7 @@ async function cancel(
   context: ScenarioContext,
 ): ReturnType<StepUndo['run']> {
   const { recoveryId, workflowId } = context;
-  const seen = await cancelKastenRestore({
+  const current = await cancelKastenRestore({
     cluster: work.cluster,
     namespace,
     name,
@@ -83,17 +83,17 @@ async function cancel(
     workflowId,
   });
   const { present } = await findKastenRestored({ ...listed(work, context), namespace });
-  const action = `${described(name, seen)}${seen.ended ? '' : ' and goes on despite the cancel'}`;
-  if (seen.ended && present.count === 0)
+  const action = `${described(name, current)}${current.ended ? '' : ' and goes on despite the cancel'}`;
+  if (current.ended && present.count === 0)
     return `${action}; nothing was restored, and namespace ${namespace} is not deleted`;
   const partial =
-    work.claimsWithData > 0 && seen.state !== 'Complete'
+    work.claimsWithData > 0 && current.state !== 'Complete'
       ? '; new claims may lack data: delete them before restoring again'
       : '';
   return { left: `${action}; ${present.count} objects exist: ${present.samples.join(', ') || 'none yet'}${partial}` };
 }
 
-/** Each namespace by its action and by its objects; then as after any restore. */
+/** Checks the action and the objects of each namespace, then runs the checks common to all restores. */
 export function kastenChecks(work: KastenWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
   const namespaces = work.points.map(({ target: namespace }, index) =>
     restored(`namespace ${namespace}`, async () => {
@@ -118,7 +118,9 @@ function restored(target: string, judge: () => Promise<Judged>): Check {
   return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
 }
 
-/** Neither is a proof alone: `Complete` may have left objects out, and a claim exists before its data is back. Pure. */
+/**
+ * Both are needed: a `Complete` action may have skipped objects, and a PVC exists before its data is restored. Pure.
+ */
 export function judgeAction(name: string, action: ActionState | undefined, { present, missing }: Presence): Judged {
   const detail = [
     action === undefined ? `the end of RestoreAction ${name} was not seen` : described(name, action),

@@ -10,7 +10,7 @@ import { surveyKastenRestore } from '../kasten/proxies.ts';
 import type { RestoreFacts, ToolFacts } from '../model.ts';
 import { againstKasten, againstVelero } from './choose.ts';
 
-/** Asks the tools that the input allows; changes nothing. A name that Velero knows is Velero's. */
+/** Queries the tools that the input allows. A backup name that both tools know refers to Velero's. */
 export async function assessTools(
   admitted: Admitted<NamespaceRestoreInput>,
   context: ScenarioContext,
@@ -19,7 +19,7 @@ export async function assessTools(
   const fitsKasten = againstKasten(input) === null;
   if (againstVelero(input) !== null) return fitsKasten ? { kasten: await askKasten(admitted, context) } : {};
   const latest = input.backup === 'latest';
-  // Even where an option rules K10 out: the plan says what that costs.
+  // K10 is queried even if an option excludes it, so that the plan can name its newer restore points.
   const mayAsk = () => input.tool === undefined && input.namespaces !== undefined && patched('restore-by-kasten');
   let velero: RestoreFacts;
   try {

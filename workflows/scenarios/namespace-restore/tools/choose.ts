@@ -1,6 +1,6 @@
 /**
- * `latest` over both tools: the newest that can be used. The plan names every newer one that was passed over; where that one might be
- * repaired, or nobody can say what a tool has, a person decides whether to lose the data in between. Pure.
+ * Resolves `latest` to the newest usable backup of either tool. The plan names every newer one that was skipped, and
+ * needs approval if that one might be repaired or if a tool could not be queried. Pure.
  */
 import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
@@ -16,11 +16,11 @@ type Either = Verdict<RestoreWork | KastenWork>;
 
 interface Note {
   readonly line: string;
-  /** Whether a person must agree. */
+  /** Whether the note requires approval. */
   readonly asks: boolean;
 }
 
-/** Refusals that say a tool has nothing, not that what it has is out of reach. */
+/** Refusals that mean a tool has no backup, rather than an unreachable one. */
 const hasNothing: readonly string[] = ['no-backup', 'nothing-selected', 'velero-not-installed', 'kasten-not-installed'];
 
 export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: ToolFacts, now: number): Either {
@@ -61,7 +61,7 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
     ]);
   }
   if (input.backup !== 'latest') return byKasten;
-  // What the newer point never held may still be missing.
+  // An object that the newer restore point never contained may still be missing.
   if (byKasten.kind === 'nothing-to-do' && byVelero.kind === 'proceed') {
     return noted(byVelero, [...unreadable, { line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
   }
@@ -78,7 +78,7 @@ function timeOf(kasten: KastenSurvey): number {
   return kasten.kind === 'planned' ? Date.parse(oldestOf(kasten.points)) : 0;
 }
 
-/** Why a usable point of K10 is better than Velero's backup, even an older point; null: it is not. */
+/** Why even an older K10 restore point is preferable to Velero's backup, or null. */
 function flawOf(verdict: Verdict<RestoreWork>, { found, survey }: RestoreFacts): string | null {
   if (verdict.kind === 'refuse') return verdict.message;
   if (survey?.emptyNamespaces.length) return `it holds nothing of ${survey.emptyNamespaces.join(', ')}`;
@@ -86,7 +86,7 @@ function flawOf(verdict: Verdict<RestoreWork>, { found, survey }: RestoreFacts):
   return empty.length > 0 ? `it has no data of ${empty.slice(0, 5).join(', ')}` : (found.lacks ?? null);
 }
 
-/** The code of the tool that has something, and the words of both. */
+/** Uses the code of the tool that has a backup, and the messages of both. */
 function bothRefuse(velero: ReturnType<typeof refuse>, kasten: ReturnType<typeof refuse>): Either {
   if (kasten.code === 'kasten-not-installed' || kasten.message === velero.message) return velero;
   const kastenFirst =
@@ -100,7 +100,7 @@ function silenceOf(kasten: KastenSurvey): Note[] {
   return silent ? [{ line: `K10 may have a newer restore point: ${kasten.message}`, asks: true }] : [];
 }
 
-/** An export that is as old as the chosen snapshot is named, and loses nothing. */
+/** An export of the same age as the chosen snapshot is listed, but needs no approval. */
 function passedPoints({ passedOver }: KastenSurvey, chosenAt: number): Note[] {
   return passedOver.flatMap((point) => {
     const at = point.takenAt === null ? Number.POSITIVE_INFINITY : Date.parse(point.takenAt);
@@ -119,7 +119,7 @@ function unusedPoints(kasten: KastenSurvey, verdict: Either, chosenAt: number): 
     .map((point) => ({ line: `Passed over: ${namesOf([point])} (${point.takenAt}): ${why}`, asks: true }));
 }
 
-/** `flaw`: of a backup that is not known to be older. */
+/** `flaw` is null if Velero's backup is known to be older. */
 function aboutVelero({ found: { backup, others } }: RestoreFacts, verdict: Either, flaw: string | null): Note[] {
   const unfit =
     others.length === 0 ? [] : [{ line: `Velero backups that were passed over: ${others.join('; ')}`, asks: false }];
@@ -133,7 +133,7 @@ function aboutVelero({ found: { backup, others } }: RestoreFacts, verdict: Eithe
   return [...unfit, { line: `Passed over: ${name}: ${flaw}`, asks: code !== 'nothing-selected' }];
 }
 
-/** A policy of K10 may leave claims out, and its restore point does not say so. */
+/** A K10 policy may exclude PVCs without recording that in the restore point. */
 function fewerClaims(chosen: Either, other: Either): Note[] {
   if (chosen.kind !== 'proceed' || other.kind !== 'proceed') return [];
   const [kasten, velero] = [chosen.work.claimsWithData, other.work.claimsWithData];
@@ -145,7 +145,7 @@ function noted(verdict: Either, notes: readonly Note[]): Either {
   const doubts = notes.filter(({ asks }) => asks).map(({ line }) => line);
   if (verdict.kind !== 'proceed') {
     if (doubts.length === 0) return verdict;
-    // "Nothing is missing" needs a complete look, and a newer backup was not looked into.
+    // "Nothing to restore" cannot be reported while a newer backup is unchecked.
     const message = [verdict.message, ...doubts].join('; ');
     const next = 'Repair what is named, or choose with `tool` or the name of a backup; nothing was changed.';
     return verdict.kind === 'refuse' ? { ...verdict, message } : { ...refuse('backup-not-usable', message), next };
@@ -156,9 +156,7 @@ function noted(verdict: Either, notes: readonly Note[]): Either {
   return { ...verdict, draft: { ...draft, warnings, ...(approvalBecause !== '' && { approvalBecause }) } };
 }
 
-// Which tool can do what the input asks for. An option is never ignored: it rules the other tool out. Pure.
-
-/** What rules Velero out; null: nothing does. */
+/** The options that exclude Velero, or null. An unsupported option excludes a tool instead of being ignored. */
 export function againstVelero({ tool, profile, transforms = [] }: NamespaceRestoreInput): string | null {
   return named({
     '`tool: kasten-k10`': tool === 'kasten-k10',
@@ -167,7 +165,7 @@ export function againstVelero({ tool, profile, transforms = [] }: NamespaceResto
   });
 }
 
-/** What rules K10 out; null: nothing does. */
+/** The options that exclude K10, or null. */
 export function againstKasten(input: NamespaceRestoreInput): string | null {
   const { tool, namespaces, namespaceMapping = {}, existing = 'keep', engine = 'auto', modifiers = [] } = input;
   const targets = new Set(namespaces?.map((name) => ownValue(namespaceMapping, name) ?? name));
@@ -175,7 +173,7 @@ export function againstKasten(input: NamespaceRestoreInput): string | null {
     '`tool: velero`': tool === 'velero',
     'a restore without `namespaces`': namespaces === undefined,
     'a `namespaceMapping` that merges namespaces': targets.size < new Set(namespaces).size,
-    // K10 overwrites by deleting, and what it would delete cannot be compared beforehand.
+    // K10 overwrites by deleting, and its objects cannot be compared beforehand.
     [`\`existing: ${existing}\``]: existing !== 'keep',
     [`\`engine: ${engine}\``]: engine !== 'auto',
     '`verifyFiles`': input.verifyFiles === true,

@@ -2,20 +2,22 @@ import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snap
 import type { RefusalCode } from '../../../../errors/codes.ts';
 
 export type ClusterSnapshotChoice =
-  /** `doubt`: why it seems to be of an earlier claim of the same name. */
+  /** `doubt`: why it may belong to an earlier PVC of the same name. */
   | { readonly kind: 'chosen'; readonly snapshot: ClusterSnapshot; readonly doubt: string | null }
   | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
 
 export interface ClusterSnapshotContext {
   readonly driver: string;
-  /** Of the claim's volume; null when no PersistentVolume is left that names it. */
+  /** Null if no remaining PV names the volume. */
   readonly volumeHandle: string | null;
   readonly claimCreatedAt: string | null;
   /** Name or handle that the operator gave. */
   readonly named: string | null;
 }
 
-/** The named one, else the newest that is ready; of the claim's own driver only, and of this claim before an earlier one. Pure. */
+/**
+ * The named snapshot, or else the newest ready one of the PVC's driver, preferring this PVC to an earlier one. Pure.
+ */
 export function chooseClusterSnapshot(
   snapshots: readonly ClusterSnapshot[],
   context: ClusterSnapshotContext,
@@ -27,8 +29,10 @@ export function chooseClusterSnapshot(
     .toSorted((left, right) => createdAt(right).localeCompare(createdAt(left)));
   const chosen = ready.find((snapshot) => otherLife(snapshot, context) === null) ?? ready[0];
   if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen, doubt: otherLife(chosen, context) };
-  const seen = snapshots.map((snapshot) => `${nameOf(snapshot)} ${unusable(snapshot, driver) ?? 'is not ready yet'}`);
-  const found = seen.length === 0 ? '' : `: ${seen.slice(0, 5).join('; ')}`;
+  const reasons = snapshots.map(
+    (snapshot) => `${nameOf(snapshot)} ${unusable(snapshot, driver) ?? 'is not ready yet'}`,
+  );
+  const found = reasons.length === 0 ? '' : `: ${reasons.slice(0, 5).join('; ')}`;
   return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot of driver ${driver}${found}` };
 }
 
@@ -55,7 +59,7 @@ function unusable({ content }: ClusterSnapshot, driver: string): string | null {
   return content.snapshotHandle === null ? 'has no handle yet' : null;
 }
 
-/** A cluster has one claim of a name at a time: what was taken during its life is of it. */
+/** PVC names are unique at any time, so a snapshot taken during this PVC's lifetime belongs to it. */
 function otherLife(snapshot: ClusterSnapshot, { claimCreatedAt, volumeHandle }: ClusterSnapshotContext): string | null {
   const { content, matches } = snapshot;
   if (matches.includes('volume-handle')) return null;

@@ -18,8 +18,8 @@ import type { StorageRoute } from '../storage.ts';
 import { chooseClusterSnapshot } from './choose-snapshot.ts';
 
 /**
- * The way through snapshot objects of the cluster, for drivers whose storage has no API that we ask. Nothing there proves a loss
- * while the claim has its PersistentVolume, so the operator must declare it lost. Pure.
+ * Plans a restore from a VolumeSnapshot, for CSI drivers other than EBS. Their storage cannot be queried, so `force`
+ * is required while the PV exists. Pure.
  */
 export function decideCsi(
   { input, settings }: Admitted<VolumeRebindInput>,
@@ -28,10 +28,10 @@ export function decideCsi(
   now: number,
 ): Verdict<RebindWork> {
   const { namespace, pvc, force = false } = input;
-  const { cluster: seen, saved, clusterSnapshots } = facts;
-  const { claim, volume, consumers, storageClass } = seen;
+  const { cluster: observed, saved, clusterSnapshots } = facts;
+  const { claim, volume, consumers, storageClass } = observed;
   const target = `claim ${namespace}/${pvc}`;
-  const standing = standingOf(claim);
+  const lifecycle = standingOf(claim);
   if (volume !== null && !force) {
     const message = `${target}: nothing shows whether the volume of driver ${driver} is lost`;
     return { kind: 'refuse', code: 'volume-state-unknown', message };
@@ -48,16 +48,16 @@ export function decideCsi(
   });
   if (choice.kind === 'refused') return { kind: 'refuse', code: choice.code, message: `${target}: ${choice.message}` };
   const { snapshot, doubt } = choice;
-  const stop = quiesce(consumers, claim?.accessModes ?? [], standing !== 'gone');
+  const stop = quiesce(consumers, claim?.accessModes ?? [], lifecycle !== 'gone');
   if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
   const { content, object } = snapshot;
   const restoreBytes = object?.restoreSizeBytes ?? content.restoreSizeBytes;
   const restoreGiB = restoreBytes === null ? null : gibibytes(restoreBytes);
-  const found = claimDefinition(namespace, pvc, seen, saved, restoreGiB);
+  const found = claimDefinition(namespace, pvc, observed, saved, restoreGiB);
   if (found === null) {
     return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
   }
-  // Provisioners refuse a claim that asks for less than its snapshot has, by a single byte.
+  // Provisioners reject a PVC that is even one byte smaller than its snapshot.
   const requestBytes = claim?.requestBytes ?? quantityBytes(found.definition.spec.resources?.requests?.storage) ?? 0;
   const grows = restoreBytes !== null && restoreBytes > requestBytes;
   const desired = claimToCreate(found.definition, {
@@ -74,8 +74,8 @@ export function decideCsi(
     claimUid: null,
     newClaim: { desired, replaceUid: claim?.uid ?? null },
     undoClaim:
-      standing === 'bound' && volume !== null ? claimToCreate(found.definition, { volumeName: volume.name }) : null,
-    oldVolume: oldVolumeOf(seen),
+      lifecycle === 'bound' && volume !== null ? claimToCreate(found.definition, { volumeName: volume.name }) : null,
+    oldVolume: oldVolumeOf(observed),
     volumeObject: null,
     source: {
       kind: 'csi-snapshot',
@@ -98,12 +98,12 @@ export function decideCsi(
     targetSeconds: settings.targets.recoveryPointSeconds,
     workloads: stop.workloads,
     consumers,
-    driver: { name: driver, installed: seen.csiDrivers.includes(driver) },
+    driver: { name: driver, installed: observed.csiDrivers.includes(driver) },
     dryRun: facts.dryRun,
     // The old PersistentVolume stays.
     deleted: { volume: null, claim },
     formerPolicy: null,
-    // Whoever named the snapshot has judged it already.
+    // Naming the snapshot counts as confirming it.
     doubts: doubt === null || input.snapshotId !== undefined ? [] : [doubt],
     warnings: [
       ...unreadWarnings(facts),
@@ -121,5 +121,5 @@ export function decideCsi(
   return { kind: 'proceed', reason: `snapshot ${handle} of driver ${driver} (${why})`, work, draft };
 }
 
-/** Stands for the imported snapshot's name until the import returns it. */
+/** Replaced by the imported snapshot's name after the import. */
 const snapshotPlaceholder = 'imported-by-the-recovery';

@@ -13,8 +13,8 @@ import type { RebindMemory, SnapshotWork } from '../model.ts';
 import { claimTarget, identityOf } from '../model.ts';
 
 /**
- * Snapshot objects of our own for the physical snapshot, in the claim's namespace and `Retain`, so that nothing that is done to
- * them can touch the snapshot. Taken away at any end.
+ * Creates temporary snapshot objects in the PVC's namespace. Their deletion policy is `Retain`, so deleting them
+ * cannot delete the snapshot. They are removed however the run ends.
  */
 export function importSnapshot(work: SnapshotWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   const { cluster, namespace, claim } = work;
@@ -66,7 +66,7 @@ export function importSnapshot(work: SnapshotWork, memory: RebindMemory, context
   ];
 }
 
-/** A claim's source cannot be changed, so the claim is deleted, if it is there, and recreated with the snapshot as its source. */
+/** A PVC's data source is immutable, so the PVC is deleted and recreated from the snapshot. */
 export function replaceClaim(work: SnapshotWork, memory: RebindMemory, context: ScenarioContext): Step {
   const { undoClaim } = work;
   const { replaceUid } = work.newClaim;

@@ -18,19 +18,19 @@ import { savedVolume } from '../storage.ts';
 
 export interface VolumeParts {
   readonly cluster: string;
-  /** What it is called in tags, the name for new ones first. */
+  /** The cluster's names in tags. New tags use the first. */
   readonly clusterNames: readonly string[];
   readonly awsClusterName: string | undefined;
   readonly namespace: string;
   readonly claimName: string;
-  /** Name of the PersistentVolume. */
+  /** Name of the PV. */
   readonly name: string;
   readonly zone: string;
   /** CSI driver that serves the volume. */
   readonly driver: string;
-  /** Null where the old volume itself is bound again. */
+  /** Null if the existing volume is rebound. */
   readonly snapshot: SnapshotCandidate | null;
-  /** The claim as it is, or as it will be created. */
+  /** The PVC as it exists, or as it will be created. */
   readonly definition: PersistentVolumeClaim;
   readonly initializationRateMiBps: number | null;
 }
@@ -38,20 +38,20 @@ export interface VolumeParts {
 export interface AssembledVolume {
   readonly source: EbsWork['source'];
   readonly volumeObject: VolumeObjectPlan;
-  /** Storage to ask for in a claim that is recreated where the volume is smaller than its definition says; else null. */
+  /** The reduced request of a recreated PVC if the volume is smaller than its definition; otherwise null. */
   readonly smallerRequest: string | null;
-  /** Where type and performance come from; null where no volume is made. */
+  /** The origin of type and performance; null if no volume is created. */
   readonly basis: string | null;
   /** What the verification compares the new volume with. */
   readonly attributes: VolumeAttributes | undefined;
   readonly warnings: readonly string[];
 }
 
-/** The EBS volume and the PersistentVolume that stands for it, once source, zone and claim are decided. Pure. */
+/** Builds the EBS volume and its PV for a chosen source, zone and PVC. Pure. */
 export function assembleVolume(parts: VolumeParts, facts: RebindFacts): AssembledVolume {
   const { namespace, claimName, name, zone, driver, snapshot, definition } = parts;
-  const { cluster: seen, saved, ec2Volume } = facts;
-  const { volume, claim, storageClass, attributesClasses } = seen;
+  const { cluster: observed, saved, ec2Volume } = facts;
+  const { volume, claim, storageClass, attributesClasses } = observed;
   const { spec } = definition;
   const wantedClaim = {
     accessModes: spec.accessModes ?? [],
@@ -63,7 +63,7 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
   const className = getAttributesClassName(definition) ?? getAttributesClassName(pattern);
   // Release 0.1.0 did not read the classes, and a run that it planned continues without them.
   const classes = attributesClasses ?? { parameters: {} };
-  const attributes = seen.siblings && findVolumeAttributes(definition, pattern, classes);
+  const attributes = observed.siblings && findVolumeAttributes(definition, pattern, classes);
   const made =
     snapshot === null
       ? null
@@ -107,19 +107,19 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
 
 export interface NewVolumeFacts {
   readonly cluster: string;
-  /** What it is called in tags, the name for new ones first. */
+  /** The cluster's names in tags. New tags use the first. */
   readonly clusterNames: readonly string[];
   /** Its EKS name, if the inventory has it. */
   readonly awsClusterName?: string | undefined;
   readonly namespace: string;
   readonly claimName: string;
-  /** Name of the PersistentVolume that will stand for it. */
+  /** Name of its PV. */
   readonly volumeName: string;
   readonly zone: string;
   /** CSI driver that will attach it. */
   readonly driver: string;
   readonly snapshot: SnapshotCandidate;
-  /** What EC2 still says of the lost volume. */
+  /** The lost volume, if EC2 still describes it. */
   readonly old: VolumeFacts | null;
   readonly storageClass: StorageClassState | null;
   readonly attributes?: VolumeAttributes | undefined;
@@ -135,12 +135,12 @@ export interface NewVolumeFacts {
 
 export interface NewVolume {
   readonly volume: Extract<DataSource, { kind: 'ebs-snapshot' }>['volume'];
-  /** Where its type and performance were taken from, for people. */
+  /** The origin of its type and performance, for display. */
   readonly basis: string;
   readonly warnings: readonly string[];
 }
 
-/** The EBS volume to make from the snapshot, as its driver would have made it for the claim. Pure. */
+/** The EBS volume to create from the snapshot, as its driver would have provisioned it. Pure. */
 export function newVolume(facts: NewVolumeFacts): NewVolume {
   const { cluster, clusterNames, namespace, claimName, volumeName, zone, snapshot, old, storageClass } = facts;
   const { basis, warnings, ...shape } = wantedShape({ ...facts, old: old?.shape ?? null });
@@ -159,7 +159,7 @@ export function newVolume(facts: NewVolumeFacts): NewVolume {
       tags: {
         ...classTags(storageClass, made),
         ...classTags({ parameters: facts.attributesClass ?? {} }, made),
-        // Of whichever cluster the snapshot is: the volume is of ours.
+        // The snapshot may carry another cluster's tags.
         ...withoutCluster(inherited),
         ...clusterTags(clusterNames[0] ?? cluster),
         ...attachable.tags,
@@ -180,7 +180,7 @@ export function newVolume(facts: NewVolumeFacts): NewVolume {
   };
 }
 
-/** Auto Mode attaches only volumes that carry the name of its cluster. */
+/** EKS Auto Mode attaches only volumes that are tagged with its cluster name. */
 function tagOfDriver({ driver, cluster, clusterNames, awsClusterName, old, snapshot }: NewVolumeFacts): {
   readonly tags: Readonly<Record<string, string>>;
   readonly warnings: readonly string[];

@@ -15,25 +15,23 @@ export type SnapshotChoice =
       readonly snapshot: SnapshotCandidate;
       readonly reason: string;
       readonly warning: string | null;
-      /** Why a person must confirm it, whatever the policy says. */
+      /** A reason that requires approval regardless of the policy. */
       readonly doubt: string | null;
     }
   | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
 
-/** What is known for certain of the cluster that the claim lives in. */
 export interface SnapshotContext {
   readonly claim: string;
   readonly snapshotId: string | null;
-  /** Names that our cluster goes by in tags. */
+  /** The cluster's names in tags. */
   readonly clusterNames: readonly string[];
-  /** By what a snapshot of an earlier claim of this name is recognised. */
+  /** Used to recognise snapshots of an earlier PVC of this name. */
   readonly life: ClaimLife;
 }
 
 /**
- * The snapshot to restore from. Pure. The one that the operator named; else the newest completed one of those that surely are of
- * this claim. Snapshots known by tags alone may belong to a claim of the same name in another cluster: of such, two that differ
- * in their cluster are never chosen between.
+ * Chooses the named snapshot, or else the newest completed one that certainly belongs to this PVC. A match by tags
+ * alone may be a PVC of the same name in another cluster, so such matches from different clusters are refused. Pure.
  */
 export function chooseSnapshot(
   { candidates, vantage, missing }: SnapshotSearchResult,
@@ -84,7 +82,7 @@ export function chooseSnapshot(
   return choice.kind === 'chosen' ? { ...choice, doubt: otherLife(choice.snapshot, context.life) } : choice;
 }
 
-/** Only tags speak for these, and not for our cluster by name. */
+/** These match only by tags, none of which names this cluster. */
 function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
   const best = Math.max(...usable.map(strength));
   const equals = usable.filter((candidate) => strength(candidate) === best);
@@ -112,7 +110,7 @@ function namesCluster({ snapshotId, clusters }: SnapshotCandidate): string {
   return `${snapshotId} carries the name of cluster ${clusters.join(' or ')}`;
 }
 
-/** 3: the very volume. 2: a PersistentVolume of a name that no other has. 1: a claim of the same name, here or elsewhere. */
+/** 3: the same volume. 2: a PV with a unique name. 1: a PVC of the same name, in any cluster. */
 function strength(candidate: SnapshotCandidate): number {
   const { matches, tags } = candidate;
   const has = (match: SnapshotMatch) => matches.includes(match);
@@ -127,7 +125,7 @@ function isCertain(candidate: SnapshotCandidate, ours: readonly string[]): boole
   return strength(candidate) >= 2;
 }
 
-/** Copies come after all originals: nobody says how old their data is. */
+/** Copies sort after all originals, because the age of their data is unknown. */
 function newest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate {
   const later = (left: string | null, right: string | null) => (right ?? '').localeCompare(left ?? '');
   const sorted = candidates.toSorted(
@@ -156,17 +154,17 @@ function refused(code: RefusalCode, message: string): SnapshotChoice {
   return { kind: 'refused', code, message };
 }
 
-/** What is known of the claim as it is or last was. A name is used again: for another claim, with other data. */
+/** Identifies the current or last PVC, whose name may have been used before for other data. */
 export interface ClaimLife {
-  /** Null when the claim is gone. */
+  /** Null if the PVC was deleted. */
   readonly claimCreatedAt: string | null;
   readonly pvName: string | null;
   readonly volumeId: string | null;
 }
 
 /**
- * Why a snapshot seems to be of an earlier claim of the same name; null when nothing speaks for that. Pure. A cluster has one claim
- * of a name at a time, so what was taken during the life of this one is of this one, whatever volume it had then.
+ * Why a snapshot may belong to an earlier PVC of the same name, or null. PVC names are unique at any time, so a
+ * snapshot taken during this PVC's lifetime belongs to it, whichever volume it had. Pure.
  */
 export function otherLife(
   { snapshotId, matches, startedAt, tags, volumeId }: SnapshotCandidate,

@@ -14,15 +14,15 @@ import { fromSnapshot } from './snapshot-source.ts';
 import { judgeLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
 /**
- * A living volume before any snapshot: it has everything, a snapshot only what was there when it was taken. The operator's choice
- * (`force`) alone passes a living volume by, and then the plan names it. Pure.
+ * Prefers an existing volume to any snapshot, because it loses no data. Only `force` skips an existing volume, and the
+ * plan then names it. Pure.
  */
 export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SourceChoice {
   const { input } = admitted;
   const { force = false, volumeId } = input;
   const { claim, volume, consumers } = facts.cluster;
   const current = judgeLoss(facts.ec2Volume, volume?.zone ?? null);
-  // A claim that was created again by hand may name a PersistentVolume that still waits for the earlier one: it never binds.
+  // A manually recreated PVC may name a PV that is still reserved for the earlier PVC, and then never binds.
   const reserved = volume?.claimUid ?? null;
   const inPlace = standingOf(claim) === 'bound' && volume !== null && (reserved === null || reserved === claim?.uid);
   if (inPlace && current.kind === 'alive' && (!force || volumeId === facts.ec2Volume?.volumeId)) {
@@ -37,7 +37,7 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
     return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
   }
   if (volumeId !== undefined) return namedVolume(volumeId, facts, admitted);
-  // Runs that began before EC2 was asked for every volume go on with the one that they know.
+  // Runs that started before the search for all volumes use only the known volume.
   if (volume !== null || facts.volumes === undefined) {
     return current.kind === 'alive' && !force && facts.ec2Volume !== null
       ? bindAgain(facts.ec2Volume, 'its PersistentVolume names it', [], facts, admitted)
@@ -46,7 +46,7 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
   if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
   if (choice?.kind === 'chosen') return bindAgain(choice.volume, choice.reason, choice.doubts, facts, admitted);
-  // A volume that is alive and was not chosen was another claim's, or is given up by the operator.
+  // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
   return fromSnapshot(admitted, facts, current.kind === 'alive' && !force ? null : facts.ec2Volume);
 }
 
@@ -63,7 +63,7 @@ function namedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<Vo
   return { ...choice, warnings: alone ? [...choice.warnings, word] : choice.warnings };
 }
 
-/** Only a volume that nobody else uses. */
+/** Rebinds the volume only if nothing else uses it. */
 function bindAgain(
   own: VolumeFacts,
   reason: string,
@@ -111,22 +111,22 @@ function whereAsked({ volumes }: RebindFacts): string {
   return volumes === undefined ? '' : ` in account ${volumes.vantage.accountId}, ${volumes.vantage.region}`;
 }
 
-/** Whether a volume can be bound without taking it from somebody else. */
+/** Whether a volume can be bound without taking it from another user. */
 export type Exclusivity =
   | { readonly kind: 'taken'; readonly by: string }
-  /** `doubts` are for a person to judge; none: it is proved. */
+  /** `doubts` require approval. It is empty if the volume is certainly unused. */
   | { readonly kind: 'free'; readonly doubts: readonly string[] };
 
 /**
- * Nobody but the claim uses the volume: no other PersistentVolume stands for it, and no instance outside the cluster has it attached.
- * Kubernetes would bind one volume twice without a word, and two databases would write to it. Pure.
+ * Checks that no other PV refers to the volume and no instance outside the cluster has it attached. Kubernetes would
+ * bind it twice without an error, and two databases would write to it. Pure.
  */
 export function exclusivity(
   { volumeId, attachments }: VolumeFacts,
   users: VolumeUsers | undefined,
   ownObject: string | null,
 ): Exclusivity {
-  // Runs that began before anybody asked; they go on as they began.
+  // Runs that started before this check skip it.
   if (users === undefined) return { kind: 'free', doubts: [] };
   const other = users.objects.find((user) => user.volumeId === volumeId && user.name !== ownObject);
   if (other !== undefined) return { kind: 'taken', by: inWords(other) };
@@ -156,8 +156,8 @@ function inWords({ name, phase, claim, reclaimPolicy }: VolumeUser): string {
 }
 
 /**
- * What a person does about workloads that are stopped although nothing is lost: their recovery was ended from outside after it had
- * exchanged the volume, and put nothing back. Empty when none is held. Pure.
+ * Advice for workloads that a terminated recovery left stopped after it had replaced the volume. Empty if there are
+ * none. Pure.
  */
 export function stillHeld(consumers: readonly Consumer[]): string {
   const workloads = consumers

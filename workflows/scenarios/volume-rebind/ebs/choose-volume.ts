@@ -7,7 +7,7 @@ import { knownVolumeId } from '../storage.ts';
 
 export type VolumeChoice =
   | { readonly kind: 'none' }
-  /** `doubts`: why a person should confirm that it is the claim's. */
+  /** `doubts`: why an operator should confirm that it belongs to the PVC. */
   | {
       readonly kind: 'chosen';
       readonly volume: VolumeCandidate;
@@ -16,15 +16,14 @@ export type VolumeChoice =
     }
   | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
 
-/** Volumes that are there, whoever uses them; newest first. */
+/** Existing volumes, attached or not, newest first. */
 export function livingVolumes({ volumes }: Pick<RebindFacts, 'volumes'>): readonly VolumeCandidate[] {
   return volumes?.candidates.filter(({ state }) => state === 'available' || state === 'in-use') ?? [];
 }
 
 /**
- * The living volume of a claim whose PersistentVolume is gone. Pure. A name of a PersistentVolume that only one can have is proof;
- * the name of a claim is not: there was a claim of this name before, and there is one in other clusters. Several that are equally
- * likely are never chosen between.
+ * Finds the surviving volume of a PVC whose PV was deleted. A generated PV name identifies it. A PVC name does not,
+ * because it may be reused or exist in other clusters. Equally likely candidates are refused. Pure.
  */
 export function chooseVolume(facts: RebindFacts, clusterNames: readonly string[]): VolumeChoice {
   const living = livingVolumes(facts);
@@ -36,7 +35,7 @@ export function chooseVolume(facts: RebindFacts, clusterNames: readonly string[]
     if (own.length > 0) return oneOf(own, facts, `it was made for PersistentVolume ${pvName}`, doubts);
   }
   const likely = living
-    // The claim names its PersistentVolume: a volume that was made for another one belonged to an earlier claim.
+    // The PVC names its PV, so a volume created for another PV belonged to an earlier PVC.
     .filter((volume) => pvName === null || pvNamesOf(volume).length === 0)
     .filter(({ clusters }) => clusters.length === 0 || clusters.some((name) => clusterNames.includes(name)));
   if (likely.length === 0) return { kind: 'none' };
@@ -71,7 +70,7 @@ function oneOf(
   };
 }
 
-/** What a saved definition names, unless something younger than the definition may have taken its place. */
+/** The volume in the saved definition, unless a newer volume may have replaced it. */
 function savedOne(volumes: readonly VolumeCandidate[], { saved, savedAt }: RebindFacts): VolumeCandidate | null {
   const known = knownVolumeId(null, saved);
   const volume = volumes.find(({ volumeId }) => volumeId === known?.volumeId);
@@ -83,7 +82,7 @@ function savedOne(volumes: readonly VolumeCandidate[], { saved, savedAt }: Rebin
   return replaced ? null : volume;
 }
 
-/** PersistentVolumes that the volume was made for, as its tags say. */
+/** The PV names in the volume's tags. */
 export function pvNamesOf({ tags }: Pick<VolumeCandidate, 'tags'>): readonly string[] {
   const inTree = /^kubernetes-dynamic-(.+)$/.exec(tags.Name ?? '')?.[1];
   const names = [

@@ -25,7 +25,7 @@ import { namesInTags } from './other-volumes.ts';
 import { newestCondition } from './passed-over.ts';
 import type { FoundSource } from './source-choice.ts';
 
-/** The way through EC2: a new volume from a snapshot, or the old volume itself where only its objects are gone. Pure. */
+/** Plans a new EBS volume from a snapshot, or rebinds the existing volume if only the PV or PVC was deleted. Pure. */
 export function decideEbs(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
@@ -34,18 +34,18 @@ export function decideEbs(
 ): Verdict<RebindWork> {
   const { input, settings } = admitted;
   const { namespace, pvc, force = false } = input;
-  const { cluster: seen, saved } = facts;
-  const { claim, volume, zones, consumers } = seen;
+  const { cluster: observed, saved } = facts;
+  const { claim, volume, zones, consumers } = observed;
   const target = `claim ${namespace}/${pvc}`;
-  const standing = standingOf(claim);
+  const lifecycle = standingOf(claim);
   const chosen = chooseSource(admitted, facts);
   if (chosen.kind === 'stop') return { ...chosen.verdict, message: `${target}: ${chosen.verdict.message}` };
   const { own, snapshot, loss } = chosen;
 
-  const stop = quiesce(consumers, claim?.accessModes ?? [], standing === 'going');
+  const stop = quiesce(consumers, claim?.accessModes ?? [], lifecycle === 'going');
   if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
 
-  const found = claimDefinition(namespace, pvc, seen, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
+  const found = claimDefinition(namespace, pvc, observed, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
   if (found === null) {
     return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
   }
@@ -76,7 +76,7 @@ export function decideEbs(
     { ...facts, ec2Volume: own },
   );
   const { source, volumeObject, smallerRequest, attributes } = assembled;
-  const keeps = standing === 'bound' || standing === 'never-bound';
+  const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const work: EbsWork = {
     cluster: input.cluster,
     region: settings.region,
@@ -94,7 +94,7 @@ export function decideEbs(
           replaceUid: claim?.uid ?? null,
         },
     undoClaim: null,
-    oldVolume: oldVolumeOf(seen),
+    oldVolume: oldVolumeOf(observed),
     volumeObject,
     source,
     ...(attributes !== undefined && { attributes }),
@@ -114,7 +114,7 @@ export function decideEbs(
     targetSeconds: settings.targets.recoveryPointSeconds,
     workloads: stop.workloads,
     consumers,
-    driver: { name: driver, installed: seen.csiDrivers.includes(driver) },
+    driver: { name: driver, installed: observed.csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,
     fetches: facts.fetched !== undefined,
     dryRun: facts.dryRun,
@@ -139,7 +139,7 @@ export function decideEbs(
   return { kind: 'proceed', reason: chosen.reason, work, draft };
 }
 
-/** The surviving claim names its PersistentVolume, so the name must stay; elsewhere the old name is taken where it is known. */
+/** A surviving PVC names its PV, so that name must be kept. Otherwise the old name is reused if known. */
 function volumeName(facts: RebindFacts, namespace: string, pvc: string, source: FoundSource): string {
   const { claim, volume } = facts.cluster;
   const known = volume?.name ?? claim?.volumeName ?? savedVolume(facts.saved)?.metadata.name;
@@ -168,20 +168,19 @@ export type ZoneChoice =
       readonly zone: string;
       readonly reason: string;
       readonly moved: boolean;
-      /** Why the pods may have to wait there. */
+      /** Why the pods may stay Pending in that zone. */
       readonly warning: string | null;
     }
   | { readonly kind: 'refused'; readonly message: string };
 
 /**
- * The zone of the new volume. Pure. A zone that was asked for, whatever runs there now: nodes come and go, and the operator knows of
- * those that are to come. Else the old zone where the pods can run there; else the zone with
- * the most nodes that take them.
+ * Chooses the requested zone even if it has no nodes yet, or else the old zone if the pods can run there, or else the
+ * zone with the most suitable nodes. Pure.
  */
-export function chooseZone(fits: readonly ZoneFit[], original: string | null, asked: string | null): ZoneChoice {
-  if (asked !== null) {
-    const moved = original !== null && original !== asked;
-    return { kind: 'chosen', zone: asked, reason: 'asked for', moved, warning: withoutNodes(fits, asked) };
+export function chooseZone(fits: readonly ZoneFit[], original: string | null, requested: string | null): ZoneChoice {
+  if (requested !== null) {
+    const moved = original !== null && original !== requested;
+    return { kind: 'chosen', zone: requested, reason: 'asked for', moved, warning: withoutNodes(fits, requested) };
   }
   const there = fits.find(({ zone }) => zone === original);
   if (there !== undefined && there.fittingNodes > 0) {
@@ -204,13 +203,14 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, as
   };
 }
 
-/** A volume that is there stays where it is. Pure. */
+/** An existing volume cannot change its zone. Pure. */
 export function zoneOfVolume(
   fits: readonly ZoneFit[],
   zone: string,
-  asked: string | null,
+  requested: string | null,
 ): ZoneChoice & { kind: 'chosen' } {
-  const elsewhere = asked !== null && asked !== zone ? `the volume stays in ${zone}: it cannot move to ${asked}` : null;
+  const elsewhere =
+    requested !== null && requested !== zone ? `the volume stays in ${zone}: it cannot move to ${requested}` : null;
   const warning = elsewhere ?? withoutNodes(fits, zone);
   return { kind: 'chosen', zone, reason: 'the volume lies there', moved: false, warning };
 }
@@ -222,7 +222,7 @@ function withoutNodes(fits: readonly ZoneFit[], wanted: string): string | null {
   return `no node in ${wanted} takes the pods now (${why}): they wait until one is there`;
 }
 
-/** Of zones that take no pod. */
+/** Describes why no zone can run the pods. */
 function describe(fits: readonly ZoneFit[]): string {
   if (fits.length === 0) return 'the cluster has no node with a zone';
   return fits.map(({ zone, nodes, reasons }) => `${zone}: none of ${nodes} nodes (${reasons.join(', ')})`).join('; ');

@@ -8,14 +8,14 @@ import { savedVolume } from '../storage.ts';
 import { livingVolumes } from './choose-volume.ts';
 
 /**
- * Asks EC2 for every volume that any record connects with the claim, and the cluster who uses those that are alive. Nothing that names
- * the volume any more does not mean that the volume is gone. Changes nothing.
+ * Finds every EBS volume that any record links to the PVC, and the users of those that exist. A volume may exist even
+ * if no Kubernetes object names it.
  */
 export async function everyVolume(
   { input, settings }: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
 ): Promise<Pick<RebindFacts, 'volumes' | 'volumeUsers'>> {
-  // Runs that began without this question go on without it.
+  // Runs that started before this patch skip the search.
   if (!patched('volume-rebind-every-volume')) return {};
   const { cluster, namespace, pvc, volumeId } = input;
   const own = facts.ec2Volume;
@@ -38,7 +38,7 @@ export async function everyVolume(
   return { volumes, volumeUsers };
 }
 
-/** A PersistentVolume that is there says which volume it is; without it every other record counts. */
+/** An existing PV identifies the volume. Without a PV, every other record is used. */
 function recordsOf(facts: RebindFacts): { readonly pvNames: readonly string[]; readonly volumeIds: readonly string[] } {
   const { cluster, saved, ec2Volume, ec2Snapshots, clusterSnapshots } = facts;
   const own = ec2Volume === null ? [] : [ec2Volume.volumeId];

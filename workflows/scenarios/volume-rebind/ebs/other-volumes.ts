@@ -5,14 +5,14 @@ import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
 import { describeVolume, livingVolumes } from './choose-volume.ts';
 
-/** Living volumes that carry the claim's name and are not the one that it has; at most five, so that a text stays readable. */
+/** Up to five existing volumes, other than the current one, that are tagged with the PVC's name. */
 export function otherVolumes(facts: RebindFacts, ownId: string | null): readonly VolumeCandidate[] {
   return livingVolumes(facts)
     .filter(({ volumeId, matches }) => volumeId !== ownId && matches.some((match) => match !== 'named'))
     .slice(0, 5);
 }
 
-/** Follows a refusal: where the data may still be. Empty when there is no such volume. */
+/** A suffix for a refusal that names volumes which may hold the data. Empty if there are none. */
 export function orBindVolume(facts: RebindFacts, ownId: string | null): string {
   const others = otherVolumes(facts, ownId);
   if (others.length === 0) return '';
@@ -21,13 +21,13 @@ export function orBindVolume(facts: RebindFacts, ownId: string | null): string {
 }
 
 /**
- * A claim that was deleted and created again by its StatefulSet is bound to an empty volume and looks healthy. What is older than the
- * claim shows it: the previous volume, else a snapshot of that. `ours`: the names of our cluster in tags.
+ * A PVC that its StatefulSet recreated is bound to an empty volume and looks healthy. A previous volume or snapshot
+ * that is older than the PVC reveals this. `ours`: this cluster's names in tags.
  */
 export function cameBackEmpty(facts: RebindFacts, ours: readonly string[]): string {
   const { cluster, ec2Snapshots, ec2Volume } = facts;
   const created = cluster.claim?.createdAt ?? null;
-  // What was made from a snapshot did not come back empty.
+  // A volume created from a snapshot is not empty.
   if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return '';
   const before = (time: string | null) => time !== null && Date.parse(time) < Date.parse(created);
   const again = 'if it was deleted and came back empty, start again with force and';
@@ -46,32 +46,32 @@ export function cameBackEmpty(facts: RebindFacts, ours: readonly string[]): stri
 }
 
 /**
- * What our cluster is called in tags, the name for new ones first: its EKS name in the inventory; else the lost volume says it, or the snapshots of that very volume; else it is called as
- * in the inventory. Velero leaves the name of the source on what it restores, unless it runs with `AWS_CLUSTER_NAME`: the name of another cluster of
- * the inventory is never ours. Pure.
+ * This cluster's names in tags, the one for new tags first: the EKS name in the inventory, or else the name on the
+ * lost volume or its snapshots, or else the inventory name. Other inventory clusters are excluded, because Velero
+ * keeps the source's name on restored volumes unless `AWS_CLUSTER_NAME` is set. Pure.
  */
 export function namesInTags(
   { input: { cluster }, settings }: Admitted<VolumeRebindInput>,
   { ec2Volume, volumeIdBasis, ec2Snapshots }: Pick<RebindFacts, 'ec2Volume' | 'volumeIdBasis' | 'ec2Snapshots'>,
 ): readonly string[] {
   const { awsClusterName, otherClusters = [] } = settings;
-  // A volume that is known by a snapshot alone may be another cluster's, like that snapshot: it cannot speak for ours.
+  // A volume that is known only from a snapshot may belong to another cluster.
   const ofVolume = volumeIdBasis === 'snapshot' ? [] : clustersOf(ec2Volume?.tags ?? {});
   const bySnapshots = agreedName((ec2Snapshots?.candidates ?? []).filter(isOfVolume), otherClusters);
-  const told = new Set([...ofVolume, ...bySnapshots]);
-  const ours = [...told].filter((name) => !otherClusters.includes(name));
+  const tagged = new Set([...ofVolume, ...bySnapshots]);
+  const ours = [...tagged].filter((name) => !otherClusters.includes(name));
   if (awsClusterName !== undefined) return [...new Set([...listOwnNames(cluster, settings), ...ours])];
   return ours.includes(cluster) ? [cluster, ...ours.filter((name) => name !== cluster)] : [...ours, cluster];
 }
 
 const ofVolume: readonly SnapshotMatch[] = ['volume-id', 'csi-snapshot-handle', 'backed-up-volume'];
 
-/** Whether it was taken of the claim's own volume, and not only of one of that name. */
+/** Whether it was taken of the PVC's own volume, rather than matching by name. */
 export function isOfVolume({ matches }: SnapshotCandidate): boolean {
   return matches.some((match) => ofVolume.includes(match));
 }
 
-/** Whether it names other clusters alone, and so is of a claim of the same name there. `ours`: the names of our cluster in tags. */
+/** Whether its tags name only other clusters. `ours`: this cluster's names in tags. */
 export function isForeign(snapshot: SnapshotCandidate, ours: readonly string[]): boolean {
   const { clusters } = snapshot;
   return clusters.length > 0 && !clusters.some((name) => ours.includes(name)) && !isOfVolume(snapshot);

@@ -5,21 +5,21 @@ import { copyAdvice, snapshotObstacle } from '../../../shared/volumes/snapshot-v
 import type { RebindFacts } from '../model.ts';
 import { isForeign } from './other-volumes.ts';
 
-/** Named in a condition or a refusal; each comes with a command. */
+/** Maximum number of snapshots listed, each with its command. */
 const mostNamed = 3;
 
 export interface PassedOver {
   readonly snapshotId: string;
   readonly why: string;
-  /** What a person does to use it all the same, and how long that takes. */
+  /** How to use it regardless, and how long that takes. */
   readonly next: string;
-  /** Whether newer data is there for certain, and more is lost than need be. */
+  /** Whether it certainly has newer data than the chosen snapshot. */
   readonly loses: boolean;
 }
 
 /**
- * Snapshots that may have newer data than the chosen one, each with why it was not taken. Those of other clusters are left out: nobody is to
- * restore their data by following the plan. Of a copy nobody says how old its data is. `ours`: the names of our cluster in tags. Pure.
+ * Skipped snapshots that may have newer data than the chosen one. Those of other clusters are omitted, so that the
+ * plan never suggests restoring their data. `ours`: this cluster's names in tags. Pure.
  */
 export function passedOver(
   chosen: SnapshotCandidate,
@@ -34,8 +34,8 @@ export function passedOver(
 }
 
 /**
- * What can be done where no snapshot could be chosen: those that cannot be used now, in other regions, and of other accounts; of these the named
- * one alone, where one was named. Starts with a blank where there is anything. Pure.
+ * A suffix for a refusal, with advice on snapshots that are currently unusable or in other regions or accounts. Covers
+ * only the named snapshot, if there is one. Pure.
  */
 export function waysLeft(message: string, named: string | null, facts: RebindFacts, ours: readonly string[]): string {
   const concerns = (one: SnapshotFacts) => named === null || one.snapshotId === named;
@@ -49,7 +49,7 @@ function notTaken(
   facts: RebindFacts,
   concerns: (snapshot: SnapshotFacts) => boolean,
   isOwn: (snapshot: SnapshotCandidate) => boolean,
-  /** Data that is younger is newer for certain. */
+  /** Data after this time is certainly newer. */
   since = '',
 ): readonly PassedOver[] {
   const { ec2Snapshots, copies = [] } = facts;
@@ -83,7 +83,7 @@ function ofClaim(candidate: SnapshotFacts, vantage: AwsVantage, since: string): 
   const time = dataTime(candidate);
   const isNewer = (time ?? '') > since;
   if (obstacle !== null) {
-    // One that is only being made will be there soon, and a nightly one is no fault.
+    // A pending snapshot, such as the nightly one, is not a problem.
     return { snapshotId, why: obstacle.message, next: obstacle.next, loses: isNewer && state !== 'pending' };
   }
   if (time === null) {
@@ -96,7 +96,7 @@ function ofClaim(candidate: SnapshotFacts, vantage: AwsVantage, since: string): 
 
 const timeOf = ({ startedAt }: SnapshotFacts) => startedAt ?? 'at an unknown time';
 
-/** In the preconditions and not in the warnings: how far a snapshot is changes by the minute. Pure. */
+/** A precondition, not a warning, because snapshot progress changes over time. Pure. */
 export function newestCondition(passed: readonly PassedOver[]): Precondition {
   const named = passed.slice(0, mostNamed).map(({ why, next }) => `${why}. ${next}`);
   const more = passed.length - named.length;

@@ -10,7 +10,7 @@ import { namesInTags, orBindVolume, otherVolumes } from './other-volumes.ts';
 import { passedOver, waysLeft } from './passed-over.ts';
 import { judgeLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
-/** The way back to a snapshot, once the claim's own volume is dead or given up. `own` is that volume, if it is known. Pure. */
+/** Chooses a snapshot after the PVC's volume was lost or given up. `own` is that volume, if known. Pure. */
 export function fromSnapshot(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
@@ -31,10 +31,11 @@ export function fromSnapshot(
     return stopWithRefusal('volume-state-unknown', loss.basis);
   }
   const { snapshot, doubt, warning } = choice;
-  // Without any object, and a snapshot that names no cluster, the tags of another cluster may be ours under another name.
+  // With no PV or PVC reference and no matching cluster tag, a volume that seems foreign may be this cluster's under
+  // another name.
   const isTagged = listOwnNames(input.cluster, admitted.settings).some((name) => snapshot.clusters.includes(name));
   const unsure = volume === null && !facts.cluster.claim?.volumeName && !isTagged;
-  // What another recovery made of the same snapshot has nothing more than the snapshot.
+  // A volume that another recovery created from the same snapshot has no newer data.
   const newer = others.filter(
     ({ createdAt, sourceSnapshotId }) =>
       sourceSnapshotId !== snapshot.snapshotId && (unsure || (createdAt ?? '9') > (dataTime(snapshot) ?? '')),
@@ -84,13 +85,13 @@ export function snapshotContextOf(admitted: Admitted<VolumeRebindInput>, facts: 
     life: {
       claimCreatedAt: cluster.claim?.createdAt ?? null,
       pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
-      // An id that was read from a snapshot says nothing of that snapshot.
+      // An id that was read from a snapshot cannot confirm that snapshot.
       volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
     },
   };
 }
 
-/** A volume that only a record names may have been replaced since: the reader learns which record it was. */
+/** Names the record that identified the volume, because the volume may have been replaced since. */
 function basisInWords({ volumeIdBasis, savedAt }: RebindFacts, own: VolumeFacts | null): string {
   if (own === null || volumeIdBasis === null || volumeIdBasis === 'PersistentVolume') return '';
   return volumeIdBasis === 'snapshot'

@@ -6,18 +6,18 @@ import type { RebindWork } from '../model.ts';
 import type { PassedOver } from './passed-over.ts';
 
 interface Found {
-  /** For people. */
+  /** For display. */
   readonly reason: string;
   readonly loss: Loss;
-  /** Why a person must confirm the choice, whatever the policy says. */
+  /** Reasons that require approval regardless of the policy. */
   readonly doubts: readonly string[];
   readonly warnings: readonly string[];
 }
 
-/** Where the claim's data comes from. */
+/** The source of the PVC's data. */
 export type SourceChoice =
   | (Found & { readonly kind: 'volume'; readonly own: VolumeFacts; readonly snapshot: null })
-  /** `own`: what EC2 says of the volume that was lost; null when it is not known which it was. */
+  /** `own`: the lost volume according to EC2; null if its id is unknown. */
   | (Found & {
       readonly kind: 'snapshot';
       readonly own: VolumeFacts | null;
@@ -32,15 +32,15 @@ export function stopWithRefusal(code: RefusalCode, message: string): SourceChoic
   return { kind: 'stop', verdict: { kind: 'refuse', code, message } };
 }
 
-/** What is proved of the volume. Pure. */
+/** Whether the volume is confirmed lost. */
 export type Loss =
   | { readonly kind: 'lost'; readonly basis: string }
   | { readonly kind: 'alive'; readonly basis: string }
   | { readonly kind: 'unknown'; readonly basis: string };
 
 /**
- * "Not found" proves a loss only where the volume lived: the region must be that of its zone. An attached or available volume is
- * alive, whatever its claim looks like. `zone` is the one that the cluster knows for the volume.
+ * "Not found" confirms a loss only in the region of the volume's zone. An attached or available volume is alive,
+ * whatever the state of its PVC. `zone` is the volume's zone according to the cluster.
  */
 export function judgeLoss(volume: VolumeFacts | null, zone: string | null): Loss {
   if (volume === null) return { kind: 'unknown', basis: 'there is no record of which volume it was' };

@@ -47,12 +47,12 @@ export function createVolume(
         context,
       );
       memory.volumeId = made.volumeId;
-      return made.told;
+      return made.summary;
     },
   };
 }
 
-/** Only where the claim is gone. It names the PersistentVolume, so no driver makes another volume for it. */
+/** Only if the PVC was deleted. The new PVC names the PV, so no driver provisions another volume. */
 export function claimSteps(work: EbsWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   const input = recreateClaimInput(work, context, null);
   if (input === null) return [];
@@ -78,7 +78,7 @@ export function claimSteps(work: EbsWork, memory: RebindMemory, context: Scenari
   ];
 }
 
-/** Same name, and the claim's uid in the claimRef: the claim is bound again and never deleted (facts section 3, row 3). */
+/** The new PV has the same name and the PVC's uid in its claimRef, so the PVC rebinds without being deleted. */
 export function swapVolumeObject(work: EbsWork, memory: RebindMemory, context: ScenarioContext): Step {
   const { oldVolume, source } = work;
   const undo = restoreVolumeInput(work, context);

@@ -13,7 +13,7 @@ import type { RebindFacts, RebindWork } from '../model.ts';
 import { storageRoute } from '../storage.ts';
 import type { RestorePoint } from './record.ts';
 
-/** Stands for an unknown time: older than everything. */
+/** Used for an unknown time, so that it sorts as oldest. */
 export const epoch = new Date(0).toISOString();
 
 export const timeOf = ({ time }: RestorePoint) => Date.parse(time);

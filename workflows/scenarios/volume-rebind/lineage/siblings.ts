@@ -42,28 +42,28 @@ export function listSiblings(
 ): Sibling[] {
   const { pvc, force = false } = admitted.input;
   return (facts.cluster.siblings ?? []).flatMap((claim): Sibling | [] => {
-    const seen = facts.siblings?.find((one) => one.claim === claim)?.facts;
-    if (seen === undefined) return { claim, volume: null, state: 'live', mayBeNewer: true, points: [] };
-    const volume = findCurrentVolume(seen);
-    const { lineage } = readLiveLineage(seen);
+    const siblingFacts = facts.siblings?.find((one) => one.claim === claim)?.facts;
+    if (siblingFacts === undefined) return { claim, volume: null, state: 'live', mayBeNewer: true, points: [] };
+    const volume = findCurrentVolume(siblingFacts);
+    const { lineage } = readLiveLineage(siblingFacts);
     const pending = lineage?.pending.find((one) => one.claim === pvc && one.volume === findCurrentVolume(facts));
-    const isLostAgain = judgeLoss(seen.ec2Volume, null).kind === 'lost';
+    const isLostAgain = judgeLoss(siblingFacts.ec2Volume, null).kind === 'lost';
     if (lineage?.restoredFrom && pending !== undefined && !isLostAgain) {
       const isCurrent = own.every((point) => timeOf(point) < Date.parse(lineage.recordedAt));
       if (isCurrent && (pending.isLost || force))
         return { claim, volume, state: 'restored', mayBeNewer: !pending.isLost, points: [lineage.restoredFrom] };
     }
     const request = toSiblingRequest(admitted, claim);
-    const narrowed = excludeAbandoned(seen, request.input, findLineage(request, seen).abandoned);
+    const narrowed = excludeAbandoned(siblingFacts, request.input, findLineage(request, siblingFacts).abandoned);
     const points = listUsablePoints(request, narrowed);
-    if (seen.cluster.claim?.volumeName === null && points.length === 0) return [];
+    if (siblingFacts.cluster.claim?.volumeName === null && points.length === 0) return [];
     if (isLost(request, narrowed)) return { claim, volume, state: 'lost', mayBeNewer: false, points };
     // With `force` the operator may roll this one back next.
     return { claim, volume, state: 'live', mayBeNewer: true, points: force ? points : [] };
   });
 }
 
-/** Whether the data of a PVC is known to be unavailable, without the operator's word. */
+/** Whether the data of a PVC is known to be unavailable without `force`. */
 function isLost(request: Admitted<VolumeRebindInput>, facts: RebindFacts): boolean {
   const { cluster, saved, ec2Volume } = facts;
   if (storageRoute(cluster, saved).kind !== 'ebs') return cluster.volume === null;

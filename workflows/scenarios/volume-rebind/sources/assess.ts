@@ -15,7 +15,7 @@ import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts, RebindWork } from '../model.ts';
 import { poolOf } from './offer.ts';
 
-/** Adds what backup tools and Rook know of the claim. */
+/** Adds the PVC's copies in backup tools and Rook mirrors. */
 export async function withOtherSources(
   { input }: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
@@ -30,7 +30,7 @@ export async function withOtherSources(
   return { ...facts, tools, mirrors, unread };
 }
 
-/** Asks whether the first step of the chosen source would be accepted; changes nothing. */
+/** Dry-runs the first step of the chosen source. */
 export async function trySource(
   { source, cluster, region }: RebindWork,
   { tools }: RebindFacts,
@@ -49,7 +49,7 @@ export async function trySource(
   return { rehearsal, ...(fast?.kind === 'answer' && { fastZones: fast.answer }) };
 }
 
-/** One of several sources: when it does not answer after all retries, the recovery goes on without it, and the plan says so. */
+/** Reads an optional source. If all retries fail, records that in `unread` and returns the fallback. */
 export async function orWithout<Answer>(
   what: string,
   ask: () => Promise<Answer>,
@@ -60,7 +60,7 @@ export async function orWithout<Answer>(
     return await ask();
   } catch (error) {
     if (isCancellation(error) || failureFacts(error).code === 'format-unsupported') throw error;
-    // The code alone: texts of errors differ from one look to the next, and a plan must not.
+    // Only the code: error messages vary between reads, and the plan must not.
     unread.push(`${what} (${failureFacts(error).code})`);
     return without;
   }

@@ -1,4 +1,4 @@
-/** Each source is planned in full, and the plans are compared by what they lose and how long they take. Pure. */
+/** Plans each source in full, and compares the plans by data loss and duration. Pure. */
 
 import type { SnapshotCandidate, SnapshotFetch } from '../../../../activities/aws/ec2/contract.ts';
 import { unarchivedDays } from '../../../../contracts/backup-tools.ts';
@@ -12,7 +12,7 @@ import { storageRoute } from '../storage.ts';
 import { copyOffer } from './copy-offer.ts';
 import { amended, describeOffer, fullSpeed, type Offer, secondsOf, timeOf } from './offer.ts';
 
-/** Refusals that only say that no snapshot is at hand. Every other one holds for all sources. */
+/** Refusals that only mean no snapshot is available. Any other refusal applies to all sources. */
 const noneAtHand: readonly Code[] = [
   'no-snapshot',
   'snapshot-unknown',
@@ -23,10 +23,10 @@ const noneAtHand: readonly Code[] = [
   'driver-unsupported',
 ];
 
-/** Without a recovery time target, newer data is worth a wait of an hour. */
+/** Without an RTO, newer data is worth waiting up to an hour. */
 const defaultPatienceSeconds = 3_600;
 
-/** `direct`: the verdict by the volume itself, or by a snapshot that can be used as it is. */
+/** `direct`: the verdict for the existing volume or an immediately usable snapshot. */
 export function chooseAmongSources(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
@@ -90,7 +90,7 @@ function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>)
     secondsOf(one) - secondsOf(other);
 }
 
-/** Preconditions and not warnings: ages grow while the plan waits for its approval. */
+/** Preconditions, not warnings, because ages grow while the plan waits for approval. */
 function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts): Precondition[] {
   const { source } = chosen.verdict.work;
   const others = all.filter((one) => one !== chosen);
@@ -118,7 +118,7 @@ function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts):
   ];
 }
 
-/** Such a copy might be repaired, so a person decides whether to lose the data in between. */
+/** A newer unusable copy might be repaired, so skipping it requires approval. */
 function brokenAndNewer(chosen: Offer, { tools }: RebindFacts): string[] {
   const newer = (tools?.unusable ?? []).filter(({ takenAt }) => Date.parse(takenAt ?? '') > timeOf(chosen));
   return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, and cannot be used now: ${why}`);
@@ -131,22 +131,23 @@ function outOfReach({ tools }: RebindFacts): string[] {
   ];
 }
 
-// Snapshots that must be fetched first. They are planned as if that had happened, so that the same rules decide whose they are. Pure.
-
-/** The best in the archive tier, and the best that can be copied. */
+/**
+ * The best archived snapshot and the best one to copy. Both are planned as if already fetched, so that the same
+ * ownership rules apply.
+ */
 function fetchOffers(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Offer[] {
   const { ec2Snapshots, copies = [] } = facts;
   const route = storageRoute(facts.cluster, facts.saved);
   if (ec2Snapshots === null || route.kind !== 'ebs') return [];
   const { vantage, candidates } = ec2Snapshots;
   const isOwn = ({ ownerAccountId }: SnapshotCandidate) => ownerAccountId === vantage.accountId;
-  // Anybody can share a snapshot with any account.
+  // Any account can share a snapshot with this one.
   const isTrusted = (one: SnapshotCandidate) =>
     isOwn(one) || admitted.settings.snapshotCopies?.accounts.includes(one.ownerAccountId);
   const archived = candidates.filter((one) => isOwn(one) && one.storageTier === 'archive');
   const distant = [...candidates.filter((one) => !isOwn(one)), ...copies.flatMap((one) => one.candidates)]
     .filter((one) => isTrusted(one) && one.storageTier === 'standard')
-    // Its key belongs to where it lies now.
+    // Its KMS key belongs to the source account or region.
     .map((one) => ({ ...one, kmsKeyId: null }));
   return [archived, distant].flatMap((group) => {
     const asFetched = group.map((one) => ({

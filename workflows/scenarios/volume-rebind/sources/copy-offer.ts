@@ -1,4 +1,4 @@
-/** The plan by the copy that Velero or Kasten K10 holds of the claim. Pure. */
+/** Plans a restore from a copy of the PVC in Velero or Kasten K10. Pure. */
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
 import { getAttributesClassName, getClassParameters } from '../../../../contracts/ebs-volume-types.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
@@ -33,7 +33,7 @@ const labels = {
   kasten: 'K10 restore point',
 } as const;
 
-/** What a person weighs, unless they named the backup. */
+/** Risks that require approval unless the backup was named. */
 const weaknesses = {
   files: 'files were copied one by one, and may not fit together if the application was writing',
   moved: null,
@@ -47,8 +47,8 @@ export function copyOffer(
   now: number,
 ): Offer | Refusal {
   const { cluster, namespace, pvc, force = false } = input;
-  const { cluster: seen, ec2Volume } = facts;
-  const { claim, volume, consumers } = seen;
+  const { cluster: observed, ec2Volume } = facts;
+  const { claim, volume, consumers } = observed;
   const { from, takenAt } = copy;
   const label = `${labels[from.kind]} ${copy.name}`;
   const target = `claim ${namespace}/${pvc}`;
@@ -62,20 +62,20 @@ export function copyOffer(
     return refuse('volume-state-unknown', 'nothing shows that its volume is lost');
   const stop = quiesce(consumers, claim?.accessModes ?? [], claim !== null);
   if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
-  const found = claimDefinition(namespace, pvc, seen, facts.saved, null);
+  const found = claimDefinition(namespace, pvc, observed, facts.saved, null);
   const { accessModes = [], storageClassName, volumeMode, resources, selector } = found?.definition.spec ?? {};
   const storage = resources?.requests?.storage;
   if (found === null || storage === undefined) return refuse('definition-unknown', 'no definition of it is left');
   if (volumeMode === 'Block') return refuse('driver-unsupported', 'a raw block volume needs namespace-restore');
-  // A scratch claim would take any free PersistentVolume instead, and write over what that holds.
+  // A scratch PVC would bind any available PV instead, and overwrite its data.
   if (!storageClassName || selectsVolume(selector))
     return refuse('driver-unsupported', 'it picks its volume by name or selector: use namespace-restore');
-  const zones = seen.zones.filter(({ fittingNodes }) => fittingNodes > 0).map(({ zone }) => zone);
-  if (zones.length === 0 && seen.zones.length > 0) return refuse('no-schedulable-zone', 'no node takes its pods');
+  const zones = observed.zones.filter(({ fittingNodes }) => fittingNodes > 0).map(({ zone }) => zone);
+  if (zones.length === 0 && observed.zones.length > 0) return refuse('no-schedulable-zone', 'no node takes its pods');
 
   const { workloads } = stop;
   const className = getAttributesClassName(found.definition);
-  const classes = seen.attributesClasses;
+  const classes = observed.attributesClasses;
   // The scratch PVC would wait for a class that does not exist.
   const isClassMissing =
     className !== undefined && classes !== undefined && !classes.unreadable && !getClassParameters(classes, className);
@@ -99,7 +99,7 @@ export function copyOffer(
       claim === null || standingOf(claim) === 'going'
         ? null
         : claimToCreate(found.definition, claim.volumeName === null ? {} : { volumeName: claim.volumeName }),
-    ...{ oldVolume: oldVolumeOf(seen), volumeObject: null, workloads, dataFrom: takenAt },
+    ...{ oldVolume: oldVolumeOf(observed), volumeObject: null, workloads, dataFrom: takenAt },
     lostVolume: lost ? (volume?.name ?? null) : null,
     ...{ save: definitionsToSave(facts), database: databaseOf(facts) },
     source: {
@@ -145,7 +145,7 @@ export function copyOffer(
   return { verdict: { kind: 'proceed', reason: `${label} of ${takenAt}`, work, draft }, certain: doubts.length === 0 };
 }
 
-/** Velero leaves a selector of its own on claims that it restored from moved data. */
+/** Ignores the selector that Velero leaves on PVCs restored from moved data. */
 function selectsVolume(selector: unknown): boolean {
   const { matchLabels, matchExpressions } = fieldsOf(selector);
   return (
@@ -159,7 +159,7 @@ function bytesOf(copy: ClaimCopy, { tools }: RebindFacts): number | null {
   return Math.max(0, ...(tools?.copies ?? []).map(({ from }) => (from.kind === 'kasten' ? 0 : from.sizeBytes)));
 }
 
-/** Velero also lists the backups of other clusters that share its bucket, and names of claims are used again. */
+/** Velero also lists backups of other clusters that share its bucket, and PVC names are reused. */
 function doubtsOf({ name, claimUid, takenAt, from }: ClaimCopy, facts: RebindFacts, force: boolean): string[] {
   const { claim, volume } = facts.cluster;
   const own =

@@ -1,4 +1,4 @@
-/** What a source costs in data and in time. Pure. */
+/** The data loss and duration of a source. Pure. */
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { fieldsOf } from '../../../../lib/objects.ts';
 import { age } from '../../../shared/velero/coverage.ts';
@@ -8,16 +8,16 @@ import type { DataSource, RebindFacts, RebindWork } from '../model.ts';
 export type Proceeding = Extract<Verdict<RebindWork>, { kind: 'proceed' }>;
 type EbsSource = Extract<DataSource, { kind: 'ebs-snapshot' }>;
 
-/** A whole plan by one source. */
+/** The complete plan for one source. */
 export interface Offer {
   readonly verdict: Proceeding;
-  /** False where the data may be another claim's. */
+  /** False if the data may belong to another PVC. */
   readonly certain: boolean;
 }
 
-/** A volume of a snapshot can be used before its blocks have arrived. */
+/** A restored volume is usable before its blocks are fetched. */
 const volumeSeconds = 30;
-/** AWS promises no less. */
+/** The maximum that AWS documents. */
 const unarchiveSeconds = 72 * 3_600;
 
 export function fetchSeconds({ fetch, volume }: EbsSource): number {
@@ -25,14 +25,14 @@ export function fetchSeconds({ fetch, volume }: EbsSource): number {
   return fetch.kind === 'copy' ? copySeconds(volume.sizeGiB) : unarchiveSeconds;
 }
 
-/** Until a pod can read the data. */
+/** Time until a pod can read the data. */
 export function secondsOf({ verdict: { work } }: Offer): number {
   const { source } = work;
   if (source.kind === 'tool-copy') return source.seconds;
   return volumeSeconds + (source.kind === 'ebs-snapshot' ? fetchSeconds(source) : 0);
 }
 
-/** Of the data, milliseconds since the epoch; 0 where it is not known. */
+/** The time of the data in milliseconds since the epoch; 0 if unknown. */
 export function timeOf({ verdict }: Offer): number {
   return Date.parse(verdict.work.dataFrom) || 0;
 }
@@ -57,7 +57,7 @@ function labelOf(source: DataSource): string {
   }
 }
 
-/** When the blocks of the new volume are there, which is later than EC2 calls it `available`. */
+/** Describes when the new volume is fully initialized, which is after it becomes `available`. */
 export function fullSpeed({ volume }: EbsSource, fastZones: readonly string[] | undefined): string {
   const { initializationRateMiBps: rate, sizeGiB, zone } = volume;
   const at = (mibps: number) => age(Math.ceil((sizeGiB * 1024) / mibps));
@@ -71,7 +71,7 @@ export function fullSpeed({ volume }: EbsSource, fastZones: readonly string[] | 
 }
 
 interface Amendment {
-  /** Why a person must approve. */
+  /** Reasons that require approval. */
   readonly doubts?: readonly string[];
   readonly conditions?: readonly Precondition[];
   readonly warnings?: readonly string[];
@@ -91,14 +91,14 @@ export function amended(
   };
 }
 
-/** `rook-ceph/replicapool` for a claim on Ceph RBD, by its PersistentVolume or its class; else null. Pure. */
+/** The Ceph RBD pool from the PV or StorageClass, such as `rook-ceph/replicapool`; otherwise null. Pure. */
 export function poolOf({ volume, storageClass }: RebindFacts['cluster']): string | null {
   const { driver = storageClass?.provisioner, volumeAttributes } = fieldsOf(fieldsOf(volume?.definition.spec).csi);
   const { clusterID, pool } = { ...storageClass?.parameters, ...fieldsOf(volumeAttributes) };
   return String(driver).endsWith('rbd.csi.ceph.com') && clusterID && pool ? `${clusterID}/${pool}` : null;
 }
 
-/** A mirror may be minutes old where a snapshot is a day old. Promoting it can split the brain, so that is left to a person. Pure. */
+/** A mirror may be much newer than a snapshot. Promoting it risks split-brain, so that is left to an operator. Pure. */
 export function withMirror(verdict: Verdict<RebindWork>, { cluster, mirrors = [] }: RebindFacts): Verdict<RebindWork> {
   const mirror = mirrors.find(({ pool }) => pool === poolOf(cluster));
   if (mirror === undefined) return verdict;

@@ -1,4 +1,4 @@
-/** The steps that a source needs beyond a snapshot at hand. */
+/** Steps for sources other than an immediately usable snapshot. */
 import { ApplicationFailure } from '@temporalio/workflow';
 import { unarchivedDays } from '../../../../contracts/backup-tools.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
@@ -72,7 +72,7 @@ export function stageStep(work: CopyWork, memory: RebindMemory, context: Scenari
   };
 }
 
-/** The new claim first: it names the volume and waits, so the volume is never free for another claim to take. */
+/** The new PVC is created first and names the PV, so no other PVC can bind it in between. */
 export function takeOverVolume(work: CopyWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
   const { namespace, claim, newClaim, undoClaim, lostVolume } = work;
   const place = identityOf(work, context);
