@@ -1,3 +1,7 @@
+/**
+ * The public library, `rekindle/client`. The rest of `client/` implements it and the CLI: starting, following and
+ * controlling recoveries.
+ */
 import { resolve } from 'node:path';
 import { readEnvironment } from '../config/environment/environment.ts';
 import { loadSettings } from '../config/settings.ts';
@@ -13,31 +17,31 @@ export { ClientError, type ClientErrorCode } from './recoveries/client-error.ts'
 export type { Progress, RecoveryInput, RecoveryResult, Report, ScenarioInputs, Slug };
 
 export interface ConnectOptions {
-  /** Path of the inventory; default: REKINDLE_CONFIG, else `rekindle.yaml` in the working folder. */
+  /** Path of the inventory. Default: REKINDLE_CONFIG, else `rekindle.yaml` in the working directory. */
   readonly inventory?: string;
-  /** Who acts, for the reports; default: REKINDLE_ACTOR, else user@host. */
+  /** The actor recorded in reports. Default: REKINDLE_ACTOR, else user@host. */
   readonly actor?: string;
 }
 
-/** What went with an answer to a plan. */
+/** An approval or rejection of a plan. */
 export interface PlanAnswer {
-  /** Hash of the plan that was read; a recovery rejects any other. */
+  /** Hash of the plan that was reviewed. The recovery rejects any other hash. */
   readonly planHash: string;
   readonly decision?: 'approve' | 'reject';
   readonly comment?: string;
 }
 
-/** Recoveries for programs: `rekindle/client`. Errors for what can be foreseen are sentences for people; ClientError has a code as well. */
+/** The client API. Expected errors have a readable message, and a ClientError also has a `code`. */
 export interface Rekindle {
-  /** Checks the input and starts; a recovery of the same target that still runs is an error. The fields beside the common ones are the scenario's. */
+  /** Validates the input and starts a recovery. Throws if one is already running for the same target. */
   start<S extends Slug>(scenario: S, input: StartInputs[S]): Promise<Started>;
-  /** State, plan and steps as they are now. */
+  /** The current state, plan and steps. */
   progress(workflowId: string): Promise<Progress>;
-  /** Answers the plan that a recovery waits with. Resolves to the recovery's own sentence. */
+  /** Approves or rejects the pending plan. Resolves to the recovery's reply. */
   approve(workflowId: string, answer: PlanAnswer): Promise<string>;
   /**
-   * Follows a recovery to its end, however often workers or Temporal go away meanwhile. `onProgress` is called about twice a second. A recovery
-   * that waits for an approval says so in `progress.standstill`.
+   * Follows a recovery to its end, across worker and Temporal outages. `onProgress` is called about twice a second;
+   * `progress.standstill` shows a pending approval.
    */
   watch(workflowId: string, onProgress?: (progress: Progress) => void): Promise<RecoveryResult>;
   report(workflowId: string): Promise<Report>;
@@ -49,7 +53,7 @@ export interface Started {
   readonly runId: string;
 }
 
-/** Connects to the Temporal that the inventory or the environment names. */
+/** Connects to the Temporal service configured in the inventory or the environment. */
 export async function connect({ inventory, actor }: ConnectOptions = {}): Promise<Rekindle> {
   // These modules load the scenarios with top-level await. A static import would break `require('rekindle/client')`.
   const { checkedInput, findScenario } = await import('./cli/read-input.ts');

@@ -17,7 +17,7 @@ export interface Session {
   readonly schedules: Schedules;
 }
 
-/** Connects, does `work`, and closes the connection whatever came of it. */
+/** Connects, runs `work` and always closes the connection. */
 export async function withSession<T>(work: (session: Session) => Promise<T>, given?: Settings): Promise<T> {
   const session = await openSession(given ?? loadSettings());
   try {

@@ -7,14 +7,14 @@ import type { Inventory } from './schema.ts';
 
 const path = z.string().min(1, 'a path');
 
-/** What an agent knows of its host: `agent.yaml`. The defaults are those of kubeadm. It holds no secret. */
+/** `agent.yaml`. The defaults are kubeadm's. It contains no secrets. */
 const agentSchema = z.strictObject({
   version: z.literal(1).exactOptional(),
   cluster: z.string().min(1, 'the cluster as the inventory names it'),
   host: z.string().min(1, 'the host as the inventory names it'),
   manifests: path.default('/etc/kubernetes/manifests').describe('Folder of the static pods.'),
   pki: path.default('/etc/kubernetes/pki'),
-  /** Beside, not below, the folder of the static pods, and on the same file system. */
+  /** Must be outside the static pod directory, on the same file system. */
   parked: path.default('/etc/kubernetes/rekindle/parked').describe('Where manifests wait while their pod is stopped.'),
   scratch: path
     .default('/var/lib/rekindle/scratch')
@@ -35,7 +35,7 @@ const agentSchema = z.strictObject({
 
 export type AgentSettings = z.infer<typeof agentSchema>;
 
-/** Reads and checks `agent.yaml`. Throws ConfigError. Relative paths start at the folder of the file; tools are looked up in PATH. */
+/** Reads and validates `agent.yaml`. Throws ConfigError. Paths are relative to the file; tools are found in PATH. */
 export function loadAgentSettings(file: string): AgentSettings {
   const value = readAgentFile(file);
   checkFileFormat('agent-config', file, value);
@@ -67,19 +67,19 @@ function readAgentFile(file: string): unknown {
   }
 }
 
-/** Where the agent's own inventory says that snapshots and files are kept. */
+/** The buckets that the agent may use, according to its own inventory. */
 export interface OwnPlaces {
   readonly region: string;
   readonly artefactBucket: string;
-  /** Where this cluster's snapshots of etcd are kept; null: nowhere. */
+  /** The bucket for this cluster's etcd snapshots, if any. */
   readonly ownSnapshotBucket: string | null;
   /** Whether that bucket must encrypt them with a KMS key. */
   readonly kmsDemanded: boolean;
-  /** From which a snapshot may be read: those of every cluster of the inventory. */
+  /** Buckets that snapshots may be read from: those of every cluster in the inventory. */
   readonly snapshotBuckets: readonly string[];
 }
 
-/** Where this cluster's artefacts lie: by the agent's own inventory, whatever a caller says. Throws ConfigError. */
+/** Uses only the agent's own inventory, never a caller's input. Throws ConfigError. */
 export function placesOf({ clusters }: Pick<Inventory, 'clusters'>, cluster: string): OwnPlaces {
   const known = Object.hasOwn(clusters, cluster) ? clusters[cluster] : undefined;
   if (known === undefined) {
@@ -95,7 +95,7 @@ export function placesOf({ clusters }: Pick<Inventory, 'clusters'>, cluster: str
   };
 }
 
-/** What the agent's child processes inherit: enough to find their programs, and no credential. */
+/** The environment of the agent's child processes. It contains no credentials. */
 export function childEnvironment(variables: NodeJS.ProcessEnv = process.env): Readonly<Record<string, string>> {
   const fallback = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
   return { PATH: variables.PATH ?? fallback, HOME: variables.HOME ?? '/' };

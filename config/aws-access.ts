@@ -27,7 +27,7 @@ export function describeLogin(cluster: Cluster): string {
   return eksName === null ? `context ${cluster.context}` : `EKS cluster ${eksName}`;
 }
 
-/** AWS accounts by bucket, as far as the inventory names them. */
+/** The owning AWS account of each bucket, where the inventory sets one. */
 export function bucketOwners({ clusters }: Pick<Inventory, 'clusters'>): ReadonlyMap<string, string> {
   return new Map(
     Object.values(clusters).flatMap(({ buckets: { account, artefacts, etcd, velero } }) =>

@@ -6,7 +6,7 @@ export type CheckedInput =
   | { readonly ok: true; readonly input: Record<string, unknown> }
   | { readonly ok: false; readonly problems: readonly InputProblem[]; readonly message: string };
 
-/** Checks an input by its scenario's schema; the message names each field, what was given, what is allowed and what to do. */
+/** Validates an input. The message gives each invalid field, its value, the expected value and the fix. */
 export function checkInput(schema: z.ZodType, value: unknown): CheckedInput {
   const outcome = schema.safeParse(value);
   if (outcome.success) return { ok: true, input: outcome.data as Record<string, unknown> };

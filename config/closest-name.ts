@@ -1,11 +1,11 @@
-/** Longer names are no typing errors, and comparing them takes their length times that of each candidate. */
+/** Bounds the cost of the comparison. Longer names are not typos. */
 const longest = 100;
 
-/** The candidate that `name` was probably meant to be, or null when none is near (a third of its length in edits). */
+/** The nearest candidate within an edit distance of a third of the name's length, or null. */
 export function closestName(name: string, candidates: readonly string[]): string | null {
   if (name.length > longest) return null;
   const allowed = Math.max(1, Math.floor(name.length / 3));
-  // Each letter that one has more than the other is an edit.
+  // The edit distance is at least the difference in length.
   const mayBeNear = (one: string) => one.length <= longest && Math.abs(one.length - name.length) <= allowed;
   let best: { candidate: string; distance: number } | null = null;
   for (const candidate of candidates.filter(mayBeNear)) {
@@ -15,7 +15,7 @@ export function closestName(name: string, candidates: readonly string[]): string
   return best !== null && best.distance <= allowed ? best.candidate : null;
 }
 
-/** Edits to come from one to the other, two neighbours swapped being one edit (optimal string alignment). */
+/** Optimal string alignment distance: swapping two adjacent characters counts as one edit. */
 function edits(left: string, right: string): number {
   const rows: number[][] = [Array.from({ length: right.length + 1 }, (_, index) => index)];
   const at = (i: number, j: number) => rows[i]?.[j] ?? Number.POSITIVE_INFINITY;

@@ -1,12 +1,12 @@
 import type { InputProblem } from './explain-issues.ts';
 
-/** A problem and where in the file it stands; lines and columns count from 1. */
+/** Lines and columns start at 1. */
 export interface LocatedProblem extends InputProblem {
   readonly line: number;
   readonly column: number;
 }
 
-/** The configuration cannot be used. `message` is for people and complete; `problems` is for tools. */
+/** Invalid configuration. `message` is for people and `problems` is for tools. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly file: string;
@@ -27,10 +27,10 @@ function lines(file: string, { path, line, column, given, expected, advice }: Lo
   return `  ${where} ${path === '' ? 'the document' : path}: got ${given}, expected ${expected}. ${advice}`;
 }
 
-/** Characters of all sentences together: a person reads no more at once, and an answer or a log line holds it. */
+/** Maximum total length, so that the message fits a response or a log line. */
 const longest = 3_600;
 
-/** The first sentences, as many as a message bears, and how many were left out. One is there in any case. Pure. */
+/** The sentences that fit the limit (at least one), followed by the number omitted. */
 export function fittingSentences(sentences: readonly string[]): readonly string[] {
   let length = 0;
   const tooMany = sentences.findIndex((sentence, index) => {

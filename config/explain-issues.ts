@@ -3,24 +3,23 @@ import { ownValue } from '../lib/objects.ts';
 import { escapedText } from '../lib/shown-text.ts';
 import { closestName } from './closest-name.ts';
 
-/** One thing that is wrong in a document or an input, worded so that a person can fix it. */
+/** One validation problem in a document or an input. */
 export interface InputProblem {
-  /** Where, as written: `clusters.prod.contacts[0].email`; empty for the whole. */
+  /** Such as `clusters.prod.contacts[0].email`; empty for the root. */
   readonly path: string;
-  /** The same, as keys, for whoever has source positions. */
+  /** The path as keys, for finding the source position. */
   readonly keys: readonly PropertyKey[];
   readonly given: string;
   readonly expected: string;
   readonly advice: string;
 }
 
-/** More than a person reads at once; the rest shows once these are fixed. */
 const mostProblems = 20;
 const longestName = 100;
 
 type Issue = z.core.$ZodIssue;
 
-/** Turns what zod found in `value` into problems, one for each field. */
+/** Converts zod issues into one problem per field. */
 export function explainIssues(schema: z.ZodType, value: unknown, issues: readonly Issue[]): readonly InputProblem[] {
   const problems = issues.slice(0, mostProblems).flatMap((issue) => explain(schema, value, issue));
   return problems.slice(0, mostProblems);
@@ -108,9 +107,9 @@ function article(type: string): string {
   return described[type] ?? type;
 }
 
-/** The value, cut to a length that a terminal line bears. */
+/** The value as JSON, truncated to fit a line. */
 function shown(value: unknown): string {
-  // A long text is cut before it is quoted; what is inside a list or an object shows where it is wrong itself.
+  // Truncate before quoting, to bound the work on a huge string.
   const short = typeof value === 'string' ? value.slice(0, 200) : value;
   return cut(escapedText(JSON.stringify(short) ?? String(short)), 80);
 }
@@ -132,8 +131,8 @@ function written(keys: readonly PropertyKey[]): string {
 }
 
 /**
- * The names of the fields that `schema` allows at `path` of `value`, in the order of the schema; empty where any name is allowed.
- * A discriminated union is resolved by the value.
+ * The fields that `schema` allows at `path`; empty if any name is allowed. `value` selects the option of a
+ * discriminated union.
  */
 function allowedFields(schema: z.ZodType, value: unknown, path: readonly PropertyKey[]): readonly string[] {
   const [head, ...rest] = path;

@@ -8,7 +8,7 @@ export function inventoryJsonSchema(): string {
   return `${JSON.stringify({ title: 'Rekindle inventory (rekindle.yaml)', ...schema }, null, 2)}\n`;
 }
 
-/** The published JSON Schema of `report.json`, as text. Fields that it does not know are no error: later versions may have more. */
+/** The published JSON Schema of `report.json`, as text. It allows unknown fields, which later releases may add. */
 export function reportJsonSchema(): string {
   const schema = z.toJSONSchema(reportSchema, { io: 'input', target: 'draft-2020-12' });
   return `${JSON.stringify({ title: 'Report of a recovery by Rekindle', ...schema }, null, 2)}\n`;

@@ -1,6 +1,6 @@
 /**
- * Templates over the labels of an alert, as the inventory writes them: `{{ namespace }}` stands for the value of that label, and nothing
- * else is a template. There are no functions, defaults or conditions: whoever can write a label must not be able to do more than name something.
+ * Templates in alert rules: `{{ namespace }}` is replaced by that label's value. There are no functions, defaults or
+ * conditions, because labels are untrusted input.
  */
 const longestName = 200;
 
@@ -14,13 +14,13 @@ export function isTemplate(text: string): boolean {
   return !/\{\{|\}\}/.test(text.replaceAll(place, ''));
 }
 
-/** The labels that a value names, however deep, each once. */
+/** The distinct labels that a value references, at any depth. */
 export function labelsOf(value: unknown): string[] {
   const named = textsOf(value).flatMap(({ text }) => [...text.matchAll(place)].map(([, name = '']) => name));
   return [...new Set(named)];
 }
 
-/** Every text in a value, with its place. */
+/** Every string in a value, with its path. */
 export function textsOf(value: unknown, keys: readonly PropertyKey[] = []): { text: string; keys: PropertyKey[] }[] {
   if (typeof value === 'string') return [{ text: value, keys: [...keys] }];
   if (value === null || typeof value !== 'object') return [];
@@ -29,7 +29,9 @@ export function textsOf(value: unknown, keys: readonly PropertyKey[] = []): { te
   );
 }
 
-/** The value with each label put in as it is: braces within a label stay text. Every label that the value names must be given. */
+/**
+ * Substitutes labels once, so braces in a label's value stay literal. The caller must supply every referenced label.
+ */
 export function filledIn(value: unknown, labels: ReadonlyMap<string, string>): unknown {
   if (typeof value === 'string') return value.replaceAll(place, (_, name: string) => labels.get(name) ?? '');
   if (Array.isArray(value)) return value.map((inner) => filledIn(inner, labels));

@@ -7,7 +7,7 @@ import { checkFileFormat, decodeYaml, parseYaml, readYamlBytes } from './files/y
 import type { NotificationChannel } from './schema.ts';
 import { type Inventory, type InventoryFile, inventorySchema } from './schema.ts';
 
-/** Reads and checks the inventory. Throws ConfigError with every problem found. Paths in the answer are absolute. */
+/** Reads and validates the inventory, and makes its paths absolute. Throws ConfigError with every problem. */
 export function loadInventory(file: string): Inventory {
   const inventory = parseInventory(decodeYaml(readInventoryBytes(file), file), file);
   return resolvePaths(inventory, file);
@@ -24,7 +24,7 @@ export function inventoryDigest(file: string): string {
   return createHash('sha256').update(readInventoryBytes(file)).digest('hex');
 }
 
-/** Checks the text of an inventory; `file` is only named in errors. Defaults are filled in. */
+/** Validates an inventory and applies defaults. `file` is used only in errors. */
 export function parseInventory(text: string, file: string): Inventory {
   const { value, locate } = parseYaml(text, file);
   checkFileFormat('inventory', file, value, locate);
@@ -48,7 +48,7 @@ function readInventoryBytes(file: string): Buffer {
   }
 }
 
-/** Makes every file that the inventory names absolute; relative ones start at the folder of `file`. Throws ConfigError. */
+/** Resolves relative paths against the directory of `file`. Throws ConfigError. */
 function resolvePaths(inventory: Inventory, file: string): Inventory {
   const { temporal, codec, reports, alerts, notifications, clusters } = inventory;
   const folder = baseFolder(file);
@@ -89,7 +89,7 @@ function resolvePaths(inventory: Inventory, file: string): Inventory {
   };
 }
 
-/** The secrets of a channel are objects with a `file`, whatever the kind of the channel calls them. */
+/** A channel's secrets are its fields that have a `file`. */
 function mapSecrets(channel: NotificationChannel, absolute: (path: string) => string): NotificationChannel {
   const fields = Object.entries(channel).map(([name, value]) => {
     const file = typeof value === 'object' && 'file' in value ? value.file : undefined;

@@ -14,8 +14,8 @@ import {
 import { codecSchema, refuseQueuesWithoutCluster, temporalSchema } from './schema/temporal.ts';
 
 /**
- * The inventory `rekindle.yaml`. Unknown fields are errors everywhere. It names secrets by file and never holds one, because
- * its parts travel through Temporal's history.
+ * The inventory, `rekindle.yaml`. Unknown fields are errors. It refers to secrets and never contains them, because
+ * parts of it are recorded in Temporal's history.
  */
 export const inventorySchema = z
   .strictObject({

@@ -1,6 +1,8 @@
 import { PrivateFileError, readPrivateFile } from './files/private-file.ts';
 
-/** Where a secret is: the inventory never holds it, since its parts travel through Temporal's history. */
+/**
+ * A reference to a secret. The inventory never contains one, because parts of it are recorded in Temporal's history.
+ */
 export interface SecretSource {
   /** Mode 0600; absolute. */
   readonly file?: string | undefined;
@@ -8,7 +10,7 @@ export interface SecretSource {
   readonly environment?: string | undefined;
 }
 
-/** Read at each use, so that a new secret counts at once. Throws PrivateFileError, which names the place and quotes nothing. */
+/** Called at each use, so that a rotated secret applies immediately. Throws PrivateFileError. */
 export function readSecret({ file, environment }: SecretSource, variables: NodeJS.ProcessEnv = process.env): string {
   const place = file ?? `the variable ${environment}`;
   const secret = (file === undefined ? (variables[environment ?? ''] ?? '') : readPrivateFile(file)).trim();

@@ -1,3 +1,7 @@
+/**
+ * Loads and validates the configuration: the inventory, environment variables, kubeconfigs and keys. Processes start
+ * from `loadSettings`.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { closestName } from './closest-name.ts';
@@ -5,7 +9,7 @@ import { type Environment, readEnvironment } from './environment/environment.ts'
 import { loadInventory } from './load.ts';
 import type { Inventory } from './schema.ts';
 
-/** The inventory and the environment, with the environment's word put over the inventory's. Read once at start. */
+/** The inventory with the environment's overrides applied. Read once at startup. */
 export interface Settings {
   readonly environment: Environment;
   readonly inventory: Inventory;
@@ -13,7 +17,7 @@ export interface Settings {
   readonly codecKeyFile: string | null;
 }
 
-/** Reads everything that a process of Rekindle needs to start. Throws ConfigError or EnvironmentError. */
+/** Throws ConfigError or EnvironmentError. */
 export function loadSettings(environment: Environment = readEnvironment()): Settings {
   const file = loadInventory(environment.inventoryPath);
   const inventory: Inventory = {
@@ -28,8 +32,8 @@ export function loadSettings(environment: Environment = readEnvironment()): Sett
 }
 
 /**
- * What to say to somebody who stands beside a sandbox without having pointed at it; null where the environment names an inventory
- * or a Temporal already. The file is never read unasked: a command that acts on clusters must be told which.
+ * Suggests the sandbox's env file if one exists and the environment names no inventory or Temporal. The file is never
+ * loaded implicitly, because it selects the clusters that commands act on.
  */
 export function sandboxHint(variables: NodeJS.ProcessEnv = process.env, folder = process.cwd()): string | null {
   if (variables.REKINDLE_CONFIG || variables.TEMPORAL_ADDRESS) return null;
@@ -38,7 +42,7 @@ export function sandboxHint(variables: NodeJS.ProcessEnv = process.env, folder =
   return `There is a sandbox here: add --env-file ${file} to use it.`;
 }
 
-/** What is said of a cluster that the inventory lacks, wherever it was named: the field, what was given, what there is, and what to do. */
+/** The message for a cluster that is not in the inventory. */
 export function unknownCluster(name: string, known: readonly string[], field = 'cluster'): string {
   const meant = closestName(name, known);
   const advice = meant === null ? 'Name one of them, or add yours to the inventory.' : `Did you mean ${meant}?`;

@@ -27,7 +27,7 @@ import { veleroInputs } from '../activities/velero/api/contract.ts';
 import { backupInputs } from '../activities/velero/backup/input-schema.ts';
 import { stagingInputs } from '../activities/volume-staging/contract.ts';
 
-/** What each activity of a worker takes, by system. */
+/** The input schemas of all activities, by system. */
 export const activityInputs = {
   inventory: inventoryInputs,
   checkpoints: checkpointInputs,
@@ -59,12 +59,11 @@ export const activityInputs = {
   s3: s3Inputs,
 } as const;
 
-/** The activities of a system by name. */
 export type Activities = Readonly<Record<string, (...input: never[]) => Promise<unknown>>>;
 
 /**
- * All systems' activities in one object; their names are Temporal's activity types, so no two may share one. Each runs only on what its
- * schema lets through, since whoever can write to Temporal can ask for any of them.
+ * Merges all systems' activities. Names are Temporal activity types and must be unique. Every input is validated,
+ * because any writer to Temporal can schedule any activity.
  */
 export function mergeActivities<Systems extends Readonly<Record<string, object>>>(
   systems: Systems,

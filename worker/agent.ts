@@ -22,14 +22,14 @@ import type { WorkerOverrides } from './main.ts';
 import { installRuntime } from './runtime.ts';
 import { openTraces } from './traces/open.ts';
 
-/** The queue on which only this host's agent listens. */
 export function hostTaskQueue(cluster: string, host: string): string {
   return `host/${cluster}/${host}`;
 }
 
 /**
- * `rekindle agent`: the worker of one control-plane host. It runs no workflow and knows no activity but those of a host. Runs until
- * SIGTERM or SIGINT; an agent that is a pod first finishes a restore in progress. `file` is `agent.yaml`. Throws ConfigError, EnvironmentError or RekindleError when it cannot start.
+ * `rekindle agent`: runs the host activities of one control-plane host until SIGTERM or SIGINT. An agent in a pod
+ * first finishes a restore in progress. `file` is `agent.yaml`. Throws ConfigError, EnvironmentError or RekindleError
+ * if it cannot start.
  */
 export async function runAgent(
   file: string,
@@ -63,7 +63,7 @@ export async function runAgent(
       settings: agent,
       environment: childEnvironment(),
       stores: awsS3Regions({
-        // No role: the host's own has the permissions of an agent.
+        // No role is assumed: the instance role has the agent's permissions.
         ...getS3Options(settings.inventory),
         userAgent: 'rekindle-agent',
       }),

@@ -23,7 +23,7 @@ export function connectAws(inventory: Inventory) {
   };
 }
 
-/** Where the inventory has the backups of a cluster; with a bucket, where any cluster has backups there. Null: it names none. */
+/** Finds a cluster's Velero bucket or, given `bucket`, that bucket in any cluster. Null if the inventory has none. */
 export function backupStoresOf({ clusters }: Pick<Inventory, 'clusters'>) {
   return (cluster: string, bucket?: string): BackupStore | null => {
     const own = ownValue(clusters, cluster);
@@ -37,7 +37,6 @@ export function backupStoresOf({ clusters }: Pick<Inventory, 'clusters'>) {
   };
 }
 
-/** How each cluster of the inventory is reached. */
 export function clusterAddresses({ clusters }: Inventory): Record<string, ClusterAddress> {
   return Object.fromEntries(Object.entries(clusters).map(([name, cluster]) => [name, getAddress(name, cluster)]));
 }

@@ -1,6 +1,6 @@
 /**
- * `bundle-main.ts FILE`: writes the bundle of all workflows into the file, and prints as JSON what it is made of, as paths from the root of
- * the repository. `npm run build` runs it, and whatever starts a worker from a checkout whose workflows have changed.
+ * `bundle-main.ts FILE` writes the workflow bundle and prints its source files as JSON, relative to the repository. It
+ * runs in `npm run build`, and before a worker starts from a checkout with changed workflows.
  */
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -17,7 +17,7 @@ try {
   writeFileSync(scratch, code);
   renameSync(scratch, file);
   const makers = ['contracts/catalogue.ts', 'worker/workflow-index.ts', 'worker/workflow-bundle.ts'];
-  // The bundler adds an entry of its own beside the index; neither stays.
+  // Excludes the temporary index and the entry file that the bundler creates next to it.
   const sources = madeOf.filter((path) => !path.startsWith(file)).map((path) => relative(repository, path));
   process.stdout.write(JSON.stringify([...new Set([...sources, ...makers])]));
 } finally {

@@ -15,10 +15,7 @@ const longestPauseMs = 5_000;
 /** Grows to 10 s with the pause, for a slow DNS lookup, proxy and TLS handshake. */
 const firstConnectTimeoutMs = 3_000;
 
-/**
- * Connects, and goes on trying until Temporal answers: a worker that starts before it, or during its restart, only waits.
- * Rejects when `signal` is aborted.
- */
+/** Retries until Temporal answers, so a worker may start first. Rejects when `signal` is aborted. */
 export async function connect(settings: Settings, logger: Logger, signal?: AbortSignal): Promise<TemporalConnections> {
   const { address, namespace } = settings.inventory.temporal;
   for (let pause = firstPauseMs; ; pause = Math.min(pause * 2, longestPauseMs)) {

@@ -5,7 +5,7 @@ import { vendorMessage, withoutSecrets } from '../lib/vendor-message.ts';
 
 export type { Logger };
 
-/** JSON lines on standard error, so that standard output stays free, or in a file. Fields that may hold a secret are never written. */
+/** Logs JSON lines to standard error or to a file. Fields that may contain secrets are redacted. */
 export function createLogger(level: LogLevel, file: string | null = null): Logger {
   return pino(
     {
@@ -18,7 +18,7 @@ export function createLogger(level: LogLevel, file: string | null = null): Logge
   );
 }
 
-/** At any depth; errors by what `describeError` leaves of them. */
+/** Redacts at any depth. Errors are reduced by `describeError`. */
 export function withoutHidden(fields: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
@@ -28,7 +28,7 @@ export function withoutHidden(fields: Record<string, unknown>): Record<string, u
   );
 }
 
-/** What the SDK logs, as ours. Its `trace` carries whole activations and stays out. */
+/** Forwards the SDK's log, except `trace`, which contains whole activations. */
 export function temporalLogger(logger: Logger): TemporalLogger {
   const write = (level: TemporalLevel, message: string, meta?: Record<string | symbol, unknown>) => {
     if (level === 'TRACE') return;
@@ -39,7 +39,7 @@ export function temporalLogger(logger: Logger): TemporalLogger {
 
 const levels = { DEBUG: 'debug', INFO: 'info', WARN: 'warn', ERROR: 'error' } as const;
 
-/** Name, code, first line and causes of an error; its other properties may quote requests and answers. */
+/** Name, code, first line and causes of an error. Other properties may quote requests and responses. */
 export function describeError(error: unknown): unknown {
   if (!(error instanceof Error))
     return typeof error === 'string' ? vendorMessage(error.split('\n')[0] ?? '') : typeof error;

@@ -1,3 +1,7 @@
+/**
+ * The worker processes: `rekindle worker` starts here, and the host agent in `agent.ts`. This folder connects
+ * activities to real systems and to Temporal.
+ */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { loadSettings, type Settings } from '../config/settings.ts';
@@ -40,7 +44,7 @@ export async function runWorker(settings: Settings = loadSettings(), overrides: 
   }
 }
 
-/** `/healthz` answers while the process lives; `/readyz` answers 200 only while the worker takes tasks. */
+/** `/healthz` returns 200 while the process is alive, `/readyz` only while the worker polls for tasks. */
 async function startHealthServer(address: string, ready: () => boolean): Promise<{ url: string; close(): void }> {
   const server: Server = createServer((request, response) => {
     const ok = request.url === '/healthz' || (request.url === '/readyz' && ready());

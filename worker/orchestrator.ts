@@ -26,15 +26,15 @@ import { builtWorkflows } from './workflow-bundle.ts';
 export interface OrchestratorOptions {
   readonly settings: Settings;
   readonly logger: Logger;
-  /** Makes the activities once Temporal is reached. `worker/wiring.ts` has the real ones. */
+  /** Creates the activities once Temporal is connected. See `wiring.ts`. */
   readonly activities: (settings: Settings, temporal: TemporalClient) => object;
-  /** Run innermost, around the activity itself: before and after its effect. */
+  /** Innermost interceptors, directly around the activity. */
   readonly interceptors?: readonly ActivityInterceptorsFactory[];
   /** Default: the workflows of Rekindle. */
   readonly workflowBundle?: WorkflowBundleOption;
   /** Only the task queues of these clusters. Default: all queues. */
   readonly clusters?: readonly string[];
-  /** Gives up waiting for Temporal. */
+  /** Aborts the wait for Temporal. */
   readonly signal?: AbortSignal;
 }
 
@@ -42,17 +42,17 @@ export interface Orchestrator {
   readonly temporal: TemporalClient;
   /** Whether every task queue is polled. */
   isRunning(): boolean;
-  /** Works until the shutdown is complete, then closes its connections. */
+  /** Runs until shutdown completes, then closes the connections. */
   run(): Promise<void>;
-  /** Asks for the end; running activities get the grace time to finish. */
+  /** Starts a graceful shutdown. */
   shutdown(): void;
 }
 
-/** Running activities are not cancelled for so long after SIGTERM; then they are, and have a quarter more to end. */
+/** After SIGTERM, activities may run for the grace time. They are then cancelled, and abandoned at the force time. */
 const shutdownGraceTime = '60 seconds';
 const shutdownForceTime = '75 seconds';
 
-/** The worker of the recoveries: workflows and all activities but those of the control-plane hosts. */
+/** The worker that runs all workflows, and all activities except those of the host agents. */
 export async function createOrchestrator(options: OrchestratorOptions): Promise<Orchestrator> {
   const { settings, logger } = options;
   const { namespace, address } = settings.inventory.temporal;
@@ -87,12 +87,13 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
         ...(options.interceptors ?? []),
       ],
     },
-    // A killed worker's sticky queue holds the next workflow task for so long. If it expires for a live worker, the whole history is fetched again.
+    // How long a killed worker's sticky queue delays the next workflow task. On expiry, a live worker refetches the
+    // whole history.
     stickyQueueScheduleToStartTimeout: Math.min(10_000, Math.max(2_000, Math.round(heartbeat.timeoutMs / 2))),
     maxHeartbeatThrottleInterval: minHeartbeatIntervalMs,
     shutdownGraceTime,
     shutdownForceTime,
-    // Waits poll inside activities and cost little, and a zone that is lost makes hundreds of them at once.
+    // Waits are cheap polling activities, and the loss of a zone starts hundreds at once.
     maxConcurrentActivityTaskExecutions: 400,
     maxConcurrentWorkflowTaskExecutions: 40,
     maxCachedWorkflows: 600,
@@ -107,7 +108,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     temporal,
     isRunning: () => running().length === workers.length,
     run: async () => {
-      // One that breaks ends the others: a process that serves only some of its queues must be restarted.
+      // If one worker fails, all stop: a process that serves only some queues must be restarted.
       const runs = workers.map((worker) => worker.run().finally(shutdown));
       try {
         await Promise.all(runs);
@@ -122,12 +123,15 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
   };
 }
 
-/** What ends says itself that it ends on its build (`workflows/engine/pin-to-build.ts`). The rest moves on. */
+/**
+ * Finite workflows pin themselves to their build (`workflows/engine/pin-to-build.ts`). The others upgrade
+ * automatically.
+ */
 function ofBuild(version: WorkerDeployment): WorkerDeploymentOptions {
   return { version, useWorkerVersioning: true, defaultVersioningBehavior: 'AUTO_UPGRADE' };
 }
 
-/** The task queues of `rekindle worker --clusters`; without the option, all. Pure. */
+/** The task queues for `rekindle worker --clusters`; all of them without the option. */
 export function polledQueues(temporal: Inventory['temporal'], clusters?: readonly string[]): string[] {
   const { taskQueue, ownQueues = [] } = temporal;
   if (clusters === undefined) return [taskQueue, ...queuesOf(temporal, ownQueues)];

@@ -3,15 +3,16 @@ import { makeTelemetryFilterString, Runtime } from '@temporalio/worker';
 import { type Logger, temporalLogger } from './logger.ts';
 
 /**
- * Sets up the process for workers; once, before the first connection. `shutdownSignals` then shut every worker of the process
- * down gracefully. `metricsAddress` (`host:port`) answers Prometheus at `/metrics`.
+ * Call once, before the first connection. `shutdownSignals` stop every worker gracefully. `metricsAddress`
+ * (`host:port`) serves `/metrics`.
  */
 export function installRuntime(
   logger: Logger,
   metricsAddress: string | null,
   shutdownSignals: NodeJS.Signals[] = ['SIGTERM', 'SIGINT'],
 ): void {
-  // On a large machine V8 lets the heap grow to four times what is alive before it collects; after a large plan that is most of a worker's memory.
+  // On a large machine, V8 lets the heap grow to four times its live size, which would dominate memory use after a
+  // large plan.
   setFlagsFromString('--heap-growing-percent=30');
   Runtime.install({
     logger: temporalLogger(logger),

@@ -56,7 +56,7 @@ import { inputSchemas } from '../workflows/scenarios/index.ts';
 import { activityInputs, mergeActivities } from './activity-inputs.ts';
 import { backupStoresOf, clusterAddresses, connectAws } from './aws-systems.ts';
 
-/** Every activity of the orchestrator by its Temporal name, on the real systems. The one place where systems meet activities. */
+/** Creates every activity of the orchestrator with the real adapters, keyed by activity type. */
 export function createAllActivities(
   { inventory, codecKeyFile, environment }: Settings,
   { client }: Pick<TemporalClient, 'client'>,
@@ -181,7 +181,7 @@ export function createAllActivities(
   return mergeActivities(systems, activityInputs);
 }
 
-/** The identities of a file as `age-keygen` writes it; null where none is configured. No error quotes the file. */
+/** Reads an identity file from `age-keygen`; null if none is configured. Errors never quote the file. */
 export function ageIdentities(file: string | undefined): readonly string[] | null {
   if (file === undefined) return null;
   try {

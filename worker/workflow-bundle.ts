@@ -4,9 +4,9 @@ import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 import { failureConverterPath } from '../temporal/data-converter.ts';
 
 export const repository = fileURLToPath(new URL('..', import.meta.url));
-/** All workflows of Rekindle in one file, as `npm run build` makes it. */
+/** The workflow bundle that `npm run build` writes. */
 export const builtWorkflows = join(repository, 'dist', 'workflows.js');
-/** Modules of interceptors that belong into every bundle of recoveries. */
+/** Workflow interceptors that every bundle includes. */
 const recoveryInterceptors = [
   'legacy/activity-log.ts',
   'interceptors/summaries.ts',
@@ -22,7 +22,7 @@ const recoveryInterceptors = [
  */
 const withoutPromiseStacks = 'const Error = globalThis.Error; globalThis.Error = function () {};';
 
-/** The exports of a module as workflows of a worker, and the absolute paths of the files that the bundle is made of. */
+/** Bundles a module's exports as workflows. `madeOf` lists the absolute paths of the source files. */
 export async function bundleWorkflows(
   workflowsPath: string,
   extraInterceptors: readonly string[] = [],
@@ -38,7 +38,7 @@ export async function bundleWorkflows(
     logger: new DefaultLogger('WARN'),
     webpackConfigHook: ({ output, plugins = [], ...config }) => ({
       ...config,
-      // Every worker keeps the map for the places in its stack traces. Lines will do: columns and the texts of the sources cost it 15 MiB each.
+      // Line mappings only: columns and source text would each cost every worker 15 MiB.
       devtool: 'inline-nosources-cheap-module-source-map',
       output: {
         ...output,
@@ -51,7 +51,7 @@ export async function bundleWorkflows(
           apply(compiler) {
             new compiler.webpack.BannerPlugin({ banner: withoutPromiseStacks, raw: true }).apply(compiler);
             compiler.hooks.done.tap('inputs', ({ compilation }) => {
-              madeOf = [...compilation.fileDependencies].filter((path) => /\.c?[jt]s$/.test(path)); // else folders as well
+              madeOf = [...compilation.fileDependencies].filter((path) => /\.c?[jt]s$/.test(path)); // the list also has directories
             });
           },
         },

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { slugs, workflowTypeOf } from '../contracts/catalogue.ts';
 
-/** The lease of a cluster outlives every build of the worker, and moves on with it. */
+/** A cluster's lease outlives worker builds, so it is not pinned to one. */
 const lasting = [['services/lease', 'clusterLease']] as const;
 const others = [
   ['services/readiness', 'clusterReadiness'],
@@ -12,8 +12,8 @@ const others = [
 ] as const;
 
 /**
- * The module of all workflows, whose folders lie in `workflows`: each export becomes a workflow type. Made from the catalogue, so that no
- * scenario is known to clients and unknown to workers. Pure.
+ * Generates the module that exports every workflow. It uses the catalogue, so clients and workers know the same
+ * scenarios.
  */
 export function workflowIndex(workflows: string): string {
   const path = (...names: string[]) => JSON.stringify(join(workflows, ...names));

@@ -1,9 +1,9 @@
 import type { z } from 'zod';
+import { approvalFor } from '../../config/approval.ts';
 import { getAwsClusterName } from '../../config/aws-access.ts';
 import { checkInput } from '../../config/check-input.ts';
 import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/schema.ts';
 import { unknownCluster } from '../../config/settings.ts';
-import { approvalFor } from '../../config/warnings.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { NotificationSettings } from '../../contracts/notifications/contract.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';

@@ -8,10 +8,7 @@ import { printAside, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
 import { renderPlan } from './render/progress.ts';
 
-/**
- * Asks at the terminal what a recovery waits for: an answer to its plan, a decision about a step, or the end of a pause. Whether it was
- * answered; false also where nobody can be asked.
- */
+/** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if nothing was sent. */
 export async function askPerson(progress: Progress, steering: Steering, actor: string): Promise<boolean> {
   if (process.stdin.isTTY !== true) return false;
   const question = questionOf(progress, steering, actor);
@@ -24,7 +21,7 @@ export async function askPerson(progress: Progress, steering: Steering, actor: s
   try {
     printAside(shownLine(await send()));
   } catch (error) {
-    // Such as an approval by who started it, where the policy wants two people.
+    // For example, a self-approval under the four-eyes policy.
     if (!(error instanceof ClientError && error.code === 'rejected')) throw error;
     printAside(printable(removeServiceCommands(error.message)));
     return false;
@@ -61,7 +58,7 @@ function questionOf(progress: Progress, steering: Steering, actor: string): Ques
   };
 }
 
-/** One line that a person types, trimmed; null where nobody can be asked, or was not willing (Ctrl-C, Ctrl-D). */
+/** Reads one trimmed line. Null without a terminal, or after Ctrl-C or Ctrl-D. */
 export async function askLine(words: string): Promise<string | null> {
   if (process.stdin.isTTY !== true) return null;
   const line = createInterface({ input: process.stdin, output: process.stderr });

@@ -1,4 +1,4 @@
-/** Every command with what `rekindle --help` says of it, in the order in which people read them. What runs them is in `commands/every.ts`. */
+/** Every command with its summary, in the order of `rekindle --help`. `commands/loaders.ts` loads the implementations. */
 export const commands = {
   start: 'start a recovery',
   run: 'start a recovery without a Temporal of your own, and follow it to its report',
@@ -31,7 +31,7 @@ export type CommandName = keyof typeof commands;
 
 const claim = 'volume-rebind/prod/shop/data-db-0';
 
-/** What `--help` of a command ends with. A test reads each of them as the command would. */
+/** Shown at the end of each command's `--help`. A test parses every example. */
 export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>> = {
   start: [
     `rekindle start volume-rebind -c prod -i '{"namespace":"shop","pvc":"data-db-0"}' --dry-run --wait`,
@@ -77,7 +77,6 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   'codec-server': ['rekindle codec-server --token-file secrets/codec-token --ui-origin https://temporal.example.com'],
 };
 
-/** Empty for a command without any. */
 export function examplesOf(name: CommandName): string {
   const lines = examples[name] ?? [];
   return lines.length === 0 ? '' : `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { scenarios } from '../../workflows/scenarios/index.ts';
 import { withRecoveries } from './reach.ts';
 
-/** A shell waits for it at each press of the key. */
+/** The shell blocks on every completion request. */
 const limitMs = 2_000;
-/** Commands that name a recovery, and whether it may be over. */
+/** Commands that take a workflow id, and which recoveries to suggest. */
 const about = {
   show: 'any',
   watch: 'running',
@@ -18,12 +18,7 @@ const about = {
   report: 'any',
 } as const;
 
-/**
- * Adds `rekindle completion <shell>`, which prints the completions of a shell, and the hidden command by which that shell asks for them. Ids are
- * those that there are at the moment.
- *
- * @param args - of this process, without its program
- */
+/** Adds `rekindle completion <shell>` and the hidden command that the shell calls. `args` excludes the program name. */
 export async function addCompletion(program: Command, args: readonly string[]): Promise<void> {
   const completion = tab(program, { completionCommandName: 'completion' });
   if (args[0] !== 'complete') return;
@@ -42,7 +37,7 @@ export async function addCompletion(program: Command, args: readonly string[]): 
   };
 }
 
-/** Nothing where nobody answers: a shell shows no errors. */
+/** Empty on any error, because a shell cannot display one. */
 async function recentIds(running: boolean): Promise<readonly (readonly [string, string])[]> {
   const late = new Promise<never>((_resolve, reject) => setTimeout(reject, limitMs).unref());
   try {

@@ -1,4 +1,4 @@
-import type { approvalFor } from '../../config/warnings.ts';
+import type { approvalFor } from '../../config/approval.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { exitCodes, leftRunning, type RecoveryStatus } from '../../contracts/recovery/result.ts';
@@ -11,10 +11,10 @@ import { painterFor, type Screen } from './painters.ts';
 import { printable } from './render/format.ts';
 import { renderResult } from './render/progress.ts';
 
-/** How often a report is asked for, since the worker that ended the recovery may be gone for a moment. */
+/** The worker that finished the recovery may be restarting. */
 const reportAttempts = 3;
 
-/** Follows a recovery to its end, prints the end, and sets the exit code of the process by it. */
+/** Follows a recovery, prints its result and sets the exit code. */
 export async function followToEnd(
   recoveries: RunReader,
   workflowId: string,
@@ -61,7 +61,7 @@ export async function followToEnd(
   process.exitCode = leftRunning[left.why];
 }
 
-/** By how a recovery ended; 1 for a run without a result. */
+/** 1 for a run without a result. */
 export function exitCode(status: string | null): number {
   return status !== null && Object.hasOwn(exitCodes, status) ? exitCodes[status as RecoveryStatus] : 1;
 }

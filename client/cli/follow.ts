@@ -8,22 +8,21 @@ import type { Painter, Screen } from './painters.ts';
 import { printable } from './render/format.ts';
 import { renderList, stateOf } from './render/list.ts';
 
-/** Between two looks, milliseconds. */
+/** Milliseconds between progress queries. */
 const interval = 500;
-/** Before Temporal is asked again that did not answer, milliseconds. */
+/** Milliseconds before a retry when Temporal is unreachable. */
 const patience = 2_000;
 
-/** When to stop following a recovery that goes on. */
+/** When to stop following a recovery that is still running. */
 export interface FollowLimits {
-  /** As soon as a person must approve, decide or resume. */
+  /** Stop as soon as an operator must approve, decide or resume. */
   readonly untilPerson?: boolean;
-  /** Milliseconds since the epoch; null for no end. */
+  /** Milliseconds since the epoch; null for no limit. */
   readonly deadline?: number | null;
-  /** Ends the following at once. */
   readonly signal?: AbortSignal;
 }
 
-/** How long a recovery that has just been started may be unanswered before that is reported: its worker may have started with it. */
+/** Errors are not shown for this long at first, because the worker may still be starting. */
 const firstAnswerMs = 5_000;
 
 /** During a rollout of a release or a key, one worker may fail on a run that the next one continues. */
@@ -34,8 +33,8 @@ export type Followed =
   | { readonly kind: 'left'; readonly why: keyof typeof leftRunning; readonly last: Progress | null };
 
 /**
- * Shows a recovery until it ends or a limit is met; returns how it ended, throws `failed` when it broke. A worker or a Temporal that does not answer
- * is reported and waited for: the recovery continues without a client. Throws for a run that stays unreadable.
+ * Displays a recovery until it ends or a limit is reached. Waits out an unavailable worker or Temporal. Throws
+ * `failed` if the workflow failed, and throws if the run stays unreadable.
  */
 export async function follow(
   recoveries: RunReader,
@@ -108,7 +107,7 @@ async function end(
       await delay(patience);
     }
   }
-  // Nobody waits for it any more, and asking again would keep the process alive.
+  // The caller has left, and another poll would keep the process alive.
   return new Promise(() => {});
 }
 
@@ -121,7 +120,6 @@ async function look(recoveries: RunReader, workflowId: string, runId?: string): 
   }
 }
 
-/** Whether it is worth waiting for. */
 export function passes(error: unknown): error is ClientError {
   return error instanceof ClientError && (error.code === 'no-worker' || error.code === 'unreachable');
 }
@@ -131,10 +129,10 @@ function delay(milliseconds: number): Promise<void> {
 }
 
 const intervalMs = 2_000;
-/** More do not fit on a screen; those that wait for a person come first. */
+/** Recoveries that wait for an operator are listed first. */
 const most = 200;
 
-/** Shows everything that is under way until the deadline, or for ever: redrawn on a terminal, a line for each change elsewhere. */
+/** Displays all running recoveries until the deadline: redrawn on a terminal, otherwise one line per change. */
 export async function watchAll(
   recoveries: Pick<RecoverySource, 'list'>,
   screen: Screen,

@@ -1,3 +1,7 @@
+/**
+ * The `rekindle` command line. This file builds the program; `commands/` has one file per command and `render/`
+ * formats the output.
+ */
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { Command } from 'commander';
@@ -53,7 +57,7 @@ function refuseInvalidArguments(): void {
   );
 }
 
-/** Commands that ask `rekindle server` where one is named. */
+/** Commands that use `rekindle server` when one is configured. */
 const throughServer = [
   'start',
   'list',
@@ -100,7 +104,7 @@ if (completes) {
   await addCompletion(program, given);
 } else program.addCommand(new Command('completion').summary('print the completions for bash, zsh or fish'));
 
-// Whoever reads us may stop (`rekindle list | head`); that is no error.
+// A closed pipe (`rekindle list | head`) is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
   process.exit();
@@ -113,11 +117,11 @@ try {
   const hint = error instanceof ConfigError || isUnreachable(error) ? sandboxHint() : null;
   if (hint !== null) process.stderr.write(`${hint}\n`);
   process.exitCode = 1;
-  // Temporal's library keeps a process alive whose worker never came to be.
+  // The Temporal SDK keeps the process alive after a worker fails to start.
   setTimeout(() => process.exit(), 1_000).unref();
 }
 
-/** Errors that are made for people show their sentence alone; anything else is a defect and shows where it came from. */
+/** Expected errors print their message. Any other error is a bug and prints its stack. */
 function explained(error: unknown): string {
   if (error instanceof RekindleError) return `${error.code}: ${error.message}. ${error.next}`;
   const made = [UsageError, ClientError, ConfigError, EnvironmentError];
@@ -125,7 +129,7 @@ function explained(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }
 
-/** What the server would not hear of must not look as if it did. */
+/** Rejects options that would be silently ignored with a server. */
 function refuseWithServer(command: Command, chosen: boolean): void {
   const name = (command.parent?.parent ?? null) === null ? command.name() : (command.parent?.name() ?? '');
   if (!throughServer.includes(name)) {

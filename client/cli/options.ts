@@ -46,7 +46,7 @@ export interface RecoveryOptions extends OutputOptions {
   readonly actor?: string;
 }
 
-/** A command that starts a recovery: what is to be done, and on which input. */
+/** The arguments and options that `start` and `run` share. */
 export function recoveryCommand(name: string): Command {
   return new Command(name)
     .argument('<scenario>', 'what to do')
@@ -60,7 +60,7 @@ export function recoveryCommand(name: string): Command {
     .addOption(outputOption());
 }
 
-/** What was asked for, checked; the clusters only where there is an inventory. Throws UsageError; then nothing was started. */
+/** Validates the scenario and its input. Cluster names are checked only with an inventory. Throws UsageError. */
 export function readRecovery(
   slug: string,
   options: RecoveryOptions,

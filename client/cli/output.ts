@@ -7,7 +7,6 @@ export interface OutputOptions {
   readonly output: 'text' | 'json';
 }
 
-/** `-o json` of every command that prints something for a tool. */
 export function outputOption(): Option {
   return new Option('-o, --output <format>', 'what to print').choices(['text', 'json']).default('text');
 }
@@ -20,7 +19,7 @@ export function printText(text: string): void {
   process.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
 }
 
-/** For people beside a machine-readable answer: never on standard output. */
+/** Writes to standard error, so that standard output stays machine-readable. */
 export function printAside(text: string): void {
   process.stderr.write(text.endsWith('\n') ? text : `${text}\n`);
 }
@@ -29,12 +28,21 @@ export function printWarning(message: string): void {
   printAside(printable(`rekindle: warning: ${message}`));
 }
 
-/** Colours only for a terminal, and not where NO_COLOR asks for none (https://no-color.org). */
+/** Prints which resource a check of `cluster` is reading, whenever that changes. */
+export function createCheckReporter(cluster: string): (resource: string) => void {
+  let last = '';
+  return (resource) => {
+    if (resource !== last) printAside(printable(`${cluster}: looking at ${resource}`));
+    last = resource;
+  };
+}
+
+/** Uses colour only on a terminal, and honours NO_COLOR (https://no-color.org). */
 export function styleOf(stream: { readonly isTTY?: boolean }): Style {
   return stream.isTTY === true && terminalWishes().colour ? coloured : plain;
 }
 
-/** The command cannot be done as it was given. The message is complete: what was given, what is allowed, what to do next. */
+/** Invalid usage. The message says what was given, what is allowed and how to fix it. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }

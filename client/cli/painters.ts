@@ -3,9 +3,8 @@ import type { Style } from './render/format.ts';
 import { fitToScreen, printable, type ScreenSize } from './render/format.ts';
 import { changes, heartbeat, renderProgress } from './render/progress.ts';
 
-/** Where a followed recovery is shown. */
 export interface Screen {
-  /** Null for anything but a terminal: then nothing is drawn over. */
+  /** Null if the output is not a terminal, in which case nothing is redrawn. */
   size(): ScreenSize | null;
   readonly style: Style;
   /** False omits commands such as `rekindle approve`. Default: true. */
@@ -15,9 +14,9 @@ export interface Screen {
 
 export interface Painter {
   paint(progress: Progress): void;
-  /** Why nothing can be shown now. */
+  /** Shows why progress is unavailable. */
   trouble(message: string): void;
-  /** The last state, or null when it could not be had; stays on the screen whole. */
+  /** Draws the final state in full. Null if it could not be read. */
   finish(progress: Progress | null): void;
 }
 
@@ -25,7 +24,7 @@ export function painterFor(screen: Screen): Painter {
   return screen.size() === null ? new Appended(screen) : new Redrawn(screen);
 }
 
-/** A terminal: the whole state, drawn over. */
+/** For a terminal: redraws the whole state. */
 class Redrawn implements Painter {
   #drawn = 0;
   #last: readonly string[] = [];
@@ -61,7 +60,7 @@ class Redrawn implements Painter {
   }
 }
 
-/** A pipe or a log: what changed, and a sign of life now and then. */
+/** For a pipe or a log: appends changes and a periodic heartbeat. */
 class Appended implements Painter {
   static readonly heartbeatMs = 30_000;
   #before: Progress | null = null;

@@ -1,7 +1,7 @@
 import { Agent, ProxyAgent, setGlobalDispatcher } from 'undici';
 import type { OutgoingProxy } from '../../config/environment/proxy.ts';
 
-/** Sends every `fetch` of the process by the proxy's rules: notifications, Velero's files, the identity provider, `--server`. */
+/** Applies the proxy rules to every `fetch`: notifications, Velero downloads, the identity provider and `--server`. */
 export function proxyFetch(proxy: OutgoingProxy): void {
   const tunnels = new ProxyAgent(proxy.url.href);
   setGlobalDispatcher(

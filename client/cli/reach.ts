@@ -20,7 +20,7 @@ export interface Reached {
   listDeferred(): Promise<readonly DeferredSummary[]>;
 }
 
-/** Does `work` with the recoveries of `rekindle server` where one is named, else with those of Temporal itself. */
+/** Runs `work` against `rekindle server` if one is configured, otherwise directly against Temporal. */
 export async function withRecoveries<T>(work: (reached: Reached) => Promise<T>, given?: Settings): Promise<T> {
   const server = readRemoteServer();
   if (server === null) {
@@ -45,12 +45,14 @@ export function withHistory<T>(work: (history: HistorySource) => Promise<T>): Pr
     : work(new RemoteRecoveries(new ServerClient(server)));
 }
 
-/** Who acts: `--actor`, else REKINDLE_ACTOR, else user@host. */
+/** `--actor`, else REKINDLE_ACTOR, else user@host. */
 export function actorOf(option: string | undefined): string {
   return requester(option, readEnvironment().actor).requestedBy;
 }
 
-/** The same for the input of a start; `actor` is there only where it was given, so that it can be held against the input. */
+/**
+ * The requester of a start. `actor` is set only if `--actor` was given, so that a conflict with the input is detected.
+ */
 export function requester(option: string | undefined, otherwise: string): { requestedBy: string; actor?: string } {
   if (option === undefined) return { requestedBy: otherwise };
   const actor = option.trim();

@@ -10,7 +10,7 @@ import { type StartableScenario, scenarios } from '../../workflows/scenarios/ind
 import { unknownClusters } from '../recoveries/scenario-input.ts';
 import { UsageError } from './output.ts';
 
-/** What the options of `start` say beside the input. */
+/** Options of `start` that are merged into the input. */
 export interface InputOptions {
   readonly cluster?: string;
   readonly dryRun?: boolean;
@@ -18,7 +18,7 @@ export interface InputOptions {
   readonly reason?: string;
   readonly incident?: string;
   readonly requestedBy: string;
-  /** Who was named by `--actor`; absent where nobody was. */
+  /** The value of `--actor`, if given. */
   readonly actor?: string;
 }
 
@@ -54,8 +54,8 @@ export function readInputText(given: string | undefined): string {
 }
 
 /**
- * The checked input of a scenario. Every problem is named at once: contradictions, wrong fields, and a cluster that `clusters` (of
- * the inventory, where it is known) lacks. Throws UsageError; then nothing was started.
+ * Validates a scenario's input. Throws one UsageError that lists conflicts with options, invalid fields and clusters
+ * that are not in `clusters`.
  */
 export function checkedInput(
   scenario: StartableScenario,

@@ -4,10 +4,10 @@ import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 import type { Recoveries } from '../recoveries/recoveries.ts';
 import type { HistorySource } from '../recoveries/recovery-source.ts';
 
-/** Far more than a quarter has; the newest come first. */
+/** Far more than a quarter's runs. The newest come first. */
 const mostOfScenario = 1_000;
 
-/** Read from the bucket for each scenario, when Temporal has deleted them. */
+/** Reports read from the bucket per scenario, for runs that Temporal has deleted. */
 const mostStored = 100;
 
 export interface RestoreSources {
@@ -15,12 +15,12 @@ export interface RestoreSources {
   readonly history: Pick<HistorySource, 'page'>;
 }
 
-/** What past recoveries show of a cluster's namespaces and claims. Needs no worker. */
+/** When each namespace and PVC of a cluster was last restored successfully. Needs no worker. */
 export async function findProofs(sources: RestoreSources, cluster: string): Promise<readonly Proof[]> {
   return proofsOf(cluster, await listRestores(sources, cluster));
 }
 
-/** Recoveries that restored something of a cluster, however they ended. A report that cannot be verified is left out. */
+/** Restores of a cluster's data, whatever their result. Runs with an unverifiable report are omitted. */
 export async function listRestores(
   { recoveries, history }: RestoreSources,
   cluster: string,
@@ -29,7 +29,7 @@ export async function listRestores(
     { cluster, scenario: 'namespace-restore' },
     { cluster, scenario: 'volume-rebind' },
     { cluster, scenario: 'recovery-drill' },
-    // Of these the cluster is the one that was restored into.
+    // The cluster attribute of these runs is the destination, so it is not filtered.
     { scenario: 'cross-cluster-restore' },
   ];
   const listed = await Promise.all(
@@ -44,7 +44,7 @@ export async function listRestores(
   return [...new Map(verified.map((run) => [run.runId, run])).values()];
 }
 
-/** Those that ended well and restored something of that very cluster, with when they did. Pure. */
+/** The successful restores whose source is `cluster`, with their end time. */
 export function restored(cluster: string, recoveries: readonly ListedRecovery[]) {
   return recoveries.flatMap(({ scenario, target, result, closedAt, runId, restoredFrom }) =>
     result !== 'recovered' ||
@@ -55,7 +55,7 @@ export function restored(cluster: string, recoveries: readonly ListedRecovery[])
   );
 }
 
-/** The newest of each namespace and claim. Pure. */
+/** The newest proof for each namespace and PVC. */
 export function proofsOf(cluster: string, recoveries: readonly ListedRecovery[]): readonly Proof[] {
   const newest = new Map<string, Proof>();
   for (const { at, ...recovery } of restored(cluster, recoveries)) {

@@ -1,3 +1,7 @@
+/**
+ * Clients for the readiness and restore-point checks. Workers run the checks; the client supplies the history of past
+ * restores.
+ */
 import type { Client } from '@temporalio/client';
 import type { Inventory } from '../../config/schema.ts';
 import { unknownCluster } from '../../config/settings.ts';
@@ -24,14 +28,14 @@ const readiness = (sources: RestoreSources): Look<string> => ({
   summary: (cluster) => `Whether ${cluster} could be recovered now`,
 });
 
-/** Asks workers whether clusters, each by its name, could be recovered. */
+/** Runs readiness checks by cluster name. */
 export class ReadinessClient extends LookClient<string, ClusterReadiness> {
   constructor(client: Client, place: TemporalPlace, recoveries: Recoveries, history: RestoreSources['history']) {
     super(client, place, recoveries, readiness({ recoveries, history }));
   }
 }
 
-/** The one that was named, or all. Throws `unknown-cluster`. */
+/** The named cluster, or all clusters. Throws `unknown-cluster`. */
 export function namedClusters({ clusters }: Pick<Inventory, 'clusters'>, name: string | undefined): readonly string[] {
   const known = Object.keys(clusters);
   if (name === undefined) return known;

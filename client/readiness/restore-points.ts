@@ -29,14 +29,14 @@ const backups = (sources: RestoreSources): Look<BackupsQuestion> => ({
   summary: (question) => `What ${inWords(question)} could be restored from`,
 });
 
-/** Asks workers what there is to restore from. */
+/** Lists restore points through a worker. */
 export class BackupsClient extends LookClient<BackupsQuestion, ClusterBackups> {
   constructor(client: Client, place: TemporalPlace, recoveries: Recoveries, history: RestoreSources['history']) {
     super(client, place, recoveries, backups({ recoveries, history }));
   }
 }
 
-/** What was restored from what, by the recoveries that ended well. Pure. */
+/** The backups and restore points that successful recoveries used. */
 export function restoreProofs(cluster: string, recoveries: readonly ListedRecovery[]): readonly RestoreProof[] {
   return restored(cluster, recoveries).map(({ runId: recoveryId, target, at, restoredFrom }) => ({
     recoveryId,

@@ -3,13 +3,13 @@ import { readPem, readPrivateFile } from '../../config/files/private-file.ts';
 import { type Act, proofText, signedText } from '../../contracts/recovery/actor-proof.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-/** Vouches for who acts: recoveries know by it what came through a server that has authenticated the actor. */
+/** Signs actions, so that a recovery can verify that a server authenticated the actor. */
 export class ActorSigner {
   readonly #key: KeyObject;
-  /** 32 bytes in hex, as `server.actorKeys` of the inventory has them. */
+  /** 32 bytes in hex, as in `server.actorKeys` of the inventory. */
   readonly publicKey: string;
 
-  /** @param pem - a private Ed25519 key, as `openssl genpkey -algorithm ed25519` makes it */
+  /** @param pem - a private Ed25519 key from `openssl genpkey -algorithm ed25519` */
   constructor(pem: string) {
     this.#key = createPrivateKey(pem);
     if (this.#key.asymmetricKeyType !== 'ed25519') throw new Error('no Ed25519 key');
@@ -40,14 +40,14 @@ function encodeDeferral(record: string): Buffer {
   return Buffer.from(JSON.stringify(['rekindle/deferred-start/v1', record]));
 }
 
-/** Reads the key of REKINDLE_ACTOR_KEY. Throws `precondition-unmet` for one that no recovery would believe. */
+/** Reads REKINDLE_ACTOR_KEY. Throws `precondition-unmet` if the key is invalid or is not in `known`. */
 export function readActorSigner(file: string, known: readonly string[]): ActorSigner {
   const pem = readPem(file, readPrivateFile).toString('utf8');
   let signer: ActorSigner;
   try {
     signer = new ActorSigner(pem);
   } catch {
-    // The words of the parser may quote the file.
+    // The parser's message may quote the file.
     throw unmet(`${file}: no private Ed25519 key; make one: openssl genpkey -algorithm ed25519 -out ${file}`);
   }
   if (known.includes(signer.publicKey)) return signer;

@@ -23,8 +23,8 @@ export const clientErrorCodes = [
 export type ClientErrorCode = (typeof clientErrorCodes)[number];
 
 /**
- * What was asked of Temporal or of a recovery could not be done. `message` is complete and for people: what was asked of whom,
- * why it was not done, and what to do next. It never carries a payload.
+ * A call to Temporal or a recovery failed. The message says what failed, why and what to do, and never contains a
+ * payload.
  */
 export class ClientError extends Error {
   override readonly name = 'ClientError';

@@ -2,34 +2,33 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ClientError } from './client-error.ts';
 import type { ListedRecovery } from './listed-recovery.ts';
 
-/** A recovery with its report; null where none was given. */
 export interface Reported<R> {
   readonly listed: ListedRecovery;
   readonly report: R | null;
 }
 
-/** After these the next question would only wait as long again. */
+/** After these errors, further queries would also time out. */
 const nobodyAnswers: readonly string[] = ['no-worker', 'unreachable'];
 
 /**
- * The report of each, as far as there is one; `told` hears why one is missing. One after another: a worker answers by replaying the history,
- * and recoveries under way need it more.
+ * Yields each recovery with its report, or null after calling `onError`. Sequential, because a worker answers by
+ * replaying the history and running recoveries need its capacity.
  */
 export async function* eachReport<R>(
   recoveries: readonly ListedRecovery[],
-  ask: (recovery: ListedRecovery) => Promise<R | null>,
-  told: (recovery: ListedRecovery, error: Error) => void,
+  getReport: (recovery: ListedRecovery) => Promise<R | null>,
+  onError: (recovery: ListedRecovery, error: Error) => void,
 ): AsyncGenerator<Reported<R>> {
   let answered = true;
   for (const listed of recoveries) {
     let report: R | null = null;
     try {
       // A finished run has a stored report, which needs no worker.
-      if (answered || listed.status === 'completed') report = await ask(listed);
+      if (answered || listed.status === 'completed') report = await getReport(listed);
     } catch (error) {
       if (!(error instanceof ClientError || error instanceof RekindleError)) throw error;
       answered &&= !nobodyAnswers.includes(error.code);
-      told(listed, error);
+      onError(listed, error);
     }
     yield { listed, report };
   }

@@ -8,19 +8,19 @@ export interface StartedRecovery {
   readonly runId: string;
 }
 
-/** What Temporal knows of a recovery without asking a worker. Phase and result are null for a run that never wrote them. */
+/** What Temporal records about a recovery, without a worker. Phase and result are null if the run never set them. */
 export interface ListedRecovery extends StartedRecovery {
   readonly scenario: string;
   readonly cluster: string;
   readonly target: string;
-  /** Of the workflow: `running`, `completed`, `failed`, `terminated`, `timed_out`... */
+  /** Workflow status: `running`, `completed`, `failed`, `terminated`, `timed_out`... */
   readonly status: string;
   readonly phase: string | null;
   readonly waitingFor: string | null;
   readonly result: string | null;
   readonly startedAt: Date;
   readonly closedAt: Date | null;
-  /** Keys of the restore points that it proved; absent for none. */
+  /** Keys of the restore points that the run verified. */
   readonly restoredFrom?: readonly string[];
   /** Present if its data cannot be decrypted, or if it is running and workers cannot process it. */
   readonly unreadable?: Unreadable;
@@ -37,9 +37,9 @@ export interface ListFilter {
   readonly checkReplay?: boolean;
 }
 
-/** What somebody may see who may not see everything. */
+/** A filter restricted to what the caller's roles allow. */
 export interface BoundFilter extends ListFilter {
-  /** Only what is in one of these; null stands for any. */
+  /** Only runs in one of these scopes. Null matches any value. */
   readonly within?: readonly { readonly cluster: string | null; readonly scenario: string | null }[];
 }
 
@@ -48,7 +48,7 @@ type Seen = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'startTime' | '
   readonly closeTime?: Date | undefined;
 };
 
-/** The filter in the query language of Temporal's visibility. */
+/** The filter as a Temporal visibility query. */
 export function visibilityQuery({ cluster, scenario, running, within }: Omit<BoundFilter, 'limit'>): string {
   const { name } = recoveryAttributes.scenario;
   return [
@@ -67,10 +67,9 @@ function where({ cluster, scenario }: { cluster?: string | null | undefined; sce
   return wanted.flatMap(([name, value]) => (typeof value === 'string' ? [`${name} = ${quoted(value)}`] : []));
 }
 
-/** Of a listing or of a description. */
 export function listedRecovery(info: Seen): ListedRecovery {
   const { typedSearchAttributes: attributes } = info;
-  // Whoever starts a workflow writes its memo.
+  // The memo is untrusted: any client that starts a workflow writes it.
   const { target, restoredFrom }: { readonly [field in keyof ListedMemo]?: unknown } = info.memo ?? {};
   const unreadable = findUndecodable(Object.values(info.memo ?? {}));
   return {

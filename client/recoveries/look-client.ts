@@ -3,42 +3,40 @@ import { ApplicationFailure } from '@temporalio/common';
 import { lookingAtName } from '../../contracts/looking-at.ts';
 import { queueOf } from '../../contracts/task-queues.ts';
 import { entryOf, isCode } from '../../errors/codes.ts';
-import { printAside } from '../cli/output.ts';
-import { printable } from '../cli/render/format.ts';
 import { ClientError, isUnreadable } from './client-error.ts';
 import type { Recoveries } from './recoveries.ts';
 import type { TemporalPlace } from './translate.ts';
 
-/** Some restore a snapshot on trial, or download a backup: minutes each. After this nobody waits for it. */
+/** A check may restore a snapshot or download a backup, which takes minutes each. */
 const longestLook = '1 hour';
-/** A question for the result; in between people are told what is looked at. */
+/** The longest wait for the result between two progress reports. */
 const longestAskMs = 10_000;
-/** Whoever does not want to wait gets what is there already. */
+/** Even with an expired deadline, a finished result is returned. */
 const shortestAskMs = 1_000;
 
 export interface AskOptions {
-  /** An answer that is no older is given again, milliseconds; 0: the cluster is looked at now. */
+  /** Reuses a result up to this old. 0 forces a new check, unless one is running. */
   readonly maxAgeMs: number;
-  /** Gives up waiting, milliseconds since the epoch; the look goes on. Null: never. */
+  /** When to stop waiting, in milliseconds since the epoch; null for never. The workflow keeps running. */
   readonly deadline: number | null;
-  /** Called every few seconds with what is being read. */
+  /** Called every few seconds with the resource being checked. */
   readonly report?: (lookingAt: string) => void;
 }
 
-/** A workflow that looks and changes nothing. */
+/** A workflow that changes nothing in a cluster. */
 export interface Look<Question> {
   readonly workflowType: string;
-  /** The same for whoever asks the same. */
+  /** Equal requests share one workflow. */
   workflowId(question: Question): string;
-  /** What the workflow is given; called for a look that starts, not for one that is joined. */
+  /** Called only when a new run starts. */
   inputOf(question: Question): Promise<{ readonly cluster: string }>;
-  /** `look at prod`, for errors. */
+  /** A verb phrase that follows "could not" in errors. */
   doing(question: Question): string;
   /** One line for the Temporal UI. */
   summary(question: Question): string;
 }
 
-/** Asks workers to look at clusters: this side has no access to them. */
+/** Runs checks on workers, because the client has no access to clusters. */
 export class LookClient<Question, Found> {
   readonly #client: Client;
   readonly #place: TemporalPlace;
@@ -52,7 +50,7 @@ export class LookClient<Question, Found> {
     this.#look = look;
   }
 
-  /** Null: it is still looked at when the deadline is over. Throws ClientError `no-worker` where nobody looks. */
+  /** Null if the check is still running at the deadline. Throws ClientError `no-worker`. */
   async ask(question: Question, options: AskOptions): Promise<Found | null> {
     const id = this.#look.workflowId(question);
     const recent = await this.#recent(id, options.maxAgeMs);
@@ -93,12 +91,11 @@ export class LookClient<Question, Found> {
     }
   }
 
-  /** Whether somebody looks for the answer to this very question now. */
   async isUnderWay(question: Question): Promise<boolean> {
     return (await this.#recent(this.#look.workflowId(question), 0)) !== null;
   }
 
-  /** A look that is under way, or ended well within that time. */
+  /** The id of a run that is in progress or completed within `maxAgeMs`. */
   async #recent(id: string, maxAgeMs: number): Promise<string | null> {
     try {
       const { runId, status, closedAt } = await this.#recoveries.describe(id);
@@ -118,7 +115,7 @@ export class LookClient<Question, Found> {
         taskQueue: queueOf(this.#place, input.cluster),
         args: [input],
         workflowExecutionTimeout: longestLook,
-        // Somebody else may have asked at the same moment.
+        // Another client may have started it at the same time.
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.USE_EXISTING,
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
         staticSummary: this.#look.summary(question),
@@ -127,7 +124,7 @@ export class LookClient<Question, Found> {
     });
   }
 
-  /** Null where there is none yet. */
+  /** Null if there is no result yet. */
   async #resultSoon(id: string, runId: string, deadline: number | null): Promise<Found | null> {
     const patienceMs = deadline === null ? longestAskMs : deadline - Date.now();
     try {
@@ -145,20 +142,11 @@ export class LookClient<Question, Found> {
   }
 }
 
-/** A look has no report with more detail. */
+/** A check has no report, so the error includes the cause and the advice. */
 function brokenOff(id: string, failed: ClientError): ClientError {
   const cause = failed.cause instanceof Error ? failed.cause.cause : undefined;
   const type = cause instanceof ApplicationFailure ? cause.type : undefined;
   const why = cause instanceof Error ? cause.message : 'it timed out or was terminated';
   const next = isCode(type) ? entryOf(type).next : 'Ask again; `rekindle doctor` shows more.';
   return new ClientError('failed', `${id} ended without an answer: ${why}. ${next}`, { cause: failed });
-}
-
-/** Tells people what a worker looks at in a cluster, again only once that is something else. */
-export function tellLookingAt(cluster: string): (lookingAt: string) => void {
-  let last = '';
-  return (lookingAt) => {
-    if (lookingAt !== last) printAside(printable(`${cluster}: looking at ${lookingAt}`));
-    last = lookingAt;
-  };
 }

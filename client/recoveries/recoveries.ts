@@ -1,3 +1,4 @@
+/** Starts, reads and controls recoveries in Temporal. The CLI, the library and the HTTP server all use this folder. */
 import { setMaxListeners } from 'node:events';
 import {
   type Client,
@@ -37,7 +38,7 @@ import { describeTermination, type TerminationRecord, terminateRun } from './ter
 import { isQueryImpossible, type TemporalPlace, translateClientError, unknownRun, unreachable } from './translate.ts';
 import { withWaits } from './waited-for.ts';
 
-/** How long Temporal itself may take to say that it is there, milliseconds. */
+/** Timeout of the probe that tests whether Temporal is reachable. */
 const temporalLimitMs = 3_000;
 
 /** The time and the number of running recoveries that one list may spend on replay checks. Later lists check the rest. */
@@ -45,14 +46,14 @@ const listCheck = { budgetMs: 3_000, maxRuns: 100 } as const;
 
 const afterTermination = 'Termination rolls nothing back: see "Terminate a run" in docs/cli.md.';
 
-/** Recoveries as Temporal keeps them: start and look at. Every method throws ClientError or RekindleError for what can be foreseen. */
+/** Starts and reads recoveries. Expected failures throw ClientError or RekindleError. */
 export class Recoveries {
   readonly #client: Client;
   readonly #place: TemporalPlace;
   readonly #answerLimitMs: number;
   readonly #checker: RunChecker;
 
-  /** `answerLimitMs`: how long a worker may take to answer a question. */
+  /** `answerLimitMs` is the timeout for a worker's reply. */
   constructor(client: Client, place: TemporalPlace, answerLimitMs = 10_000) {
     this.#client = client;
     this.#place = place;
@@ -61,8 +62,8 @@ export class Recoveries {
   }
 
   /**
-   * Starts a checked input. A finished recovery of the target may be repeated; a running one is never joined or replaced. A start that is
-   * repeated under the same `requestId` is answered with the run that it started before, as long as that is the target's last.
+   * Starts a validated input. A running recovery of the same target is never joined or replaced. A retry with the same
+   * `requestId` returns the run that it started, as long as that is the target's latest.
    */
   async start(scenario: StartableScenario, input: RecoveryInput, requestId?: string): Promise<StartedRecovery> {
     const workflowId = scenario.workflowId(input);
@@ -80,7 +81,7 @@ export class Recoveries {
     });
   }
 
-  /** Running ones first, then the last that ended. An unreadable run is listed with `unreadable`, and does not affect the others. */
+  /** Running recoveries first, then the most recently ended. An unreadable run is listed with `unreadable`. */
   async list({ limit, checkReplay = true, ...filter }: BoundFilter): Promise<ListedRecovery[]> {
     const found = await this.listExecutions(visibilityQuery(filter), limit);
     const running = found.filter(({ status }) => status.name === 'RUNNING');
@@ -99,10 +100,7 @@ export class Recoveries {
     return this.#translating('list recoveries', null, () => listWorkflows(this.#client, query, limit));
   }
 
-  /**
-   * Reads Temporal's own record and needs no worker, so `unreadable` covers decryption only. Here and below, without `runId` it is the last
-   * recovery of that workflow id.
-   */
+  /** Needs no worker, so `unreadable` covers decryption only. Here and below, `runId` defaults to the latest run. */
   async describe(workflowId: string, runId?: string): Promise<ListedRecovery> {
     return listedRecovery(await this.describeExecution(workflowId, runId));
   }
@@ -127,7 +125,7 @@ export class Recoveries {
     );
   }
 
-  /** What the last recovery of that workflow id is called in messages to it. For calls within `asking`, which bounds and translates them. */
+  /** The first run id of the latest recovery. Call it inside `asking`, which adds the timeout and translates errors. */
   async recoveryId(workflowId: string): Promise<string> {
     const { raw, runId } = await describeWorkflow(this.#client, workflowId);
     return raw.workflowExecutionInfo?.firstRunId || runId;
@@ -136,7 +134,7 @@ export class Recoveries {
   progress(workflowId: string, runId?: string): Promise<Progress> {
     return this.#query(`show ${workflowId}`, workflowId, runId, async (run) => {
       const progress = await run.query(progressQuery);
-      // An answer that cannot be trusted is refused by who asked for it.
+      // `#translating` rejects an unauthenticated answer.
       return distrusted(progress) === null ? withWaits(this.#client, run, progress) : progress;
     });
   }
@@ -164,8 +162,8 @@ export class Recoveries {
   }
 
   /**
-   * Waits for the end, through continue-as-new. Throws `failed` when the run broke, `unreachable` when Temporal went away. `signal` ends the
-   * wait with an error; closing the connection does not, and Temporal holds each of its polls open for twenty seconds.
+   * Waits for the result, following continue-as-new. Throws `failed` or `unreachable`. Abort `signal` to stop waiting:
+   * closing the connection does not, and Temporal holds each poll open for twenty seconds.
    */
   async result(
     workflowId: string,
@@ -208,8 +206,8 @@ export class Recoveries {
   }
 
   /**
-   * A call that a worker must answer: within the limit, or it throws `no-worker`; `unreachable` when Temporal itself does not answer. If the
-   * run itself is the cause, the error says so (`isUnreadable`).
+   * Makes a call that needs a worker. Throws `no-worker` after `limitMs`, `unreachable` if Temporal is down, or an
+   * `isUnreadable` error if the run is the cause.
    */
   async asking<T>(
     doing: string,
@@ -222,7 +220,7 @@ export class Recoveries {
     try {
       return await this.#translating(doing, workflowId, () => this.#client.withDeadline(limit, call));
     } catch (error) {
-      // Our own limit looks the same in both cases, since the SDK goes on trying while Temporal does not answer.
+      // The SDK retries while Temporal is down, so both outages end in the same timeout.
       if (!(error instanceof ClientError && error.code === 'no-worker') || (await this.temporalAnswers())) {
         throw await this.#explain(error, doing, workflowId, runId);
       }
@@ -285,7 +283,7 @@ export class Recoveries {
     return createUnreadableError(outcome, run, { cause: 'workflow-task-failed', detail });
   }
 
-  /** A recovery that began as that run may have gone on as another: then that one answers. Throws `unknown-run`. */
+  /** If the recovery that began as `runId` continued as new, returns its current run. Throws `unknown-run`. */
   async #currentRunId(workflowId: string, runId: string): Promise<string> {
     const last = await describeWorkflow(this.#client, workflowId);
     if (last.raw.workflowExecutionInfo?.firstRunId === runId) return last.runId;
@@ -300,12 +298,11 @@ export class Recoveries {
     return resolveHeartbeat(this.#place).intervalMs;
   }
 
-  /** How many workers have asked for work in the last minutes. */
+  /** The number of workers that polled the task queue in the last few minutes. */
   workers(taskQueue: string): Promise<number> {
     return this.#translating('count the workers', null, () => countWorkers(this.#client, taskQueue));
   }
 
-  /** Whether Temporal itself is there, with a worker or without. */
   async temporalAnswers(): Promise<boolean> {
     try {
       await this.#client.withDeadline(Date.now() + temporalLimitMs, () =>
@@ -322,7 +319,7 @@ export class Recoveries {
       const answer = await call();
       const because = distrusted(answer);
       if (because === null) return answer;
-      // Somebody else's worker could show a harmless plan in place of the one that is approved.
+      // A rogue worker could show a harmless plan in place of the one being approved.
       const message =
         `could not ${doing}: the answer cannot be trusted, ${because}. Run every worker with the codec keys of this command, and ` +
         'find out who else may work for the Temporal namespace.';

@@ -2,13 +2,12 @@ import type { RecoveryHistory } from '../reports/recovery-history.ts';
 import type { Recoveries } from './recoveries.ts';
 import type { Steering } from './steering.ts';
 
-/** Recoveries for the command line, straight from Temporal or through `rekindle server`. */
+/** Implemented directly on Temporal, and through `rekindle server`. */
 export type RecoverySource = Pick<
   Recoveries,
   'start' | 'list' | 'describe' | 'progress' | 'report' | 'reportMarkdown' | 'result'
 >;
 
-/** What it takes to follow one run to its end. */
 export type RunReader = Pick<Recoveries, 'progress' | 'report' | 'result'>;
 
 /** Finished recoveries as well as running ones, also after Temporal has deleted them. */

@@ -56,12 +56,12 @@ export interface Subject {
   readonly clusters: readonly string[];
 }
 
-/** Their ids name two clusters: `recovery-drill/prod/dr`. */
+/** The workflow ids of these scenarios name two clusters: `recovery-drill/prod/dr`. */
 const betweenClusters: readonly Slug[] = ['cross-cluster-restore', 'recovery-drill'];
 
 /**
- * What a workflow id or the id of a schedule is about. One that is nobody's gives no cluster: only roles that are bound to nothing reach it.
- * To look at it, its own cluster is enough (the one that lists show); to change it, `all` that it touches.
+ * The subject of a workflow or schedule id. Reading needs a role on its `own` cluster; changing it needs one on `all`
+ * its clusters. An unrecognised id has no cluster, so only unscoped roles can access it.
  */
 export function subjectOf(id: string, reach: 'own' | 'all'): Subject {
   const parsed = parseWorkflowId(id);
@@ -71,7 +71,6 @@ export function subjectOf(id: string, reach: 'own' | 'all'): Subject {
   return { scenario, clusters: both ? [cluster, other] : [cluster] };
 }
 
-/** What a start is about. */
 export function subjectOfInput(scenario: Slug, input: object): Subject {
   const named = Object.entries(input).flatMap(([field, value]) =>
     clusterFields.includes(field) && typeof value === 'string' ? [value] : [],

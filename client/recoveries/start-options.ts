@@ -4,16 +4,16 @@ import { priorityOf } from '../../contracts/task-queues.ts';
 import { markdown } from '../../lib/shown-text.ts';
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 
-/** Characters of the summary; Temporal takes 400 bytes, and encryption adds to them. */
+/** In characters. Temporal accepts 400 bytes, and encryption adds overhead. */
 const summaryLimit = 160;
 
 /**
- * A worker that dies in the middle of a workflow task keeps it for so long; Temporal's own 10 s are twice what a restart takes. A
- * task is a matter of milliseconds: one that overruns is only begun again.
+ * How long a crashed worker blocks a workflow task. Temporal's default of 10 s is twice a worker's restart time. A
+ * task takes milliseconds, and one that times out is retried.
  */
 const workflowTaskTimeout = '5 seconds';
 
-/** How a recovery is started, and what it shows in the Temporal UI before its worker has said anything. Search attributes are not encrypted. */
+/** Start options, including what the Temporal UI shows before a worker runs. Search attributes are not encrypted. */
 export function startOptions(scenario: StartableScenario, input: RecoveryInput) {
   const { cluster, requestedBy, reason, incident } = input;
   const prefix = `${scenario.slug}/${cluster}`;

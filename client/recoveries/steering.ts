@@ -23,14 +23,14 @@ import { requireRunning, terminateWorkflow } from './terminate.ts';
 import type { TerminationRecord } from './termination-record.ts';
 
 /**
- * Steers recoveries by Updates, each answered by the recovery's own sentence. Throws `rejected` with its reason, `over` when it
- * ended before, `no-worker` when none took the update in time: then it may still be taken once one is back.
+ * Controls recoveries with Updates and returns their replies. Throws `rejected`, `over` if the recovery has ended, or
+ * `no-worker` on a timeout, after which the Update may still be delivered.
  */
 export class Steering {
   readonly #recoveries: Recoveries;
   readonly #signer: Pick<ActorSigner, 'proofOf'> | null;
 
-  /** `signer` vouches for the actors: only who has authenticated them has one. */
+  /** Only a caller that has authenticated the actor has a `signer`. */
   constructor(recoveries: Recoveries, signer: Pick<ActorSigner, 'proofOf'> | null = null) {
     this.#recoveries = recoveries;
     this.#signer = signer;
@@ -167,7 +167,7 @@ export class Steering {
     throw createUnreadableError(outcome, listedRecovery(run), check.unreadable);
   }
 
-  /** Bound to the recovery that is meant, default the last one: what was recorded on the way cannot act again. */
+  /** Binds the message to one recovery (default: the latest), so that a captured message cannot be replayed. */
   async #update<Message extends Acted>(
     workflowId: string,
     update: UpdateDefinition<string, [Message]>,
@@ -185,7 +185,7 @@ export class Steering {
       });
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      // Temporal says "not found" of a workflow that ended, too.
+      // Temporal also reports "not found" for a closed workflow.
       if (error.code === 'unknown-recovery') requireRunning(await this.#recoveries.describe(workflowId), name);
       if (error.code !== 'no-worker') throw error;
       const late = `${error.message} The ${name} may still be taken when a worker is back: look before you repeat it.`;
@@ -194,16 +194,12 @@ export class Steering {
   }
 }
 
-/*
- * Temporal takes an update of the same id once, and gives its first answer to every repeat. So an id must be the same for what a
- * person repeats (a lost reply, a second press), and another for the same words on another occasion. Ids are not encrypted: what
- * a person is called goes into them as a digest.
+/**
+ * Temporal deduplicates Updates by id. So an id must be equal for a retry, and different for the same action on a
+ * later occasion. Ids are not encrypted, so they contain the actor only as a hash.
  */
 
-/**
- * An approval is of one plan in one round: when the facts drift from a plan and back to it, the plan is asked for again, and the
- * earlier approval must not stand for the later one.
- */
+/** Includes the planning round: if the plan changes and changes back, the earlier approval must not count. */
 export function approvalId(
   { planRounds, timeline }: Pick<Progress, 'planRounds' | 'timeline'>,
   { planHash, decision, actor }: Approval,
@@ -214,7 +210,7 @@ export function approvalId(
   return id('approve', planHash, round, decision, actor);
 }
 
-/** A decision is about one time that a step was parked; null when none is, or another. */
+/** Identifies one occasion on which a step was blocked. Null if that step is not blocked. */
 export function decisionId(
   { operatorRequest }: Pick<Progress, 'operatorRequest'>,
   { stepId, decision, actor }: OperatorDecision,
@@ -223,7 +219,6 @@ export function decisionId(
   return id('decide', stepId, operatorRequest.since, decision, actor);
 }
 
-/** A run is cancelled once. */
 export function cancelId(actor: string): string {
   return id('cancel', actor);
 }

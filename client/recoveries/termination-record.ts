@@ -8,7 +8,6 @@ const grpcNotFound = 5;
 
 export const terminationReason = line(2_000, 'a reason');
 
-/** Who terminates a run, and why. */
 export interface TerminationRecord {
   readonly actor: string;
   readonly reason: string;

@@ -15,21 +15,21 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { afterDenial, denialOf } from '../../temporal/connection-options.ts';
 import { ClientError } from './client-error.ts';
 
-/** Where recoveries are; errors name it. */
+/** The Temporal service, namespace and task queues. */
 export interface TemporalPlace extends TaskQueues, HeartbeatSettings {
   readonly address: string;
   readonly namespace: string;
 }
 
-/** What was asked, in words that follow "could not": `show volume-rebind/prod/a/b`. */
+/** `doing` follows "could not" in messages: `show volume-rebind/prod/a/b`. */
 export interface Asked {
   readonly doing: string;
-  /** Null when no single recovery was asked for. */
+  /** Null if the call is not about one recovery. */
   readonly workflowId: string | null;
   readonly place: TemporalPlace;
 }
 
-/** The statuses of gRPC that mean something of their own here (https://grpc.io/docs/guides/status-codes/). */
+/** https://grpc.io/docs/guides/status-codes/ */
 const grpc = {
   cancelled: 1,
   invalidArgument: 3,
@@ -38,7 +38,7 @@ const grpc = {
   unavailable: 14,
 } as const;
 
-/** What the SDK threw, as ours. An error that is none of Temporal's comes back as it is. Pure. */
+/** Translates a Temporal SDK error into a ClientError. Other errors are returned unchanged. */
 export function translateClientError(error: unknown, asked: Asked): unknown {
   const { doing, workflowId, place } = asked;
   const options = { cause: error };
@@ -91,7 +91,7 @@ function translateServiceError(error: ServiceError, asked: Asked): Error {
   const { doing, place } = asked;
   const options = { cause: error };
   const cause: unknown = error.cause;
-  // What a codec throws while it reads an answer.
+  // Thrown by the codec while decoding a response.
   if (cause instanceof RekindleError) return cause;
   if (!isGrpcServiceError(cause)) return error;
   const denial = denialOf(cause);

@@ -132,7 +132,7 @@ async function readHeartbeat(client: Client, { heartbeatDetails }: PendingActivi
   for (const codec of client.options.loadedDataConverter.payloadCodecs) payloads = await codec.decode(payloads);
   const [payload] = payloads;
   const detail: unknown = payload === undefined ? null : defaultPayloadConverter.fromPayload(payload);
-  // What is not a string was not written by one of our activities.
+  // Rekindle's activities report only strings.
   return typeof detail === 'string' && detail !== '' ? bound(detail) : null;
 }
 

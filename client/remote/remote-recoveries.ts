@@ -1,3 +1,7 @@
+/**
+ * Accesses recoveries through the HTTP API of `rekindle server`. The CLI uses it in place of Temporal when `--server`
+ * is set.
+ */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
@@ -15,7 +19,7 @@ import type { HistoryFilter, HistoryPage } from '../reports/history-listing.ts';
 import type { Warn } from '../reports/recovery-history.ts';
 import type { ServerClient } from './server-client.ts';
 
-/** Between two looks at whether a recovery is over. */
+/** Interval of polling for a result. */
 const lookMs = 1_000;
 const startAttempts = 4;
 
@@ -31,7 +35,7 @@ const pageSchema = z.object({
   next: z.string().nullish(),
 });
 
-/** Recoveries as `rekindle server` reports them: who asks is who the token names. */
+/** The token determines the actor. */
 export class RemoteRecoveries implements RecoverySource, HistorySource {
   readonly #server: ServerClient;
 
@@ -39,7 +43,7 @@ export class RemoteRecoveries implements RecoverySource, HistorySource {
     this.#server = server;
   }
 
-  /** Repeated under one key while the server does not answer: it starts once. */
+  /** Retries with one idempotency key, so the recovery starts at most once. */
   async start({ slug }: StartableScenario, { requestedBy: _, ...body }: RecoveryInput): Promise<StartedRecovery> {
     const key = randomUUID();
     for (let attempt = 1; ; attempt += 1) {
@@ -144,7 +148,7 @@ function listed({ startedAt, closedAt, ...recovery }: Listed): ListedRecovery {
   return { ...recovery, startedAt: new Date(startedAt), closedAt: closedAt === null ? null : new Date(closedAt) };
 }
 
-/** Steers through `rekindle server`, which says who acts and vouches for it. */
+/** The server determines the actor and signs each action. */
 export class RemoteSteering implements Steerer {
   readonly #server: ServerClient;
 

@@ -23,7 +23,7 @@ interface Asked {
 /** URL-encoded text: a problem with a stored report. The body stays exactly the report. */
 export const warningHeader = 'rekindle-warning';
 
-/** Calls of the HTTP API. Throws what the command line would get from Temporal: ClientError with the same codes, or RekindleError. */
+/** Calls the HTTP API. Throws the same ClientError and RekindleError codes as a direct Temporal connection. */
 export class ServerClient {
   readonly #server: RemoteServer;
 
@@ -57,7 +57,7 @@ export class ServerClient {
           ...(key !== undefined && { 'idempotency-key': key }),
         },
         ...(body !== undefined && { body: JSON.stringify(body) }),
-        // The token is for this server alone.
+        // A redirect must not leak the token.
         redirect: 'error',
         signal: AbortSignal.timeout(limitMs),
       });

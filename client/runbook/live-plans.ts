@@ -1,7 +1,7 @@
 import { markdown } from '../../lib/shown-text.ts';
 import type { ClusterReadiness, Outcome } from '../../workflows/services/readiness/contract.ts';
 
-/** What dry runs found while the runbook was made, or why nobody could make them. */
+/** The results of dry runs, or the reason why none could run. */
 export type LivePlans = ClusterReadiness | { readonly silence: string };
 
 const heading = '## What dry runs found\n';
@@ -12,7 +12,6 @@ const verdicts: Readonly<Record<Outcome, string>> = {
   unknown: 'could not be planned',
 };
 
-/** Pure. */
 export function livePlans(plans: LivePlans): string {
   if ('silence' in plans) return `${heading}\n${markdown`None could be made: ${plans.silence}`}`;
   const { madeAt, targets, targetsOmitted, reasons } = plans;

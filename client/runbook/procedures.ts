@@ -1,6 +1,6 @@
 import { type Slug, slugs } from '../../contracts/catalogue.ts';
 import type { Procedure } from '../../workflows/shared/by-hand/procedure.ts';
-/** What the runbook says about each scenario: the `procedure` of its `by-hand.ts`. */
+/** The `procedure` of each scenario's `by-hand.ts`. */
 export const procedures = Object.fromEntries(await Promise.all(slugs.map(load))) as Readonly<Record<Slug, Procedure>>;
 
 async function load(slug: Slug): Promise<readonly [Slug, Procedure]> {

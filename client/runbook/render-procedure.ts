@@ -37,7 +37,7 @@ function renderStep({ what, commands, note }: Step, index: number): string[] {
   ];
 }
 
-/** A block of commands, fenced by more backticks than it holds. */
+/** The fence is longer than any run of backticks in the commands. */
 export function codeBlock(commands: string): string {
   const longest = Math.max(2, ...(commands.match(/`+/g) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);

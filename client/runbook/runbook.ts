@@ -1,3 +1,7 @@
+/**
+ * Generates the Markdown runbook of a cluster. It needs only the inventory, so it works while Temporal and the cluster
+ * are down.
+ */
 import type { Inventory } from '../../config/schema.ts';
 import { quote } from '../../lib/shell-quote.ts';
 import { markdown, shownText } from '../../lib/shown-text.ts';
@@ -13,18 +17,15 @@ import { verification } from './verification.ts';
 export interface RunbookSource {
   readonly inventory: Inventory;
   readonly cluster: string;
-  /** Hex SHA-256 of the file that the inventory was read from, as `sha256sum` prints it. */
+  /** Hex SHA-256 of the inventory file, as `sha256sum` prints it. */
   readonly inventorySha256: string;
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** Default: nobody was asked. */
+  /** Omitted without `--live`. */
   readonly plans?: LivePlans | null;
 }
 
-/**
- * The runbook of a cluster as Markdown: how each scenario is recognised, started and done by hand. Made of the inventory alone, so that it can
- * be made, and used, when nothing else answers. Null when the inventory has no such cluster. Pure.
- */
+/** Symptoms, commands and manual procedures for every scenario. Null if the cluster is not in the inventory. */
 export function makeRunbook({ inventory, cluster: name, inventorySha256, now, plans }: RunbookSource): string | null {
   const cluster = namedCluster(inventory, name);
   if (cluster === null) return null;
@@ -69,7 +70,7 @@ function symptoms(
   ].join('\n');
 }
 
-/** To be filled after a recovery by hand; Rekindle's own reports bring theirs along. */
+/** A template for a manual recovery. Rekindle's reports include their own. */
 function postMortem({ name, facts, inventory }: NamedCluster): string {
   const { recoveryTimeMinutes, recoveryPointMinutes } = facts.targets;
   const people = (facts.contacts ?? inventory.contacts).map((person) => person.name);
@@ -92,7 +93,6 @@ function postMortem({ name, facts, inventory }: NamedCluster): string {
   ].join('\n\n');
 }
 
-/** What must be in place before any command of the runbook is typed. */
 function preparation({ aws, kubectl, context, facts, account: ofRole }: NamedCluster): string {
   // An inventory with `eks.name` needs no context, but kubectl does.
   const eksName = facts.kind === 'eks' && facts.context === undefined ? facts.eks?.name : undefined;
@@ -122,7 +122,6 @@ ${createContext}${kubectl} get nodes`),
   ].join('\n\n');
 }
 
-/** Whom to call, and when the next one. */
 function contacts({ name, inventory, facts }: NamedCluster): string {
   const people = facts.contacts ?? inventory.contacts;
   if (people.length === 0) {
@@ -142,7 +141,6 @@ function contacts({ name, inventory, facts }: NamedCluster): string {
   ].join('\n');
 }
 
-/** What comes back first, and by when. */
 function priorities({ facts, priorities: groups }: NamedCluster): string {
   const { recoveryTimeMinutes, recoveryPointMinutes } = facts.targets;
   const targets = [
@@ -176,7 +174,7 @@ function duration(minutes: number): string {
   return minutes % 60 === 0 && minutes > 60 ? `${minutes / 60} h` : `${minutes} min`;
 }
 
-/** How Rekindle and its Temporal come back. */
+/** How to recover Rekindle and Temporal themselves. */
 function ownRecovery(cluster: NamedCluster): string {
   const { aws, facts, inventory } = cluster;
   const { address, namespace, tls, apiKeyFile } = inventory.temporal;

@@ -1,9 +1,9 @@
-/** What a runbook needs of workers. Loaded only where it is asked for: the rest must work when Temporal does not. */
+/** The runbook features that need a worker. Loaded lazily, so that the rest works without Temporal. */
 import type { RunbookFiles, RunbookStanding } from '../../contracts/runbook.ts';
 import { workflowId, workflowType } from '../../workflows/services/runbook/contract.ts';
 import { ReadinessClient } from '../readiness/readiness.ts';
 import { ClientError } from '../recoveries/client-error.ts';
-import { type Look, LookClient, tellLookingAt } from '../recoveries/look-client.ts';
+import { type Look, LookClient } from '../recoveries/look-client.ts';
 import { withSession } from '../session.ts';
 import type { LivePlans } from './live-plans.ts';
 
@@ -17,13 +17,13 @@ const storing: Look<RunbookFiles> = {
   summary: ({ cluster }) => `Store the runbook of ${cluster}`,
 };
 
-/** The dry runs of a look at the cluster's readiness, or why there are none. */
-export async function askLivePlans(cluster: string): Promise<LivePlans> {
+/** Runs a readiness check for its dry runs. */
+export async function fetchLivePlans(cluster: string, report: (resource: string) => void): Promise<LivePlans> {
   try {
     const found = await withSession(({ client, settings, recoveries, history }) =>
       new ReadinessClient(client, settings.inventory.temporal, recoveries, history).ask(cluster, {
         ...untilAnswered,
-        report: tellLookingAt(cluster),
+        report,
       }),
     );
     return found ?? { silence: 'no worker answered' };
@@ -33,7 +33,7 @@ export async function askLivePlans(cluster: string): Promise<LivePlans> {
   }
 }
 
-/** @throws ClientError where Temporal, a worker or the bucket does not answer */
+/** @throws ClientError if Temporal, a worker or the bucket is unavailable */
 export function storeRunbook(files: RunbookFiles): Promise<RunbookStanding | null> {
   return withSession(({ client, settings, recoveries }) =>
     new LookClient<RunbookFiles, RunbookStanding>(client, settings.inventory.temporal, recoveries, storing).ask(

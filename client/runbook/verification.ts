@@ -4,7 +4,7 @@ import type { NamedCluster } from '../../workflows/shared/by-hand/procedure.ts';
 import { inCode } from '../../workflows/shared/by-hand/procedure.ts';
 import { codeBlock } from './render-procedure.ts';
 
-/** What must be true before anybody says “recovered”. */
+/** The checklist to complete before a recovery is declared successful. */
 export function verification(cluster: NamedCluster): string {
   const { kubectl, velero, facts } = cluster;
   return [
@@ -79,7 +79,7 @@ ${kubectl} -n ${check.namespace} exec "\${POD:?}"${container} -- `;
   }
 }
 
-/** The password stays in the container: it is expanded there. */
+/** The password is expanded inside the container and never leaves it. */
 function mysqlCheck({ database, defaultsFile }: Extract<ConsistencyCheck, { kind: 'mysql' }>): string {
   const what = database === undefined ? '--all-databases' : `--databases ${quote(database)}`;
   if (defaultsFile !== undefined) return `mysqlcheck ${quote(`--defaults-file=${defaultsFile}`)} --check ${what}`;

@@ -5,20 +5,20 @@ import { canonicalJson } from '../../lib/canonical-json.ts';
 import { findUndecodable } from '../../temporal/codec/tolerant-client.ts';
 import { madeBy, scheduleId } from './wanted.ts';
 
-/** A schedule as Temporal keeps it. */
+/** A schedule as stored in Temporal. */
 export interface KeptSchedule {
   readonly id: string;
   readonly scenario: string;
   readonly cluster: string;
-  /** Made by `rekindle schedules apply`: its id and its mark say so. */
+  /** Created by `rekindle schedules apply`, according to its id and memo. */
   readonly ours: boolean;
   readonly paused: boolean;
-  /** Why it is paused, in the words of whoever did it. */
+  /** The note left by the last pause or resume. */
   readonly note: string | null;
   readonly overlap: string;
   readonly catchUpMinutes: number;
   readonly pauseOnFailure: boolean;
-  /** ISO 8601; null when no start is foreseen. */
+  /** ISO 8601; null if no run is scheduled. */
   readonly next: string | null;
   readonly last: { readonly at: string; readonly workflowId: string } | null;
   readonly running: readonly string[];
@@ -53,7 +53,7 @@ export function keptSchedule(description: ScheduleDescription): KeptSchedule {
   };
 }
 
-/** Everything of a schedule that `apply` decides; equal for equal schedules. */
+/** Covers every field that `apply` sets. */
 export function fingerprint({ spec, policies, action }: ScheduleDescription): string {
   const { workflowType, workflowId, taskQueue, priority, args, memo, staticSummary, staticDetails } = action;
   return canonical({
@@ -63,7 +63,7 @@ export function fingerprint({ spec, policies, action }: ScheduleDescription): st
   });
 }
 
-/** JSON that is equal for equal values, in whatever order their fields were written. */
+/** JSON with sorted keys. */
 export function canonical(value: unknown): string {
   return canonicalJson(value, (left, right) => left.localeCompare(right));
 }

@@ -1,3 +1,6 @@
+/**
+ * Reconciles the schedules of the inventory with Temporal Schedules. It also lists, pauses, resumes and triggers them.
+ */
 import {
   type Client,
   ScheduleAlreadyRunning,
@@ -20,15 +23,15 @@ export interface ScheduleChange {
   readonly done: 'created' | 'updated' | 'unchanged' | 'deleted';
 }
 
-/** How a start by hand meets a run of the same schedule. Nothing here lets two run at once. */
+/** What a manual trigger does while a run of the schedule is in progress. Runs never overlap. */
 export type TriggerOverlap = 'skip' | 'buffer-one';
 
 const startedLookMs = 250;
 const startedLimitMs = 10_000;
 
 /**
- * The schedules that Temporal keeps for this inventory. Only those that `apply` made are changed, and of them only those of clusters
- * that the inventory has: another inventory may share the namespace. Throws ClientError for what can be foreseen.
+ * Changes only schedules that `apply` created, and only for this inventory's clusters, because another inventory may
+ * share the namespace. Expected failures throw ClientError.
  */
 export class Schedules {
   readonly #client: Client;
@@ -40,18 +43,18 @@ export class Schedules {
   }
 
   /**
-   * Makes Temporal have the wanted schedules of `clusters`, and no other of ours. Doing it again changes nothing. A schedule that was
-   * paused stays paused. Throws `not-our-schedule`, before anything is changed, when a wanted id was not created by `apply`, and
-   * `format-unsupported` when a newer release created a schedule that would be updated or deleted.
+   * Creates, updates and deletes the schedules of `clusters` to match `wanted`. Idempotent; a paused schedule stays
+   * paused. Before any change, throws `not-our-schedule` if a wanted id was not created by `apply`, and
+   * `format-unsupported` if a newer release created a schedule that would be updated or deleted.
    */
   async apply(wanted: readonly WantedSchedule[], clusters: readonly string[]): Promise<ScheduleChange[]> {
-    for (const { id } of wanted) this.#demandOurs(id, await this.#describe(id));
+    for (const { id } of wanted) this.#requireOwned(id, await this.#describe(id));
     const unwanted = (await this.list()).filter(
       (kept) => kept.ours && clusters.includes(kept.cluster) && !wanted.some(({ id }) => id === kept.id),
     );
-    for (const { id } of unwanted) this.#demandOurs(id, await this.#describe(id));
+    for (const { id } of unwanted) this.#requireOwned(id, await this.#describe(id));
     const changes: ScheduleChange[] = [];
-    for (const one of wanted) changes.push({ id: one.id, done: await this.#bring(one) });
+    for (const one of wanted) changes.push({ id: one.id, done: await this.#upsert(one) });
     for (const kept of unwanted) {
       await this.#call(`delete the schedule ${kept.id}`, () => this.#handle(kept.id).delete());
       changes.push({ id: kept.id, done: 'deleted' });
@@ -59,7 +62,7 @@ export class Schedules {
     return changes;
   }
 
-  /** Every schedule of recoveries in the namespace, by id. A change may be seen a moment later than it was made. */
+  /** All Rekindle schedules in the namespace, sorted by id. Eventually consistent. */
   list(): Promise<KeptSchedule[]> {
     return this.#call('list schedules', async () => {
       const found: KeptSchedule[] = [];
@@ -73,21 +76,21 @@ export class Schedules {
   }
 
   async pause(id: string, note: string): Promise<void> {
-    await this.#demand(id);
+    await this.#require(id);
     await this.#call(`pause the schedule ${id}`, () => this.#handle(id).pause(note));
   }
 
   async resume(id: string, note: string): Promise<void> {
-    await this.#demand(id);
+    await this.#require(id);
     await this.#call(`resume the schedule ${id}`, () => this.#handle(id).unpause(note));
   }
 
   /**
-   * Starts a run now, also when the schedule is paused. Gives the workflow's id, or null when it is not started yet: with
-   * `buffer-one` it waits for the run that is under way. With `skip` such a run is an error, `already-running`.
+   * Starts a run now, even if the schedule is paused. Returns the workflow id, or null if the run has not started yet.
+   * While a run is in progress, `buffer-one` queues the new one and `skip` throws `already-running`.
    */
   async trigger(id: string, overlap: TriggerOverlap = 'skip'): Promise<string | null> {
-    const { info } = await this.#demand(id);
+    const { info } = await this.#require(id);
     const [running] = info.runningActions;
     if (running !== undefined && overlap === 'skip') {
       const { workflowId } = running.workflow;
@@ -100,7 +103,7 @@ export class Schedules {
     if (running !== undefined) return null;
     const limit = Date.now() + startedLimitMs;
     for (;;) {
-      const after = await this.#demand(id);
+      const after = await this.#require(id);
       const last = after.info.recentActions.at(-1);
       if (after.info.numActionsTaken > info.numActionsTaken && last !== undefined)
         return last.action.workflow.workflowId;
@@ -109,7 +112,7 @@ export class Schedules {
     }
   }
 
-  async #bring({ id, options }: WantedSchedule): Promise<ScheduleChange['done']> {
+  async #upsert({ id, options }: WantedSchedule): Promise<ScheduleChange['done']> {
     const doing = `apply the schedule ${id}`;
     if ((await this.#describe(id)) === null) {
       const created = await this.#call(doing, async () => {
@@ -117,7 +120,7 @@ export class Schedules {
           await this.#client.schedule.create(options);
           return true;
         } catch (error) {
-          // Somebody else applies at the same moment: then theirs is brought to ours.
+          // A concurrent `apply` created it; it is updated below.
           if (error instanceof ScheduleAlreadyRunning) return false;
           throw error;
         }
@@ -127,12 +130,12 @@ export class Schedules {
     return this.#call(doing, async () => {
       let before = '';
       await this.#handle(id).update((current) => {
-        this.#demandOurs(id, current);
+        this.#requireOwned(id, current);
         before = fingerprint(current);
         const { paused, note } = current.state;
         return { ...options, state: { paused, ...(note !== undefined && { note }) } };
       });
-      // Temporal keeps a cron expression in a form of its own: so what it kept before is compared with what it keeps now.
+      // Temporal normalises cron expressions, so the stored forms before and after are compared.
       return fingerprint(await this.#handle(id).describe()) === before ? 'unchanged' : 'updated';
     });
   }
@@ -152,7 +155,7 @@ export class Schedules {
     });
   }
 
-  async #demand(id: string): Promise<ScheduleDescription> {
+  async #require(id: string): Promise<ScheduleDescription> {
     const found = await this.#describe(id);
     if (found !== null) return found;
     const message =
@@ -161,7 +164,7 @@ export class Schedules {
     throw new ClientError('unknown-schedule', message);
   }
 
-  #demandOurs(id: string, found: ScheduleDescription | null): void {
+  #requireOwned(id: string, found: ScheduleDescription | null): void {
     if (found === null) return;
     const { ours, unreadable } = keptSchedule(found);
     if (unreadable?.cause === 'format-unsupported')
@@ -191,18 +194,17 @@ export class Schedules {
   }
 }
 
-/** A schedule of the inventory, of Temporal, or of both. */
 export interface ShownSchedule {
   readonly id: string;
-  /** As the inventory writes it; null when it is not in there. */
+  /** Null if the schedule is not in the inventory. */
   readonly when: string | null;
-  /** Null when Temporal does not have it. */
+  /** Null if the schedule is not in Temporal. */
   readonly kept: KeptSchedule | null;
   /** Absent if there are none. */
   readonly warnings?: readonly ScheduleWarning[];
 }
 
-/** Every schedule of the inventory and of Temporal, by id. */
+/** The union of the schedules in the inventory and in Temporal, sorted by id. */
 export async function shownSchedules(inventory: Inventory, schedules: Schedules): Promise<ShownSchedule[]> {
   const wanted = wantedSchedules(inventory);
   const kept = await schedules.list();

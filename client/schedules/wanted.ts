@@ -1,8 +1,8 @@
 import type { CalendarSpec, ScheduleOptions } from '@temporalio/client';
+import { approvalFor } from '../../config/approval.ts';
 import { checkInput } from '../../config/check-input.ts';
 import { watchSlug } from '../../config/schema/schedules.ts';
 import type { Inventory, Schedule } from '../../config/schema.ts';
-import { approvalFor } from '../../config/warnings.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
@@ -17,14 +17,13 @@ import {
 import { ClientError } from '../recoveries/client-error.ts';
 import { startOptions } from '../recoveries/start-options.ts';
 
-/** Who made a schedule, in its memo. Only schedules with this mark are ever changed or deleted. */
+/** Stored in a schedule's memo. Only schedules with this value are updated or deleted. */
 export const madeBy = 'rekindle schedules apply';
 
-/** One schedule as the inventory wants it. */
+/** A schedule as the inventory declares it. */
 export interface WantedSchedule {
   /** `<scenario>/<cluster>` */
   readonly id: string;
-  /** Or `readiness`. */
   readonly scenario: Slug | typeof watchSlug;
   readonly cluster: string;
   /** As written: `17 2 * * * (Europe/Berlin)`, `every 6h`. */
@@ -37,8 +36,8 @@ export function scheduleId(scenario: string, cluster: string): string {
 }
 
 /**
- * The schedules of the inventory, of one cluster or of all. Pure. Throws ClientError `schedule-not-valid` that names every problem:
- * an input that its scenario does not take, and a schedule whose runs would each wait for somebody's approval unasked.
+ * The schedules of one cluster or of all. Throws ClientError `schedule-not-valid` that lists every invalid input, and
+ * every schedule whose runs would wait for approval without declaring it.
  */
 export function wantedSchedules(inventory: Inventory, only?: string): WantedSchedule[] {
   const problems: string[] = [];
@@ -104,14 +103,14 @@ function wantedSchedule(
     ...startOptions(scenario, input),
     type: 'startWorkflow',
     workflowType: scenario.workflowType,
-    // Temporal adds the time of the start: the lease, not the id, keeps it apart from a run that was started by hand.
+    // Temporal appends the start time, so only the lease prevents overlap with a manual run.
     workflowId: scenario.workflowId(input),
     taskQueue: queueOf(inventory.temporal, cluster),
     args: [input],
   });
 }
 
-/** It is about the drills as well that the same inventory schedules. */
+/** The readiness schedule also monitors the cluster's scheduled drill. */
 function watchSchedule(inventory: Inventory, cluster: string, schedule: Schedule): WantedSchedule {
   const { drillCluster } = inventory.clusters[cluster]?.schedules['recovery-drill']?.input ?? {};
   const input: WatchInput = { cluster, drillCluster: typeof drillCluster === 'string' ? drillCluster : null };
@@ -146,7 +145,7 @@ function scheduled(
         jitter: jitterMinutes * 60_000,
         ...(blackouts.length > 0 && { skip: blackouts.flatMap(blackoutDays) }),
       },
-      // Temporal's own default for the catch-up is a year: a server that was away for a week would start a week of backups.
+      // Temporal's default catch-up window is a year: a week's outage would start a week of backups.
       policies: { overlap: 'SKIP', catchupWindow: catchUpMinutes * 60_000, pauseOnFailure },
       action,
       memo: { version: formats.schedule.current, madeBy, scenario: slug, cluster },
@@ -170,7 +169,7 @@ const months = [
 ] as const;
 const always = { second: '*', minute: '*', hour: '*' } as const;
 
-/** Days of each year, `MM-DD`, both included, as Temporal takes them: month by month. Pure. */
+/** Converts an inclusive `MM-DD` range to one Temporal calendar spec per month. */
 export function blackoutDays({ from, to }: { readonly from: string; readonly to: string }): CalendarSpec[] {
   const [first, firstDay] = monthAndDay(from);
   const [last, lastDay] = monthAndDay(to);
@@ -183,7 +182,7 @@ export function blackoutDays({ from, to }: { readonly from: string; readonly to:
   });
 }
 
-/** The month from 0. */
+/** The month is zero-based. */
 function monthAndDay(text: string): readonly [number, number] {
   return [Number(text.slice(0, 2)) - 1, Number(text.slice(3))];
 }

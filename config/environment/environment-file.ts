@@ -20,8 +20,8 @@ interface Assignment {
 }
 
 /**
- * Puts the variables of a dotenv file into the environment of this process. What is set already wins, except PATH, whose
- * `$PATH` stands for the previous value. Throws EnvironmentError, which quotes no value.
+ * Loads a dotenv file. Existing variables take precedence, except PATH, in which `$PATH` expands to the previous
+ * value. Throws EnvironmentError, which quotes no value.
  */
 export function loadEnvironmentFile(file: string, variables: NodeJS.ProcessEnv = process.env): void {
   const text = `${readText(file).replaceAll(/\r\n?/g, '\n')}\n`;

@@ -1,43 +1,43 @@
+/**
+ * Reads and validates environment variables. Only `config/` reads `process.env`; the AWS SDK reads its own standard
+ * variables.
+ */
 import { existsSync } from 'node:fs';
 import { homedir, hostname, userInfo } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { expandPath } from '../files/text-file.ts';
 
-/**
- * Everything that Rekindle itself reads from the environment. Nothing else in the product touches `process.env`; the AWS SDK and
- * the Kubernetes client read their own standard variables (AWS_*, KUBECONFIG).
- */
 export interface Environment {
-  /** Path of the inventory: REKINDLE_CONFIG, else `rekindle.yaml` in the working folder. Absolute. */
+  /** REKINDLE_CONFIG, else `rekindle.yaml` in the working directory. Absolute. */
   readonly inventoryPath: string;
-  /** TEMPORAL_ADDRESS: wins over the inventory. */
+  /** TEMPORAL_ADDRESS; overrides the inventory. */
   readonly temporalAddress: string | null;
-  /** TEMPORAL_NAMESPACE: wins over the inventory. */
+  /** TEMPORAL_NAMESPACE; overrides the inventory. */
   readonly temporalNamespace: string | null;
   /**
-   * TEMPORAL_DEPLOYMENT_NAME and TEMPORAL_WORKER_BUILD_ID, as Temporal's Worker Controller sets them: the worker takes only what belongs to its build
-   * (docs/upgrading.md). Null: any worker goes on with any recovery.
+   * TEMPORAL_DEPLOYMENT_NAME and TEMPORAL_WORKER_BUILD_ID, as Temporal's Worker Controller sets them
+   * (docs/upgrading.md). Null for an unversioned worker, which continues any recovery.
    */
   readonly deployment: WorkerDeployment | null;
-  /** REKINDLE_CODEC_KEYS: wins over `codec.keyFile`. Absolute. */
+  /** REKINDLE_CODEC_KEYS; overrides `codec.keyFile`. Absolute. */
   readonly codecKeyFile: string | null;
   /** REKINDLE_INSTALLATION, else `default`: installations that share a bucket see only the checkpoints saved under their own name. */
   readonly installation: string;
   /** REKINDLE_UI_URL: address of the Temporal UI, for links. */
   readonly uiUrl: string | null;
-  /** REKINDLE_METRICS_ADDRESS: `host:port` where the worker answers Prometheus; unset means no metrics endpoint. */
+  /** REKINDLE_METRICS_ADDRESS: `host:port` of the Prometheus endpoint. */
   readonly metricsAddress: string | null;
-  /** REKINDLE_HEALTH_ADDRESS: `host:port` where the worker answers `/healthz` and `/readyz`; unset means none. */
+  /** REKINDLE_HEALTH_ADDRESS: `host:port` of `/healthz` and `/readyz`. */
   readonly healthAddress: string | null;
   /** OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, else OTEL_EXPORTER_OTLP_ENDPOINT with `/v1/traces`; unset means no traces. */
   readonly tracesUrl: string | null;
   /** REKINDLE_LOG_LEVEL; default info. */
   readonly logLevel: LogLevel;
-  /** REKINDLE_ACTOR, else user@host: who acts, for decisions made at the command line. */
+  /** REKINDLE_ACTOR, else user@host. */
   readonly actor: string;
-  /** Folder for what can be had again (Temporal's development server): `$XDG_CACHE_HOME/rekindle` or `~/.cache/rekindle`. */
+  /** For Temporal's development server: `$XDG_CACHE_HOME/rekindle` or `~/.cache/rekindle`. */
   readonly cacheFolder: string;
-  /** Folder for recoveries without a Temporal of their own: `$XDG_STATE_HOME/rekindle` or `~/.local/state/rekindle`. */
+  /** For the state of `rekindle run`: `$XDG_STATE_HOME/rekindle` or `~/.local/state/rekindle`. */
   readonly stateFolder: string;
 }
 
@@ -49,12 +49,12 @@ export interface WorkerDeployment {
 const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 export type LogLevel = (typeof logLevels)[number];
 
-/** A variable that is set to something unusable. */
+/** A variable has an invalid value. */
 export class EnvironmentError extends Error {
   override readonly name = 'EnvironmentError';
 }
 
-/** Reads the environment once. Throws EnvironmentError that names the variable, what it holds and what it may hold. */
+/** Throws EnvironmentError with the variable, its value and the expected form. */
 export function readEnvironment(variables: NodeJS.ProcessEnv = process.env): Environment {
   const value = (name: string): string | null => {
     const text = variables[name]?.trim();
@@ -153,7 +153,7 @@ export function defaultKubeconfigs(variables: NodeJS.ProcessEnv = process.env): 
   return existsSync(usual) ? [usual] : [];
 }
 
-/** What the environment asks of output for people: NO_COLOR, and a terminal that can do nothing. */
+/** Colour is disabled by NO_COLOR and by TERM=dumb. */
 export function terminalWishes(variables: NodeJS.ProcessEnv = process.env): { readonly colour: boolean } {
   return { colour: (variables.NO_COLOR ?? '') === '' && variables.TERM !== 'dumb' };
 }

@@ -1,17 +1,17 @@
 import { BlockList, isIP } from 'node:net';
 import { EnvironmentError } from './environment.ts';
 
-/** An HTTP proxy for outgoing TLS connections. Plain-text connections never use it: it would read them. */
+/** An HTTP proxy for outgoing TLS connections. Plain-text connections bypass it, because it could read them. */
 export interface OutgoingProxy {
   /** May hold a password: never logged. */
   readonly url: URL;
-  /** Whether a connection to that host goes through it. */
+  /** Whether connections to this host use the proxy. */
   carries(host: string, port: number): boolean;
 }
 
 const neverProxied = ['localhost', '127.0.0.0/8', '::1'];
 
-/** HTTPS_PROXY and NO_PROXY; in lower case they win, as with curl. Null where there is none. Throws EnvironmentError. */
+/** Reads HTTPS_PROXY and NO_PROXY; the lower-case names take precedence, as in curl. Throws EnvironmentError. */
 export function readProxy(variables: NodeJS.ProcessEnv = process.env): OutgoingProxy | null {
   const value = (name: string) => (variables[name.toLowerCase()] || variables[name] || '').trim();
   const given = value('HTTPS_PROXY');
@@ -34,7 +34,7 @@ export function readProxy(variables: NodeJS.ProcessEnv = process.env): OutgoingP
   };
 }
 
-/** `*`, an address, a range of addresses, or a domain with all below it; optionally with a port. */
+/** An entry is `*`, an address, a CIDR range, or a domain with its subdomains, optionally with a port. */
 function covers(entry: string, host: string, port: number): boolean {
   if (entry === '*') return true;
   const [, network = '', bits] = /^(.+)\/(\d+)$/.exec(entry) ?? [];

@@ -7,30 +7,30 @@ import { parseStrictJson } from '../files/strict-json.ts';
 import { expandPath } from '../files/text-file.ts';
 import { EnvironmentError } from './environment.ts';
 
-/** What `rekindle server` alone reads from the environment. */
+/** The variables that only `rekindle server` reads. */
 export interface ServerEnvironment {
-  /** REKINDLE_SERVER_ADDRESS: `host:port` where it listens. */
+  /** REKINDLE_SERVER_ADDRESS: the `host:port` to listen on. */
   readonly address: string;
-  /** REKINDLE_API_TOKENS: file of mode 0600 with the tokens; null for none. Absolute. */
+  /** REKINDLE_API_TOKENS: the token file. Absolute. */
   readonly tokensFile: string | null;
-  /** REKINDLE_ACTOR_KEY: file of mode 0600 with the key that vouches for who acts; null for none. Absolute. */
+  /** REKINDLE_ACTOR_KEY: the file with the key that signs actions. Absolute. */
   readonly actorKeyFile: string | null;
-  /** REKINDLE_AUDIT_LOG: file that each changing call is added to; null for standard output. Absolute. */
+  /** REKINDLE_AUDIT_LOG: null for standard output. Absolute. */
   readonly auditFile: string | null;
-  /** REKINDLE_OIDC_*: whose tokens are accepted beside those of the file; null for nobody's. */
+  /** REKINDLE_OIDC_*: an issuer whose tokens are accepted in addition to the token file. */
   readonly identityProvider: IdentityProvider | null;
 }
 
 export interface IdentityProvider {
   readonly issuer: string;
   readonly audience: string;
-  /** Where its public keys are. */
+  /** The JWKS URL. */
   readonly keysUrl: URL;
-  /** The claim that holds the role: one word or a list. */
+  /** The token claim that holds a role or a list of roles. */
   readonly roleClaim: string;
   /** REKINDLE_OIDC_GROUP_ROLES: roles by group name or id. The server checks the roles when it starts. */
   readonly groupRoles?: ReadonlyMap<string, readonly string[]>;
-  /** What the console is registered as; null: people cannot log in there. `scopes` replaces the default scopes. */
+  /** The console's OIDC client; null disables console login. `scopes` replaces the default scopes. */
   readonly login: {
     readonly clientId: string;
     readonly secretFile: string | null;
@@ -44,7 +44,7 @@ const required = {
   keys: 'REKINDLE_OIDC_JWKS',
 } as const;
 
-/** Throws EnvironmentError that names the variable and what it may hold. */
+/** Throws EnvironmentError. */
 export function readServerEnvironment(variables: NodeJS.ProcessEnv = process.env): ServerEnvironment {
   const value = (name: string): string | null => variables[name]?.trim() || null;
   const file = (name: string): string | null => {
@@ -121,28 +121,28 @@ function parseGroupRoles(text: string | null): Map<string, string[]> | null {
   }
 }
 
-/** An address that nobody on the way can answer for. */
+/** Accepts only HTTPS, or HTTP on loopback. */
 function trusted(address: string): URL | null {
   const url = URL.canParse(address) ? new URL(address) : null;
   const local = url !== null && ['127.0.0.1', 'localhost', '[::1]'].includes(url.hostname);
   return url?.protocol === 'https:' || (local && url.protocol === 'http:') ? url : null;
 }
 
-/** The `rekindle server` that the command line goes through. */
+/** The `rekindle server` that the CLI uses. */
 export interface RemoteServer {
-  /** Without a slash at its end. */
+  /** Without a trailing slash. */
   readonly url: string;
   readonly token: string;
 }
 
-/** Has the command line of this process go through a server: the option wins over the variable. */
+/** Applies `--server`, which overrides the variable. */
 export function chooseServer(url: string, variables: NodeJS.ProcessEnv = process.env): void {
   variables.REKINDLE_SERVER = url;
 }
 
 /**
- * REKINDLE_SERVER with the token of REKINDLE_TOKEN_FILE (mode 0600) or REKINDLE_TOKEN; null where the command line goes straight to Temporal.
- * The token is never an argument, which every process of the machine could read.
+ * REKINDLE_SERVER with the token from REKINDLE_TOKEN_FILE or REKINDLE_TOKEN; null if the CLI connects to Temporal
+ * directly. There is no token flag, because other processes can read arguments.
  */
 export function readRemoteServer(variables: NodeJS.ProcessEnv = process.env): RemoteServer | null {
   const value = (name: string) => variables[name]?.trim() || null;

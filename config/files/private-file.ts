@@ -5,7 +5,7 @@ import { ConfigError } from '../config-error.ts';
 import { warnOnce } from '../warnings.ts';
 import { decodeText, type ReadOptions, readDescriptor, readTextFile, TextFileError } from './text-file.ts';
 
-/** A secret's file cannot be used; the message says why and never quotes the file. */
+/** A secret file cannot be used. The message never quotes its content. */
 export class PrivateFileError extends ConfigError {}
 
 /**
@@ -102,7 +102,7 @@ export function readPem(file: string, read: (file: string, options: ReadOptions)
   return Buffer.from(read(file, pemOptions).replaceAll('\ufeff', '').replaceAll(/\r\n?/g, '\n'));
 }
 
-/** Reads a file with one or more certificates (PEM), which others may read as well. Throws ConfigError for a file without any. */
+/** Reads one or more PEM certificates from a file that need not be private. Throws ConfigError if it has none. */
 export function readCertificates(file: string): Buffer {
   const bytes = readPem(file);
   try {

@@ -8,7 +8,7 @@ const maxDepth = 64;
 /** An empty object takes two characters of JSON and about a hundred bytes of memory. */
 const maxCollections = 500_000;
 
-/** A text that is not the JSON it should be; `message` says what is wrong in words for people. */
+/** Invalid or unacceptable JSON, with a readable message. */
 export class JsonError extends Error {
   override readonly name = 'JsonError';
 }
@@ -17,8 +17,8 @@ export class JsonError extends Error {
 export class JsonSyntaxError extends JsonError {}
 
 /**
- * JSON as people and tools write it, with a byte order mark or without. A key that is written twice is an error: `"dryRun": true` followed by
- * `"dryRun": false` would start a recovery for real. Length and nesting are checked before parsing.
+ * Parses JSON with an optional byte order mark. Duplicate keys are an error: `"dryRun": true` followed by `"dryRun":
+ * false` would start a real recovery. Length and nesting are checked before parsing.
  * @throws JsonError
  */
 export function parseStrictJson(source: string, maxLength: number = maxInputLength): unknown {

@@ -1,3 +1,7 @@
+/**
+ * Reads files that users write: text, YAML, JSON and secrets. Every reader bounds time and memory, and reports the
+ * position of an error.
+ */
 import { isUtf8 } from 'node:buffer';
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { homedir } from 'node:os';

@@ -17,7 +17,7 @@ export const yamlLimits = {
   entries: 10_000,
   /** Characters of one value; a kubeconfig may embed a CA bundle. */
   valueLength: mebibyte,
-  /** More than a person reads at once. */
+  /** Maximum number of problems reported. */
   problems: 20,
 } as const;
 

@@ -7,7 +7,7 @@ import { locateJsonError } from '../files/strict-json.ts';
 import { KeyRing } from './key-ring.ts';
 
 const keyBytes = 32;
-/** Of 32 random bytes some thirty differ. */
+/** 32 random bytes have about 30 distinct values. */
 const fewestDistinct = 5;
 
 const keyFileSchema = z.strictObject({
@@ -20,9 +20,7 @@ const keyFileSchema = z.strictObject({
     }),
 });
 
-/**
- * Reads the ring from `{"keys":[{"id","key"}]}`. Refuses a file that others may modify. No error carries a part of a key.
- */
+/** Reads `{"keys":[{"id","key"}]}`. Refuses a file that other users can modify. Errors never contain key material. */
 export function readKeyFile(file: string): KeyRing {
   const text = readText(file);
   const value = parse(file, text);
@@ -44,7 +42,7 @@ export function readKeyFile(file: string): KeyRing {
           `the key "${id}" has ${bytes.length} bytes, expected ${keyBytes}: make one with \`openssl rand -base64 32\``,
         );
       }
-      // Copied from an example, or made by a script that failed.
+      // Probably copied from an example, or written by a failed script.
       if (new Set(bytes).size < fewestDistinct) {
         throw unusable(file, `the key "${id}" is not random: make one with \`openssl rand -base64 32\``);
       }

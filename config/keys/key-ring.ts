@@ -1,16 +1,20 @@
+/**
+ * The codec keys and the cryptography built on them. The other files in this folder encrypt documents, and sign and
+ * verify records and reports.
+ */
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-/** A key of the key file and the name under which whatever was made with it refers to it. The name is public, the bytes are not. */
+/** An entry of the key file. The id is public and is stored with everything that the key protects. */
 export interface MasterKey {
   readonly id: string;
-  /** 32 bytes. Never used themselves: `derive.ts` makes a key for each purpose from them. */
+  /** 32 bytes, from which a key is derived for each purpose. */
   readonly bytes: Uint8Array;
 }
 
 /**
- * The keys in the order of their file: the first encrypts and signs, all decrypt and verify. To rotate, put a new key in front; an
- * old key may leave once nothing that it encrypted is kept any more.
+ * The first key encrypts and signs; all keys decrypt and verify. To rotate, add a new key at the front. Remove an old
+ * key only when no data encrypted with it is retained.
  */
 export class KeyRing {
   readonly #keys: ReadonlyMap<string, MasterKey>;
@@ -27,12 +31,11 @@ export class KeyRing {
     return [...this.#keys.keys()];
   }
 
-  /** The key of that name, or null. */
   get(id: string): MasterKey | null {
     return this.#keys.get(id) ?? null;
   }
 
-  /** The key of that name; throws `codec-key-missing` that names it and those which are there. */
+  /** Throws `codec-key-missing`. */
   find(id: string): MasterKey {
     const key = this.#keys.get(id);
     if (key !== undefined) return key;
@@ -45,8 +48,8 @@ export class KeyRing {
 }
 
 /**
- * What a key is used for. Each purpose has a key of its own, so that what was made for one never opens, or counts as authentic, for
- * another. A purpose never changes its name: what exists could not be read any more.
+ * Each purpose has its own derived key, so data of one purpose never decrypts or verifies as another. Renaming a
+ * purpose would make existing data unreadable.
  */
 export type Purpose = 'temporal-payload' | 'sealed-document' | 'record' | 'digest' | 'console';
 
@@ -66,7 +69,7 @@ function deriveKey(key: MasterKey, purpose: Purpose): Buffer {
   return known[purpose];
 }
 
-/** AES-256-GCM: nonce (12) + ciphertext + tag (16). Purpose, key and place are authenticated: elsewhere it does not open. */
+/** AES-256-GCM: nonce (12) + ciphertext + tag (16). Purpose, key id and place are authenticated data. */
 export function encryptFor(key: MasterKey, purpose: Purpose, place: string, plain: Uint8Array): Buffer {
   const nonce = randomBytes(nonceBytes);
   const cipher = createCipheriv(algorithm, deriveKey(key, purpose), nonce, { authTagLength: tagBytes });
@@ -74,12 +77,12 @@ export function encryptFor(key: MasterKey, purpose: Purpose, place: string, plai
   return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Throws, without a reason, when key, purpose, place or bytes are others. */
+/** Throws if the key, purpose, place or data differs. */
 export function decryptFor(key: MasterKey, purpose: Purpose, place: string, data: Uint8Array): Buffer {
   return openGcm(deriveKey(key, purpose), boundTo(key, purpose, place), data);
 }
 
-/** For what was encrypted before purposes had keys of their own; see the callers for what still does that, and how long. */
+/** Exported for legacy formats, which were encrypted with the master key itself. */
 export function openGcm(key: Uint8Array, authenticated: Uint8Array, data: Uint8Array): Buffer {
   if (data.length < nonceBytes + tagBytes) throw new Error('too short');
   const decipher = createDecipheriv(algorithm, key, data.subarray(0, nonceBytes), { authTagLength: tagBytes });
@@ -87,7 +90,7 @@ export function openGcm(key: Uint8Array, authenticated: Uint8Array, data: Uint8A
   return Buffer.concat([decipher.update(data.subarray(nonceBytes, -tagBytes)), decipher.final()]);
 }
 
-/** Hex HMAC-SHA256 over text at a place. */
+/** Hex HMAC-SHA256 of `text`, bound to `place`. */
 export function macFor(key: MasterKey, purpose: Purpose, place: string, text: string): string {
   return createHmac('sha256', deriveKey(key, purpose))
     .update(boundTo(key, purpose, place))
@@ -96,13 +99,13 @@ export function macFor(key: MasterKey, purpose: Purpose, place: string, text: st
     .digest('hex');
 }
 
-/** In the same time whatever differs. */
+/** Constant-time comparison. */
 export function sameMac(left: string, right: string): boolean {
   const [one, other] = [Buffer.from(left, 'utf8'), Buffer.from(right, 'utf8')];
   return one.length === other.length && timingSafeEqual(one, other);
 }
 
-/** As JSON, so that no two triples give the same bytes. */
+/** JSON keeps the encoding unambiguous. */
 function boundTo({ id }: MasterKey, purpose: Purpose, place: string): Buffer {
   return Buffer.from(JSON.stringify([purpose, id, place]), 'utf8');
 }

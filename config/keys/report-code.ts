@@ -2,23 +2,23 @@ import { createHash } from 'node:crypto';
 import type { KeyRing } from './key-ring.ts';
 import { authenticityOf, signedRecord } from './signed-record.ts';
 
-/** Of the code that stands in a report itself. The report names its recovery, so its place in the bucket adds nothing. */
+/** A report names its recovery, so its HMAC need not be bound to the object key. */
 const place = 'report';
 
-/** The JSON of a report with a code in its field `mac`, by which a copy that left the bucket can still be distinguished from a forged one. */
+/** Adds an HMAC in the field `mac`, so that a copy outside the bucket can still be verified. */
 export function withReportCode(ring: KeyRing | null, json: string): string {
   if (ring === null) return json;
   const report = objectOf(json);
   return report === null ? json : storedForm(signedRecord(ring, place, report));
 }
 
-/** `cannot-be-told` does not vouch for the report: whoever altered it could have taken its code away. */
+/** `cannot-be-told` does not mean authentic: an attacker could have removed the HMAC. */
 export interface ReportVerdict {
   readonly verdict: 'ours' | 'altered' | 'cannot-be-told';
   readonly because: string;
 }
 
-/** Judges a report by the code that it carries. */
+/** Verifies a report's embedded HMAC. */
 export function judgeReport(ring: KeyRing | null, text: string): ReportVerdict {
   const report = objectOf(text);
   if (report === null)
@@ -34,7 +34,7 @@ export function judgeReport(ring: KeyRing | null, text: string): ReportVerdict {
   if (authenticityOf(ring, place, report) !== 'authentic') {
     return { verdict: 'altered', because: 'its code does not fit its content' };
   }
-  // JSON may name a field twice: then a person reads one value, and we judged the other.
+  // With a duplicate JSON key, a reader could see one value while the HMAC covers the other.
   return storedForm(report) === text.trimEnd()
     ? { verdict: 'ours', because: `unchanged since it was stored; it is the report of ${subject(report)}` }
     : {
@@ -44,8 +44,8 @@ export function judgeReport(ring: KeyRing | null, text: string): ReportVerdict {
 }
 
 /**
- * Judges a file by the code that S3 keeps beside it: the value `mac` of the object's metadata, for the Markdown and for reports that carry
- * none themselves. `key` is the object's key in the bucket.
+ * Verifies a file against the `mac` in its S3 object metadata, for Markdown and for reports without an embedded HMAC.
+ * `key` is the object key.
  */
 export function judgeStoredReport(ring: KeyRing | null, key: string, mac: string, body: Uint8Array): ReportVerdict {
   const [keyId = '', value = ''] = mac.trim().split(' ');
@@ -58,7 +58,7 @@ export function judgeStoredReport(ring: KeyRing | null, key: string, mac: string
     : { verdict: 'altered', because: `the code does not fit this file at ${key}` };
 }
 
-/** A true report of another recovery proves nothing of this one, so the verdict names whose it is. */
+/** The verdict names the recovery, because an authentic report could belong to a different one. */
 function subject(report: object): string {
   const { workflowId, recoveryId, startedAt } = report as Readonly<Record<string, unknown>>;
   return `${String(workflowId)}, started ${String(startedAt)}, recovery ${String(recoveryId)}`;

@@ -6,10 +6,10 @@ import { readPem, readPrivateFile } from '../files/private-file.ts';
 import { decodeText, detectEncoding, TextFileError } from '../files/text-file.ts';
 import { objectOf, type ReportVerdict, storedForm, untold } from './report-code.ts';
 
-/** In a report, beside the code of the codec keys: whoever has the public key can check it, and needs none of ours. */
+/** Stored in a report next to the HMAC. Verifying it needs only the public key. */
 export interface ReportSignature {
   readonly algorithm: 'Ed25519';
-  /** SHA-256 of the public key, hexadecimal: which one is asked for. */
+  /** Hex SHA-256 fingerprint of the public key. */
   readonly publicKey: string;
   /** Base64. */
   readonly value: string;
@@ -22,12 +22,12 @@ export function readSigningKey(file: string): KeyObject {
     const key = createPrivateKey(pem);
     if (key.asymmetricKeyType === 'ed25519') return key;
   } catch {
-    // Its words may quote the file.
+    // The parser's message may quote the file.
   }
   throw new ConfigError(file, 'it holds no Ed25519 key in PEM: openssl genpkey -algorithm ed25519 -out FILE');
 }
 
-/** The JSON of a report with its signature; without a key as it was. */
+/** Returns the JSON unchanged without a key. */
 export function withSignature(key: KeyObject | null, json: string): string {
   if (key === null) return json;
   const { signature: _former, ...report } = JSON.parse(json) as { readonly signature?: unknown };
@@ -39,7 +39,7 @@ export function withSignature(key: KeyObject | null, json: string): string {
   return storedForm({ ...report, signature });
 }
 
-/** Judges a report by its signature alone. `publicKey`: PEM. */
+/** `publicKey` is PEM. */
 export function judgeSignature(publicKey: string, text: string): ReportVerdict {
   const key = publicKeyOf(publicKey);
   if (key === null) return untold('the file of --public-key holds no Ed25519 key in PEM');
@@ -50,14 +50,14 @@ export function judgeSignature(publicKey: string, text: string): ReportVerdict {
     return untold('it has no signature: nobody signed it, or somebody took the signature away');
   if (signature?.publicKey !== fingerprint(key)) return untold('it was signed with another key');
   const fits = verify(null, signedBytes(report), key, Buffer.from(String(signature.value), 'base64'));
-  // JSON may name a field twice: then a person reads one value, and we judged the other.
+  // With a duplicate JSON key, a reader could see one value while the signature covers the other.
   const whole = storedForm(report) === text.trimEnd();
   if (!fits || !whole) return { verdict: 'altered', because: 'its signature does not fit its content' };
   const { workflowId, startedAt } = report as Readonly<Record<string, unknown>>;
   return { verdict: 'ours', because: `signed and unchanged: the report of ${workflowId}, started ${startedAt}` };
 }
 
-/** Everything but what was added when it was stored. */
+/** Everything except `mac` and `signature`. */
 function signedBytes(report: object): Buffer {
   const {
     mac: _mac,

@@ -10,10 +10,10 @@ const documentSchema = z.union([
   z.strictObject({ version: z.literal(1), keyId: z.string(), nonce: base64, tag: base64, sealed: base64 }),
 ]);
 
-/** What lies on S3 and may hold a secret. */
+/** An encrypted S3 object. */
 export type SealedDocument = z.infer<typeof documentSchema>;
 
-/** `place` says what it is and of which cluster, such as `hosts/prod/cp-1`: a document that is moved does not open. */
+/** Encrypts and binds the document to `place`, such as `hosts/prod/cp-1`. A moved document does not decrypt. */
 export function seal(ring: KeyRing, place: string, bytes: Uint8Array): SealedDocument {
   const { current } = ring;
   return {
@@ -24,8 +24,8 @@ export function seal(ring: KeyRing, place: string, bytes: Uint8Array): SealedDoc
 }
 
 /**
- * The bytes of a sealed document. Documents of version 1 were sealed with the master key itself and bound to no place; they are read
- * for as long as the file has their key. No document of version 2 passes for one of version 1: it was sealed with another key.
+ * Decrypts a document. Version 1 used the master key and was not bound to a place. A version 2 document cannot be
+ * downgraded to version 1, because it uses a derived key.
  *
  * @param location where the document is stored, for the message about a newer format
  * @throws RekindleError `format-unsupported`, `codec-key-missing`, `definitions-damaged`

@@ -2,25 +2,25 @@ import { canonicalJson } from '../../lib/canonical-json.ts';
 import type { KeyRing } from './key-ring.ts';
 import { macFor, sameMac } from './key-ring.ts';
 
-/** HMAC-SHA256 over a record and its place, by the key `keyId`. */
+/** HMAC-SHA256 of a record and its place. */
 export interface RecordMac {
   readonly keyId: string;
   readonly value: string;
 }
 
 /**
- * How far a record that was read from a bucket can be trusted.
+ * How far a record from a bucket can be trusted.
  *
- * - `authentic`: written by somebody with the codec keys, for this place.
- * - `unsigned`: it has no code, or none that can be checked here: written before there were codes, without keys, or by anybody.
- * - `forged`: its code is wrong: it was changed, or made for another cluster or another object.
+ * - `authentic`: written with the codec keys, for this place.
+ * - `unsigned`: it has no HMAC, or its key is not available.
+ * - `forged`: the HMAC does not match, so the record was modified or belongs to another object.
  *
- * Anybody who may write to the bucket can turn `authentic` into `unsigned` by taking the code away. So `unsigned` is never enough to act
- * on: a plan says so and asks for an approval.
+ * Any writer to the bucket can remove the HMAC. So a plan that relies on an `unsigned` record says so and requires
+ * approval.
  */
 export type Authenticity = 'authentic' | 'unsigned' | 'forged';
 
-/** The record with its code. `place` names what it is and where it lies, such as its key in the bucket; the bucket itself may change. */
+/** Adds the HMAC. `place` identifies the record, such as its object key, but not the bucket, which may change. */
 export function signedRecord<Record extends object>(
   ring: KeyRing | null,
   place: string,
@@ -31,7 +31,7 @@ export function signedRecord<Record extends object>(
   return { ...record, mac: { keyId: current.id, value: macFor(current, 'record', place, canonicalJson(record)) } };
 }
 
-/** Of a record as it was parsed from JSON: fields that the reader does not know count as well. */
+/** Pass the record as parsed from JSON: the HMAC also covers unknown fields. */
 export function authenticityOf(ring: KeyRing | null, place: string, record: object): Authenticity {
   const { mac, ...rest } = record as { readonly mac?: unknown };
   if (mac === undefined) return 'unsigned';

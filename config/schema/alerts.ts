@@ -9,7 +9,7 @@ const name = z
   .regex(labelName, 'the name of a label such as alertname, or of a field of an AWS event such as detail.state');
 const value = line(500, 'the value of a label');
 
-/** Exact values only: a pattern that matches more than was meant would start what nobody asked for. */
+/** Exact values only: an overly broad pattern would start unintended recoveries. */
 const matchSchema = z
   .record(name, z.union([value, z.array(value).min(1, 'at least one value').max(100, 'at most 100 values')]))
   .refine((labels) => Object.keys(labels).length > 0, 'at least one label');
@@ -44,7 +44,7 @@ const alertmanagerSchema = z.strictObject({
   tokenFile: path.optional().describe('File with a bearer token for it, mode 0600.'),
 });
 
-/** Which alerts start which recovery. An alert that no rule matches starts nothing. */
+/** An alert that matches no rule starts nothing. */
 export const alertsSchema = z.strictObject({
   alertmanager: alertmanagerSchema
     .optional()

@@ -6,7 +6,6 @@ const kastenPolicy = z
   .string()
   .regex(/^[a-z0-9][-a-z0-9]{0,62}\/[a-z0-9][-a-z0-9.]{0,252}$/, 'a policy of K10 as namespace/name');
 
-/** What a named backup policy may say; a field left out takes the scenario's own default. */
 const backupPolicySchema = z.strictObject({
   schedule: veleroCron.optional().describe('Cron expression; without one the backup is taken only when asked for.'),
   ttlHours: z
@@ -47,7 +46,6 @@ const backupPolicySchema = z.strictObject({
     .describe('A run ends as partial unless each claim has a copy in another region, or the bucket has object lock.'),
 });
 
-/** Kasten K10 saves these namespaces instead of Velero. */
 const kastenPolicySchema = z.strictObject({
   policy: kastenPolicy.describe('The policy of K10 that is run; it exports where it has an export action.'),
   namespaces: backupPolicySchema.shape.namespaces
@@ -79,5 +77,5 @@ export const policiesSchema = z
 
 export type BackupPolicy = z.infer<typeof backupPolicySchema>;
 
-/** What a cluster is backed up by whose inventory says nothing of it. */
+/** Used when a cluster declares no backup policy. */
 export const defaultBackupPolicy: BackupPolicy = backupPolicySchema.parse({});

@@ -1,3 +1,4 @@
+/** The sections of the inventory schema, one per file. `config/schema.ts` assembles them. */
 import { bech32 } from '@scure/base';
 import { z } from 'zod';
 import {
@@ -40,7 +41,7 @@ const drillsSchema = z.strictObject({
 /** Bytes of the public key behind each prefix: X25519, and its hybrid with ML-KEM-768 (C2SP age specification). */
 const keyBytes: Readonly<Record<string, number>> = { age: 32, age1pq: 1216 };
 
-/** A recipient whose checksum holds: a mistyped one would lock everybody out of the archives, and nobody would notice before the day. */
+/** The checksum is verified: a mistyped recipient would make the archives undecryptable, unnoticed until a restore. */
 const ageRecipient = z
   .string()
   .max(4_096, 'at most 4096 characters')
@@ -195,7 +196,7 @@ const every = {
 
 type Host = z.infer<typeof hostSchema>;
 
-/** Two hosts with one name or instance are one host written twice: a recovery would act on it twice and on the other never. */
+/** With a duplicate name or instance, a recovery would act twice on one host and never on another. */
 function refuseTwice(hosts: readonly Host[], field: keyof Host, context: z.RefinementCtx): void {
   const seen = new Map<string, number>();
   for (const [index, { [field]: value }] of hosts.entries()) {
@@ -211,7 +212,6 @@ function refuseTwice(hosts: readonly Host[], field: keyof Host, context: z.Refin
   }
 }
 
-/** A cluster whose control plane is ours, or one where EKS keeps etcd out of reach. */
 export const clusterSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('self-managed'),

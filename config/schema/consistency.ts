@@ -17,7 +17,7 @@ const tolerancePercent = z
   .default(0)
   .describe('How much smaller than in the last baseline a count may be, percent.');
 
-/** Where a check runs: a pod found by label, and its container. */
+/** Selects the pod and container that a check runs in. */
 const inPod = {
   namespace: label('the name of a namespace'),
   selector: text.describe('Label selector of the pods, such as app=db; the check runs in one that is ready.'),
@@ -45,7 +45,7 @@ const ofService = {
   timeoutSeconds,
 };
 
-/** Checks of data after a recovery, run inside the pods or against a service; never with a password in the inventory. */
+/** Data checks that run after a recovery, in a pod or against a Service. They contain no passwords. */
 export const consistencyCheckSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('postgresql'),

@@ -12,7 +12,7 @@ export function parseCron(expression: string): Cron {
   return new Cron(expression.replace(timeZonePrefix, ''), { timezone, paused: true, sloppyRanges: true });
 }
 
-/** Whether the expression has a next time: `0 0 30 2 *` reads well and never comes. */
+/** Whether the expression is valid and has a next run. `0 0 30 2 *` parses but never fires. */
 function everComes(expression: string): boolean {
   if (
     !/^(@(hourly|daily|weekly|monthly|yearly|annually|midnight)|\S+( +\S+){4})$/.test(
@@ -29,13 +29,13 @@ function everComes(expression: string): boolean {
 
 const text = z.string().max(longest, `at most ${longest} characters`);
 
-/** When Temporal starts a scenario. Its time zone is a field of its own. */
+/** For Temporal Schedules, whose time zone is a separate field. */
 export const cron = text.refine(
   (value) => !timeZonePrefix.test(value) && everComes(value),
   `${expected}, with a date that exists`,
 );
 
-/** When Velero takes a backup: also `@every 1h30m`, and a `CRON_TZ=Europe/Berlin` prefix. */
+/** For Velero, which also accepts `@every 1h30m` and a `CRON_TZ=Europe/Berlin` prefix. */
 export const veleroCron = text.refine(
   (value) => /^@every (?=.*[1-9])(?:\d{1,6}(?:\.\d{1,6})?[hms]){1,3}$/.test(value) || everComes(value),
   `${expected}, with a date that exists, or @every 6h`,

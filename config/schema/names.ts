@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import { line } from '../../contracts/name-schemas.ts';
 
-/** Building blocks of the inventory alone; names and addresses are those of `contracts/name-schemas.ts`. */
+/** Field types that only the inventory uses. Names and addresses are in `contracts/name-schemas.ts`. */
 export const text = line(500);
 
-/** A path; a relative one is taken from the folder of the inventory file. */
 export const path = line(4_096, 'a path').describe(
   'Path of a file; a relative path starts at the folder of this inventory.',
 );

@@ -6,7 +6,7 @@ import { path } from './names.ts';
 
 const variable = z.string().regex(/^[A-Za-z_]\w{0,99}$/, 'the name of a variable, such as SLACK_WEBHOOK');
 
-/** A secret by its place: `{ file: ... }` or `{ environment: ... }`. */
+/** A reference to a secret: `{ file: ... }` or `{ environment: ... }`. */
 const secret = z
   .strictObject({
     file: path.optional().describe('File that holds it, mode 0600.'),
@@ -64,7 +64,6 @@ const channelSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** Who is told when a recovery needs a person, and how it ended. */
 export const notificationsSchema = z.strictObject({
   consoleUrl: address
     .optional()

@@ -5,7 +5,6 @@ import { minutes, text } from './names.ts';
 
 const mode = z.enum(['automatic', 'required']);
 
-/** Who must approve what. A cluster's own policy, also its default, wins over the top-level one. */
 export const approvalSchema = z.strictObject({
   default: mode.optional().describe('For every scenario that `byScenario` does not name. Built-in: required.'),
   byScenario: z.partialRecord(z.enum(slugs), mode).optional().describe('Approval by scenario.'),
@@ -22,7 +21,6 @@ export const approvalSchema = z.strictObject({
   timeoutMinutes: minutes.optional().describe('An unanswered plan is refused after this time. Built-in: 60.'),
 });
 
-/** Whom to call, in the order of escalation. */
 export const contactSchema = z
   .strictObject({
     name: text,
@@ -47,7 +45,7 @@ interface WithContacts {
   readonly contacts?: readonly Contact[] | undefined;
 }
 
-/** A contact whose channel does not exist would never be called. */
+/** A contact with an unknown channel would never be notified. */
 export function refuseUnknownChannels(
   inventory: WithContacts & {
     readonly notifications?: { readonly channels: readonly { readonly name: string }[] } | undefined;
@@ -89,7 +87,7 @@ interface WithApproval {
   readonly approval?: ApprovalPolicy | undefined;
 }
 
-/** Without a key nobody could ever approve. */
+/** Without a server key, no plan could ever be approved. */
 export function refuseProofWithoutKeys(
   inventory: WithApproval & {
     readonly server?: z.infer<typeof serverSchema> | undefined;

@@ -23,7 +23,7 @@ function known(name: string): boolean {
   }
 }
 
-/** When a scenario is started by itself. A run never overlaps with the one before: it is skipped. */
+/** A run is skipped while the previous one is in progress. */
 export const scheduleSchema = z
   .strictObject({
     cron: cron.optional().describe('When, as a cron expression. Either this or `every`.'),
@@ -64,10 +64,10 @@ export const scheduleSchema = z
   .refine(({ cron, every }) => (cron === undefined) !== (every === undefined), 'either cron or every')
   .refine(({ cron, timeZone }) => cron !== undefined || timeZone === undefined, 'a time zone only beside cron');
 
-/** No scenario: it looks at the cluster, and tells people what is wrong. */
+/** Not a scenario: this schedule checks readiness and sends notifications. */
 export const watchSlug = 'readiness';
 
-/** One schedule a scenario: its id is `<scenario>/<cluster>`. */
+/** One schedule per scenario, with the id `<scenario>/<cluster>`. */
 export const schedulesSchema = z.partialRecord(z.enum([...slugs, watchSlug]), scheduleSchema);
 
 export type Schedule = z.infer<typeof scheduleSchema>;

@@ -32,7 +32,7 @@ function seconds(minMs: number, maxMs: number) {
     .optional();
 }
 
-/** How to reach Temporal. The environment (`TEMPORAL_ADDRESS`, `TEMPORAL_NAMESPACE`) wins over this. */
+/** `TEMPORAL_ADDRESS` and `TEMPORAL_NAMESPACE` override these fields. */
 export const temporalSchema = z
   .strictObject({
     address: hostAndPort.default('127.0.0.1:7233').describe('Frontend of the Temporal service, host:port.'),
@@ -69,7 +69,7 @@ export function refuseQueuesWithoutCluster(
   }
 }
 
-/** Payload encryption. Without a key file inputs, results and failures lie readable in the history. */
+/** Without a key file, inputs, results and failures are stored in the history in plain text. */
 export const codecSchema = z.strictObject({
   keyFile: path.describe('JSON file {"keys":[{"id","key"}]}, base64 of 32 bytes each, mode 0600; the first encrypts.'),
 });

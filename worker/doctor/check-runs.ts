@@ -90,8 +90,8 @@ function formatIds(runs: readonly WorkflowExecutionInfo[]): string {
 }
 
 /**
- * Recoveries that are under way by their checkpoints, and that this Temporal does not know. One look for each cluster.
- * Without a Temporal service to query, only checkpoints that cannot be read are reported.
+ * Finds checkpoints of recoveries that this Temporal has no record of, per cluster. Without Temporal, only unreadable
+ * checkpoints are reported.
  */
 export function lookAtLostRuns(
   settings: Settings,

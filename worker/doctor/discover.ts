@@ -24,10 +24,9 @@ export { kubeconfigContexts };
 
 type ClusterEntry = InventoryFile['clusters'][string];
 
-/** What a cluster and its account say of themselves. */
 export interface ClusterFacts {
   readonly nodes: readonly Node[];
-  /** EC2's word on the instances behind the nodes. */
+  /** The EC2 instances of the nodes. */
   readonly machines: readonly Pick<Machine, 'instanceId' | 'group'>[];
   readonly locations: readonly StorageLocationObject[];
   readonly account: string;
@@ -43,7 +42,7 @@ const limitMs = 30_000;
 const regionLabel = 'topology.kubernetes.io/region';
 const userAgent = 'rekindle-init';
 
-/** The entry of the inventory for the cluster behind a context of the kubeconfig, as far as it can be found out. Reads only. */
+/** Builds the inventory entry for a kubeconfig context. Read-only. */
 export async function discoverCluster(context: string, artefacts: string, regionOption?: string): Promise<Discovery> {
   const cluster = await logIn(context, { context, kubeconfig: null });
   const eks = findEksContext(context);
@@ -189,7 +188,7 @@ export function regionOf(nodes: readonly Node[]): string | null {
 
 const controlPlaneLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
 
-/** Pure. Where no node is of the control plane, somebody else keeps etcd, as EKS does. */
+/** A cluster without control-plane nodes is assumed to be EKS. */
 export function clusterEntry(context: string, region: string, artefacts: string, facts: ClusterFacts): ClusterEntry {
   const isHost = ({ metadata }: Node) => controlPlaneLabels.some((name) => metadata.labels?.[name] !== undefined);
   const hosts = facts.nodes.filter(isHost).map((node) => {

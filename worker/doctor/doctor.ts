@@ -1,3 +1,7 @@
+/**
+ * The read-only checks of `rekindle doctor`, and cluster discovery for `rekindle init`. They run in the CLI process
+ * with its credentials.
+ */
 import { withAwsCluster } from '../../activities/aws/core/cluster-scope.ts';
 import { connectKubernetes } from '../../activities/kubernetes/client/client.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -15,8 +19,7 @@ import { lookAtCluster } from './look-at-cluster.ts';
 import { lookAtEtcds } from './look-at-etcd.ts';
 import { checkTemporalUnused, lookAtTemporal } from './look-at-temporal.ts';
 
-/** Looks at everything that a recovery needs, from this machine and with this environment. Changes nothing. */
-export async function examine(): Promise<readonly Finding[]> {
+export async function runDoctor(): Promise<readonly Finding[]> {
   const warnings: Finding[] = [];
   const restore = redirectWarnings(({ file, problem, fix }) =>
     warnings.push(warn('files', `${file}: ${problem}`, fix)),

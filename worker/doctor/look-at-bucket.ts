@@ -20,13 +20,13 @@ import { type Finding, fail, look, ok, warn } from './finding.ts';
 export interface UsedBucket {
   readonly use: 'artefacts' | 'etcd';
   readonly bucket: string;
-  /** What the role of `deploy/iam` may list. */
+  /** A prefix that the role in `deploy/iam` may list. */
   readonly prefix: string;
-  /** Whether it must encrypt with a KMS key; asked where it must. */
+  /** Set only if the bucket must use KMS encryption. */
   readonly encryptsWithKms?: (signal: AbortSignal) => Promise<boolean>;
 }
 
-/** Whether the bucket is there, and whether what lies in it survives whoever caused the disaster. */
+/** Checks that the bucket exists and that its objects are protected against deletion. */
 export function lookAtBucket(
   cluster: string,
   s3: S3Region,
@@ -92,7 +92,7 @@ const enableKms =
   '--server-side-encryption-configuration \'{"Rules":[{"ApplyServerSideEncryptionByDefault":{"SSEAlgorithm":"aws:kms","KMSMasterKeyID":"KEY"}}]}\'';
 const enableVersioning = '--versioning-configuration Status=Enabled';
 
-/** Whether backups and restores by Velero could run: its kinds, a storage location that it finds usable, and its version. Changes nothing. */
+/** Checks that Velero is installed, has a usable storage location and has a supported version. */
 export function lookAtVelero(
   name: string,
   cluster: Pick<KubernetesPort, 'list' | 'read'>,
@@ -101,7 +101,7 @@ export function lookAtVelero(
 ): Promise<readonly Finding[]> {
   const check = `cluster ${name}: Velero`;
   return look(check, 'Let the worker read Velero: deploy/rbac/velero.yaml.', async (signal) => {
-    // Empty also where the kind is not served.
+    // Also empty if the CRD is not installed.
     const found = await cluster.list<StorageLocationObject>(veleroKinds.storageLocation, { namespace }, signal);
     const locations = found.map((location) => locationSummary(location, now));
     if (locations.length === 0) {
@@ -112,8 +112,8 @@ export function lookAtVelero(
     const version = met ? ok(`${check} version`, detail) : warn(`${check} version`, detail, fix);
     const usable = locations.filter((location) => location.usable).map((location) => location.name);
     if (usable.length > 0) return [ok(check, `usable storage locations: ${usable.join(', ')}`), version];
-    const told = locations.map((location) => `${location.name} is ${location.phase || 'new'}`).join(', ');
-    return [warn(check, `no usable storage location: ${told}`, entryOf('backup-location-unusable').next), version];
+    const summary = locations.map((location) => `${location.name} is ${location.phase || 'new'}`).join(', ');
+    return [warn(check, `no usable storage location: ${summary}`, entryOf('backup-location-unusable').next), version];
   });
 }
 

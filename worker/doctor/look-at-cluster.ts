@@ -31,7 +31,7 @@ export interface Systems {
   readonly quotas: QuotaRegions;
 }
 
-/** What a cluster of the inventory needs so that a recovery of it can run. All at once, but nothing of an API that does not answer; changes nothing. */
+/** Runs all checks of one cluster concurrently. */
 export async function lookAtCluster(name: string, cluster: Cluster, systems: Systems): Promise<readonly Finding[]> {
   const { region, buckets } = cluster;
   const reach =
@@ -57,7 +57,7 @@ export async function lookAtCluster(name: string, cluster: Cluster, systems: Sys
       const nodes = await systems.clusters.cluster(name).list(kinds.node, {}, signal);
       return [ok(`cluster ${name}: API`, `${describeLogin(cluster)} answers, ${nodes.length} nodes`)];
     });
-    // What asks an API that does not answer would only say the same again.
+    // The remaining checks would only repeat the same failure.
     if (reached.some(({ state }) => state === 'fail')) return reached;
     const velero = lookAtVelero(
       name,
@@ -68,14 +68,16 @@ export async function lookAtCluster(name: string, cluster: Cluster, systems: Sys
     const asked = [...neededRights(cluster.velero?.namespace).map(permissions), snapshotKinds(), velero, volumeKeys()];
     return [...reached, ...(await Promise.all(asked)).flat()];
   };
-  // What this worker is not meant to do it need not be allowed.
+  // Only a warning: a worker needs no permissions for scenarios that it does not run.
   const permissions = ({ name: what, rights }: NeededRights) => {
     const check = `cluster ${name}: permissions, ${what}`;
     return look(check, reach, async () => {
       const missing = await missingRights(systems.clusters.cluster(name), rights);
       if (missing.length === 0) return [ok(check, 'all that it needs')];
-      const told = `${missing.slice(0, 5).join(', ')}${missing.length > 5 ? ', ...' : ''}`;
-      return [warn(check, `missing: ${told}`, `Grant deploy/rbac/${what}.yaml to the worker where it is to do this.`)];
+      const summary = `${missing.slice(0, 5).join(', ')}${missing.length > 5 ? ', ...' : ''}`;
+      return [
+        warn(check, `missing: ${summary}`, `Grant deploy/rbac/${what}.yaml to the worker where it is to do this.`),
+      ];
     });
   };
   const snapshotKinds = () =>
@@ -131,7 +133,7 @@ function usedBuckets(
   ];
 }
 
-/** What a worker needs for one thing that it does, as the manifest of that name in `deploy/rbac` grants it. */
+/** The permissions that one manifest in `deploy/rbac` grants. */
 export interface NeededRights {
   readonly name: string;
   readonly rights: readonly Right[];
@@ -149,7 +151,7 @@ interface Role {
 
 const folder = fileURLToPath(new URL('../../deploy/rbac/', import.meta.url));
 
-/** Of all manifests, by name. They call Velero's namespace as its installer does. */
+/** Reads all manifests. They assume that Velero's namespace is `velero`. */
 export function neededRights(veleroNamespace = 'velero'): readonly NeededRights[] {
   return readdirSync(folder)
     .filter((file) => file.endsWith('.yaml'))
@@ -162,7 +164,7 @@ export function neededRights(veleroNamespace = 'velero'): readonly NeededRights[
     }));
 }
 
-/** None of a binding. Pure. */
+/** Empty for a binding. */
 function rightsOf({ metadata, rules = [] }: Role): readonly Right[] {
   return rules.flatMap(({ apiGroups, resources, verbs }) =>
     apiGroups.flatMap((group) =>

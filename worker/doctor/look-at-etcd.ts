@@ -9,11 +9,10 @@ import { type Finding, fail, look, ok, warn } from './finding.ts';
 
 const { TaskQueueType } = proto.temporal.api.enums.v1;
 
-/** What Temporal knows of the etcd of a cluster. */
+/** The state of a cluster's agents and etcd backups, as recorded in Temporal. */
 export interface EtcdWitness {
-  /** Whether an agent polls for the host. */
   hasAgent(cluster: string, host: string): Promise<boolean>;
-  /** How the last backup that ended came out; null: there is none. */
+  /** The last completed backup, or null. */
   lastBackup(cluster: string): Promise<LastBackup | null>;
 }
 
@@ -23,15 +22,15 @@ export interface LastBackup {
 }
 
 const dayMs = 24 * 60 * 60 * 1000;
-/** A nightly backup that was missed once. */
+/** Allows one missed nightly backup. */
 const oldDays = 2;
 
-/** Of every cluster that keeps its own. */
+/** Checks every self-managed cluster. */
 export async function lookAtEtcds(settings: Settings): Promise<readonly Finding[]> {
   const { clusters, temporal } = settings.inventory;
   const own = Object.entries(clusters).filter(([, { kind }]) => kind === 'self-managed');
   if (own.length === 0) return [];
-  // Its own look says what is wrong with Temporal.
+  // The check of Temporal reports this failure.
   const connected = await connectClient(settings, 5_000).catch(() => null);
   if (connected === null) return [];
   try {
@@ -49,8 +48,8 @@ export async function lookAtEtcds(settings: Settings): Promise<readonly Finding[
 }
 
 /**
- * What a restore of etcd needs on the day when the cluster is lost: an agent on every control-plane host, its instance, and a fresh
- * backup, which itself looks at versions, tools, keys and room on every host.
+ * Checks what an etcd restore needs: an agent and an instance id for every control-plane host, and a recent backup.
+ * The backup itself checks versions, tools, keys and disk space.
  */
 export async function lookAtEtcd(
   name: string,
@@ -90,7 +89,6 @@ export async function lookAtEtcd(
   return [...(await agents), instances, ...(await backups)];
 }
 
-/** Pure. */
 function judgeBackup(name: string, last: LastBackup | null, now: number): Finding {
   const check = `cluster ${name}: backup of etcd`;
   const schedule = 'Set schedules.etcd-backup of the cluster and run `rekindle schedules apply`.';
@@ -98,8 +96,8 @@ function judgeBackup(name: string, last: LastBackup | null, now: number): Findin
   const { endedAt, result } = last;
   const when = endedAt.toISOString();
   if (result.status === 'partial') {
-    const told = result.problems.map(({ message }: Problem) => message).join('; ');
-    return warn(check, `of ${when}, not all in order: ${told}`, 'Correct it now: a restore would need it.');
+    const summary = result.problems.map(({ message }: Problem) => message).join('; ');
+    return warn(check, `of ${when}, not all in order: ${summary}`, 'Correct it now: a restore would need it.');
   }
   if (result.status === 'refused') return warn(check, `refused at ${when}: ${result.message}`, result.next);
   if (result.status !== 'recovered') return warn(check, `the last one was ${result.status} at ${when}`, schedule);
@@ -134,7 +132,6 @@ async function listPollers({ connection }: TemporalClient, namespace: string, cl
   return pollers ?? [];
 }
 
-/** By the task queues of the agents, and the results of the runs. */
 function etcdWitness(connected: TemporalClient, namespace: string): EtcdWitness {
   const tolerant = createTolerantClient(connected.client);
   return {
@@ -145,9 +142,9 @@ function etcdWitness(connected: TemporalClient, namespace: string): EtcdWitness 
       const query = `RekindleScenario = 'etcd-backup' AND RekindleCluster = '${cluster}' AND ExecutionStatus = 'Completed'`;
       for await (const { workflowId, runId, closeTime } of tolerant.workflow.list({ query, pageSize: 1 })) {
         const result = (await tolerant.workflow.getHandle(workflowId, runId).result()) as RecoveryResult;
-        // The check of the runs names it.
+        // Reported by the check of the runs.
         if (findUndecodable([result]) !== null) continue;
-        // A dry run says nothing about a snapshot.
+        // A dry run takes no snapshot.
         if (result.status !== 'planned') return { endedAt: closeTime ?? new Date(0), result };
       }
       return null;

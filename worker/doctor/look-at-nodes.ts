@@ -58,12 +58,14 @@ export function lookAtGroups(
     const stopped = groups.filter(({ suspended }) => suspended.includes('Launch') || suspended.includes('Terminate'));
     const found = `${groups.length} with ${members.length} instances; their activities, hooks and refreshes can be read`;
     if (stopped.length === 0) return [ok(check, found)];
-    const told = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
-    return [warn(check, `${found}; suspended: ${told}`, 'Resume Launch and Terminate, or node-replacement refuses.')];
+    const summary = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
+    return [
+      warn(check, `${found}; suspended: ${summary}`, 'Resume Launch and Terminate, or node-replacement refuses.'),
+    ];
   });
 }
 
-/** Without it the plan cannot say whether its launches fit; the recovery goes on all the same. */
+/** Without the quota, a plan cannot warn that its launches exceed it. The recovery still runs. */
 export function lookAtQuota(cluster: string, region: QuotaRegion): Promise<readonly Finding[]> {
   const check = `cluster ${cluster}: vCPU quota`;
   return look(check, 'Look at the worker’s network: Service Quotas has an address of its own.', async (signal) => {

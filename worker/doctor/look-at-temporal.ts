@@ -35,7 +35,7 @@ export async function checkTemporalUnused(settings: Settings): Promise<Finding |
   );
 }
 
-/** Temporal answers, knows the namespace and the attributes, and a worker polls. */
+/** Checks the connection, the namespace, the search attributes and the workers. */
 export function lookAtTemporal(settings: Settings): Promise<readonly Finding[]> {
   const { temporal, clusters } = settings.inventory;
   const { address, namespace } = temporal;
@@ -80,7 +80,7 @@ function judgeSearchAttributes(namespace: string, { missing, isOperatorDenied }:
 
 type Polled = Pick<proto.temporal.api.workflowservice.v1.IDescribeTaskQueueResponse, 'pollers' | 'versioningInfo'>;
 
-/** Workers of a version get nothing to do but what began on it, unless it is the current one. Pure. */
+/** A versioned worker receives new recoveries only if its version is the current one. */
 export function judgeWorkers(taskQueue: string, { pollers, versioningInfo }: Polled): Finding {
   const count = pollers?.length ?? 0;
   if (count === 0) return fail('worker', `nobody polls the task queue ${taskQueue}`, 'Start one: rekindle worker');

@@ -1,3 +1,7 @@
+/**
+ * The embedded mode of `rekindle run`: a local Temporal server and a worker that live as long as the command. State is
+ * kept on disk, so the next command resumes.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
@@ -15,21 +19,20 @@ import { createAllActivities } from '../wiring.ts';
 import { temporalProgram } from './program.ts';
 import { startServer } from './server.ts';
 
-/** Temporal and a worker in this process, for one command. */
 export interface Embedded {
-  /** Those that were given, with the Temporal of this process. */
+  /** The given settings, pointing at the embedded Temporal. */
   readonly settings: Settings;
-  /** Has the recoveries go on that were begun here. */
+  /** Starts the worker, which continues all unfinished recoveries. */
   work(): Promise<void>;
-  /** Resolves when the worker has ended, also because of Ctrl-C or SIGTERM; rejects when it broke. Null before `work`. */
+  /** Resolves when the worker stops, including on a signal, and rejects if it fails. Null before `work`. */
   readonly worked: Promise<void> | null;
-  /** Lets running activities end, then ends the worker and Temporal. */
+  /** Lets running activities finish, then stops the worker and Temporal. */
   close(): Promise<void>;
 }
 
 /**
- * Opens the Temporal whose file lies in the user's state folder, one for each inventory: recoveries that were begun there by another inventory
- * may mean other clusters by the same names. Throws `precondition-unmet` when another command has it open, or there is no program for it.
+ * Each inventory has its own database, because two inventories may use one name for different clusters. Throws
+ * `precondition-unmet` if another command holds it, or if the Temporal CLI is unavailable.
  */
 export async function openEmbedded(given: Settings, report: (line: string) => void): Promise<Embedded> {
   const { environment, inventory } = given;
@@ -76,8 +79,8 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
 }
 
 /**
- * Holds a folder for this process: a socket in it listens as long as the process lives, however that ends. Returns what lets it go, or null
- * when another process has it.
+ * Locks a directory with a Unix socket, which is released however the process ends. Returns the unlock function, or
+ * null if another process holds the lock.
  */
 export async function holdFolder(folder: string): Promise<(() => void) | null> {
   const path = join(folder, 'held');

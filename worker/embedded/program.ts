@@ -6,13 +6,10 @@ import { promisify } from 'node:util';
 import { Runtime } from '@temporalio/worker';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-/** The oldest server that recoveries were tried with. */
+/** The oldest tested server version. */
 const oldestServer = [1, 29] as const;
 
-/**
- * Temporal's own command line, whose development server keeps the recoveries of `rekindle run`: from PATH, else from the cache, else
- * fetched once by Temporal's SDK. Throws `precondition-unmet` with what to install when there is no way to it.
- */
+/** Finds the Temporal CLI in PATH or the cache, or downloads it through the SDK. Throws `precondition-unmet`. */
 export async function temporalProgram(cacheFolder: string, report: (line: string) => void): Promise<string> {
   const fetched = join(cacheFolder, 'temporal');
   const known = [
@@ -37,7 +34,7 @@ function filesIn(folder: string, names = /^temporal.*[^.]$/, ...below: readonly 
       .filter((name) => names.test(name))
       .map((name) => join(folder, name, ...below));
   } catch {
-    return []; // nothing was kept yet
+    return []; // nothing is cached yet
   }
 }
 
@@ -51,7 +48,10 @@ async function isUsable(program: string): Promise<boolean> {
   }
 }
 
-/** The SDK fetches the program that fits it when it starts a server; that one is only started for this. Returns why it failed, or null. */
+/**
+ * The SDK downloads the CLI only when it starts a server, so one is started and stopped. Returns the error message, or
+ * null.
+ */
 async function fetchInto(downloadDir: string): Promise<string | null> {
   const { version } = createRequire(import.meta.url)('@temporalio/worker/package.json') as { version: string };
   const runtime = Runtime.instance();

@@ -9,21 +9,21 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { serverSettingFlags } from '../../temporal/server-settings.ts';
 
 export interface EmbeddedServer {
-  /** `host:port`, on the loopback. */
+  /** `host:port` on loopback. */
   readonly address: string;
   stop(): Promise<void>;
 }
 
-/** A busy machine may take long to start it, milliseconds. */
+/** Generous, for a busy machine. */
 const startLimitMs = 90_000;
-/** The server of a command that was killed is killed with it. */
+/** How long to wait for the server of a killed command to exit. */
 const formerLimitMs = 15_000;
-/** It keeps nothing that is not in its file already. */
+/** Short, because all state is already on disk. */
 const stopLimitMs = 5_000;
 
 /**
- * Starts Temporal's development server on the file `temporal.db` of `folder`, which holds every recovery that was begun there. Its caller
- * sees to it that there is one at a time. Every transaction is on the disk before it is answered.
+ * Starts Temporal's development server on `folder/temporal.db`. The caller must hold the directory lock. Every
+ * transaction is synced to disk before it is acknowledged.
  */
 export async function startServer(program: string, folder: string): Promise<EmbeddedServer> {
   const portFile = join(folder, 'port');
@@ -75,13 +75,13 @@ async function answers(address: string): Promise<boolean> {
   }
 }
 
-/** Two servers on one file would both believe that it is theirs. */
+/** Two servers must never open the same database. */
 async function formerEnded(portFile: string): Promise<void> {
   let port: number;
   try {
     port = Number(readFileSync(portFile, 'utf8'));
   } catch {
-    return; // the first here
+    return; // first run in this directory
   }
   for (const limit = Date.now() + formerLimitMs; await listens(port); await sleep(50)) {
     if (Date.now() < limit) continue;
@@ -110,15 +110,15 @@ function freePort(): Promise<number> {
 
 export interface TiedProcess {
   readonly child: ChildProcess;
-  /** Resolves when it has ended, or never began. */
+  /** Resolves when the process has exited or failed to start. */
   readonly ended: Promise<void>;
-  /** Asks it to end, and ends it after `limitMs`. */
+  /** Sends SIGTERM, then SIGKILL after `limitMs`. */
   stop(limitMs: number): Promise<void>;
 }
 
 /**
- * Becomes the program, after it has left a shell behind that reads its input. The kernel closes that input with the process that holds the
- * other end, whatever ends it: then the shell kills the program. A line tells it that there is nothing to kill any more.
+ * Leaves a watchdog shell that reads standard input, then execs the program. If the parent dies, the pipe closes and
+ * the watchdog kills the program. A line on the pipe dismisses the watchdog.
  */
 const script = `
 exec 3<&0
@@ -127,13 +127,13 @@ exec "$0" "$@" 3<&- </dev/null
 `;
 
 /**
- * Starts a program that never outlives this process. It has a session of its own, so that a Ctrl-C at the terminal does not reach it.
- * `log` is the descriptor of a file for all that it says.
+ * Starts a program that never outlives this process, in its own session so that Ctrl-C does not reach it. `log` is the
+ * file descriptor for its output.
  */
 export function spawnTied(program: string, args: readonly string[], log: number): TiedProcess {
   const child = spawn('/bin/sh', ['-c', script, program, ...args], { detached: true, stdio: ['pipe', log, log] });
   const { stdin } = child;
-  stdin?.on('error', () => {}); // nobody reads it any more
+  stdin?.on('error', () => {}); // the watchdog has exited
   const ended = new Promise<void>((resolve) => {
     child.once('exit', () => resolve()).once('error', () => resolve());
   }).then(() => {

@@ -1,4 +1,4 @@
-/** Reads the archives that `activities/etcd/agent/data/saved-files.ts` writes. Anyone with write access to the bucket may have written an object. */
+/** Reads the archives that the etcd agent saves. They are untrusted: any writer to the bucket may have created one. */
 
 import { createHash } from 'node:crypto';
 import { z } from 'zod';

@@ -1,4 +1,6 @@
-/** What `rekindle host-files` needs. It uses S3 and the codec keys only, because Temporal and the cluster may be down. */
+/**
+ * Implements `rekindle host-files`. It uses only S3 and the codec keys, because Temporal and the cluster may be down.
+ */
 import { awsS3Regions } from '../../activities/aws/s3/client.ts';
 import type { S3Region } from '../../activities/aws/s3/port.ts';
 import { bucketOwners } from '../../config/aws-access.ts';

@@ -5,11 +5,11 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { unmarkedArguments } from '../../workflows/engine/interceptors/run-mark.ts';
 
 /**
- * With codec keys no activity runs on an input that was not encrypted for it, in this very run of its workflow: whoever may only write to
- * Temporal commands nothing, nor repeats what an earlier run has commanded.
- * AWS calls use the role of the cluster that the input names, else of the cluster that the workflow acts on.
+ * With codec keys, an activity runs only on input that was encrypted for this workflow run. So write access to
+ * Temporal is not enough to forge or replay a command. AWS calls use the role of the input's cluster, else of the
+ * workflow's.
  *
- * @param hasKeys - whether this worker has codec keys; without them an input that names no run is taken
+ * @param hasKeys - without codec keys, input that names no run is accepted
  */
 export function authenticityInterceptor(hasKeys: boolean): ActivityInterceptorsFactory {
   return ({ info: { activityType, workflowExecution } }) => {

@@ -5,7 +5,7 @@ import { failureDetails } from '../../errors/advice.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { vendorMessage, withoutSecrets, withoutValues } from '../../lib/vendor-message.ts';
 
-/** The one place where errors of adapters become failures of Temporal. */
+/** The only place where adapter errors become Temporal failures. */
 export const failureInterceptor: ActivityInterceptorsFactory = (context) => ({
   inbound: {
     async execute(input, next) {
@@ -19,16 +19,15 @@ export const failureInterceptor: ActivityInterceptorsFactory = (context) => ({
   },
 });
 
-/** Longest message of a foreign error that is kept, and how deep its causes are followed. */
+/** Limits for third-party errors: message length and depth of causes. */
 const messageLimit = 300;
 const causeDepth = 3;
-/** Of our own errors, which are cut where a vendor's words enter them. */
+/** For RekindleErrors, whose third-party parts are already truncated. */
 const longestMessage = 4_000;
 
 /**
- * What an activity threw, as Temporal stores it. A RekindleError keeps its code as `type`; an error that no adapter translated
- * becomes `internal`. Of foreign errors only the name and the first line of the message are kept: what follows may quote a request
- * or a manifest.
+ * A RekindleError keeps its code as `type`, and an untranslated error becomes `internal`. Third-party errors keep only
+ * their name and first line, because the rest may quote a request or a manifest.
  */
 export function toApplicationFailure(error: unknown, activityType: string, cancelled: boolean): unknown {
   if (error instanceof TemporalFailure) return error;
@@ -67,7 +66,7 @@ function foreign(error: unknown): { name: string; message: string } {
   return { name, message: vendorMessage(line, messageLimit) };
 }
 
-/** The frames of the original without its message, which the head of a stack repeats. */
+/** Copies the original stack frames without the original message. */
 function withStackOf(error: unknown, failure: ApplicationFailure): ApplicationFailure {
   const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
   failure.stack = [`${failure.name}: ${failure.message}`, ...frames].join('\n');

@@ -4,8 +4,8 @@ import { getHeartbeatIntervalMs, type Heartbeat, heartbeatTimeoutField } from '.
 import { isMarkedResult } from '../../workflows/engine/interceptors/run-mark.ts';
 
 /**
- * Heartbeats for every activity while it runs, with what it reported last: so a killed worker is noticed, and a
- * cancellation reaches activities that never heartbeat themselves.
+ * Sends heartbeats with the latest details for every activity. This detects a killed worker, and delivers cancellation
+ * to activities that never heartbeat.
  */
 export function heartbeatInterceptor(heartbeat: Heartbeat): ActivityInterceptorsFactory {
   return (context) => ({

@@ -14,7 +14,10 @@ import type { Settings } from '../../config/settings.ts';
 import { parseWorkflowId, type ReportStore } from '../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-/** The artefact buckets of the inventory, read with the role of each cluster, else with the credentials of this process. It needs no worker and no Temporal. */
+/**
+ * Reads reports from the artefact buckets with each cluster's role, else with this process's credentials. Needs no
+ * worker or Temporal.
+ */
 export function openReportStore(
   { inventory, codecKeyFile, environment }: Settings,
   regions: S3Regions & { close(): void } = awsS3Regions({

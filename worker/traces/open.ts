@@ -1,7 +1,7 @@
 import type { Environment } from '../../config/environment/environment.ts';
 import type { Traces } from './otlp.ts';
 
-/** OpenTelemetry is not even loaded unless a collector is named. */
+/** OpenTelemetry is loaded only if a collector is configured. */
 export async function openTraces({ tracesUrl }: Pick<Environment, 'tracesUrl'>, service: string): Promise<Traces> {
   if (tracesUrl === null) return { interceptors: [], close: async () => {} };
   return (await import('./otlp.ts')).otlpTraces(tracesUrl, service);

@@ -1,6 +1,6 @@
 /**
- * A span for each attempt of an activity, with its calls below it. The trace id is Temporal's run id, so that workers and agents add to one trace
- * with nothing passed between them, and no tracing code runs in a workflow, where it could break replay.
+ * One span per activity attempt, with a child span per API call. The trace id is the Temporal run id, so workers and
+ * agents share a trace without propagation, and no tracing code runs in workflows, where it could break replay.
  */
 import { type Context, ROOT_CONTEXT, type Span, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
@@ -12,7 +12,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 
 export interface Traces {
   readonly interceptors: readonly ActivityInterceptorsFactory[];
-  /** Sends what is left. Never rejects: a collector that is down is no failure of the worker. */
+  /** Flushes pending spans. Never rejects, even if the collector is down. */
   close(): Promise<void>;
 }
 

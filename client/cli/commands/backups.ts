@@ -2,9 +2,16 @@ import { Command } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
 import { namedClusters } from '../../readiness/readiness.ts';
 import { BackupsClient, type BackupsQuestion } from '../../readiness/restore-points.ts';
-import { tellLookingAt } from '../../recoveries/look-client.ts';
 import { withSession } from '../../session.ts';
-import { type OutputOptions, outputOption, printJson, printText, styleOf, UsageError } from '../output.ts';
+import {
+  createCheckReporter,
+  type OutputOptions,
+  outputOption,
+  printJson,
+  printText,
+  styleOf,
+  UsageError,
+} from '../output.ts';
 import { renderBackups } from '../render/backups.ts';
 import { printable } from '../render/format.ts';
 
@@ -37,7 +44,7 @@ async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void
     const looks = new BackupsClient(client, inventory.temporal, recoveries, history);
     const answers = await Promise.all(
       names.map((name) =>
-        looks.ask({ cluster: name, ...scope }, { maxAgeMs: 0, deadline: null, report: tellLookingAt(name) }),
+        looks.ask({ cluster: name, ...scope }, { maxAgeMs: 0, deadline: null, report: createCheckReporter(name) }),
       ),
     );
     const found = answers.filter((one) => one !== null);

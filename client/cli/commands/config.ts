@@ -39,7 +39,7 @@ export function configCommand(): Command {
   return new Command('config').addCommand(check);
 }
 
-/** The inventory; a tool gets what is wrong with it on standard output as well. */
+/** Loads the inventory. With `-o json`, its problems are also printed to standard output. */
 function checked(file: string, output: OutputOptions['output']): Inventory {
   try {
     return loadInventory(file);

@@ -9,8 +9,8 @@ export function doctorCommand(): Command {
     .description('Look at everything a recovery needs; changes nothing. Exits 1 when something must be fixed.')
     .addOption(outputOption())
     .action(async ({ output }: OutputOptions) => {
-      const { examine } = await import('../../../worker/doctor/doctor.ts');
-      const findings = await examine();
+      const { runDoctor } = await import('../../../worker/doctor/doctor.ts');
+      const findings = await runDoctor();
       if (output === 'json') printJson(findings);
       else printText(renderFindings(printable(findings), styleOf(process.stdout)).join('\n'));
       if (!findings.some(({ state }) => state === 'fail')) return;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { CommandName } from '../commands.ts';
 
-/** Each command is loaded when it is called: Temporal's client alone doubles the start-up time of a command that does not need it. */
+/** Commands load lazily: importing the Temporal client alone doubles the startup time. */
 export const every: Readonly<Record<CommandName, () => Promise<Command>>> = {
   start: async () => (await import('./start.ts')).startCommand(),
   run: async () => (await import('./run.ts')).runCommand(),

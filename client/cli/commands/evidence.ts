@@ -115,7 +115,7 @@ function told(schedule: Schedule | undefined): string | null {
   return cron === undefined ? `every ${every}` : `${cron}${timeZone === undefined ? '' : ` (${timeZone})`}`;
 }
 
-/** What an auditor gets must not be mixed with anything else. */
+/** The evidence must not be mixed with other files. */
 async function refuseFilled(folder: string): Promise<void> {
   const there = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];

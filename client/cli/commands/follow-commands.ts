@@ -74,7 +74,7 @@ export function watchCommand(): Command {
 async function show(recoveries: HistorySource, workflowId: string, { output, run }: RunOptions): Promise<void> {
   const listed = await recoveries.describe(workflowId, run);
   const progress = await recoveries.progress(workflowId, run).catch((error: unknown) => {
-    // Temporal's own word is better than nothing for a person; a tool is owed the whole or an error.
+    // A partial answer from Temporal helps a person. A tool needs the full answer or an error.
     if (output === 'json' || !(error instanceof ClientError && error.code === 'no-worker')) throw error;
     const ended = 'no worker answers, and only a worker knows more than Temporal itself. Start one: rekindle worker';
     printAside(printable(`rekindle: ${listed.status === 'running' ? error.message : ended}`));

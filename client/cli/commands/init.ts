@@ -67,8 +67,8 @@ async function init(options: InitOptions): Promise<void> {
   writeInventory(inventoryPath, Object.fromEntries([...found].map(([name, { entry }]) => [name, entry])));
   const notes = [...found].flatMap(([name, { notes }]) => notes.map((note) => `  ${name}: ${printable(note)}\n`));
   printText(`${inventoryPath}: ${[...found.keys()].join(', ')}\n${notes.join('')}`);
-  const { examine } = await import('../../../worker/doctor/doctor.ts');
-  printText(renderFindings(printable(await examine()), styleOf(process.stdout)).join('\n'));
+  const { runDoctor } = await import('../../../worker/doctor/doctor.ts');
+  printText(renderFindings(printable(await runDoctor()), styleOf(process.stdout)).join('\n'));
 }
 
 async function discoverContexts(options: InitOptions): Promise<Map<string, Discovery>> {
@@ -126,13 +126,13 @@ interface Contexts {
 
 async function chosenContexts({ names, current }: Contexts): Promise<readonly string[]> {
   if (names.length === 1) return names;
-  const said = await needed('--context', `Contexts, of ${names.join(', ')}`, current ?? undefined);
-  return said.split(/[\s,]+/).filter((name) => name !== '');
+  const reply = await needed('--context', `Contexts, of ${names.join(', ')}`, current ?? undefined);
+  return reply.split(/[\s,]+/).filter((name) => name !== '');
 }
 
 async function needed(option: string, words: string, otherwise?: string): Promise<string> {
-  const said = await askLine(`${words}${otherwise === undefined ? '' : ` [${otherwise}]`}: `);
-  const answer = said === '' ? otherwise : (said ?? undefined);
+  const reply = await askLine(`${words}${otherwise === undefined ? '' : ` [${otherwise}]`}: `);
+  const answer = reply === '' ? otherwise : (reply ?? undefined);
   if (answer === undefined) throw new UsageError(`${option}: this cannot be found out; give it (${words}).`);
   return answer;
 }

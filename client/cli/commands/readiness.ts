@@ -3,10 +3,18 @@ import { Command } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
 import { readinessExitCodes, worst } from '../../../workflows/services/readiness/contract.ts';
 import { namedClusters, ReadinessClient } from '../../readiness/readiness.ts';
-import { tellLookingAt } from '../../recoveries/look-client.ts';
 import { readinessPage } from '../../reports/html/readiness-page.ts';
 import { withSession } from '../../session.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText, styleOf, UsageError } from '../output.ts';
+import {
+  createCheckReporter,
+  type OutputOptions,
+  outputOption,
+  printAside,
+  printJson,
+  printText,
+  styleOf,
+  UsageError,
+} from '../output.ts';
 import { printable } from '../render/format.ts';
 import { renderReadiness } from '../render/readiness.ts';
 
@@ -35,7 +43,7 @@ async function show({ cluster, output, page }: ReadinessOptions): Promise<void> 
   await withSession(async ({ client, recoveries, history }) => {
     const looks = new ReadinessClient(client, inventory.temporal, recoveries, history);
     const clusters = await Promise.all(
-      names.map((name) => looks.ask(name, { maxAgeMs: 0, deadline: null, report: tellLookingAt(name) })),
+      names.map((name) => looks.ask(name, { maxAgeMs: 0, deadline: null, report: createCheckReporter(name) })),
     );
     const found = clusters.filter((one) => one !== null);
     const readiness = worst(found.map((one) => one.readiness));

@@ -56,7 +56,7 @@ async function withReports(
 ): Promise<readonly IndexedRun[]> {
   const runs: IndexedRun[] = [];
   const warnings = new Map<string, string[]>();
-  const ask = async ({ workflowId, runId, status }: ListedRecovery): Promise<Report | null> => {
+  const getReport = async ({ workflowId, runId, status }: ListedRecovery): Promise<Report | null> => {
     // The listing has already reported why this one cannot be read.
     if (status === 'unknown') return null;
     const own: string[] = [];
@@ -65,10 +65,10 @@ async function withReports(
     own.forEach(printWarning);
     return report;
   };
-  const told = ({ workflowId }: ListedRecovery, { message }: Error) =>
+  const warnOfMissing = ({ workflowId }: ListedRecovery, { message }: Error) =>
     printAside(printable(`rekindle: without the report of ${workflowId}: ${message}`));
-  for await (const { listed: recovery, report } of eachReport(listed, ask, told)) {
-    // The name comes from Temporal, and only an id may become one of a file.
+  for await (const { listed: recovery, report } of eachReport(listed, getReport, warnOfMissing)) {
+    // The id comes from Temporal and becomes a file name.
     const page = report !== null && /^[0-9a-f-]{36}$/.test(recovery.runId) ? `${recovery.runId}.html` : null;
     if (report !== null && page !== null)
       await writeFile(join(folder, page), reportPage(report, warnings.get(recovery.runId)));
@@ -77,7 +77,7 @@ async function withReports(
   return runs;
 }
 
-/** An index that something else wrote, such as that of a web site, is not ours to replace. */
+/** Never overwrites an index.html that Rekindle did not write. */
 async function refuseForeign(file: string): Promise<void> {
   const opened = await open(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;

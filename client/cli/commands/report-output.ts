@@ -4,20 +4,17 @@ import { UsageError } from '../output.ts';
 const formats = ['text', 'json', 'html'] as const;
 export type ReportFormat = (typeof formats)[number];
 
-/** What `--output` was given, once or twice: a format, a file, or both. */
+/** `--output` may be given twice: a format, a file, or both. */
 export interface ReportOutput {
   readonly format: ReportFormat;
   readonly file: string | null;
 }
 
-/** Collects what `--output` is given; what it means depends on the command. */
 export function eachOutput(given: string, before: readonly string[] = []): readonly string[] {
   return [...before, given];
 }
 
-/**
- * `--output` of a command below `report`. Commander gives an option that both of them have to the outer one, so it is there that it is found.
- */
+/** `--output` of a subcommand of `report`. Commander assigns an option that both declare to the parent. */
 export function outputBelowReport(command: Command): string | undefined {
   const { output } = command.optsWithGlobals<{ output?: string | readonly string[] }>();
   return typeof output === 'string' ? output : output?.at(-1);

@@ -19,7 +19,7 @@ interface VerifyOptions {
 const exits = { ours: 0, altered: 2, 'cannot-be-told': 3 } as const satisfies Record<ReportVerdict['verdict'], number>;
 const words = { ours: 'ours', altered: 'ALTERED', 'cannot-be-told': 'cannot be verified' } as const;
 
-/** Far above any report; a file is read as a whole. */
+/** Far larger than any report. The file is read into memory. */
 const mostBytes = 64 * 1024 * 1024;
 
 export function reportVerifyCommand(): Command {
@@ -48,14 +48,14 @@ export function reportVerifyCommand(): Command {
           '--public-key checks the signature in the report, --mac a code beside it. Give one of them.',
         );
       }
-      const judged = checkReportBytes(bytesOf(file), (body) =>
+      const result = checkReportBytes(bytesOf(file), (body) =>
         publicKey === undefined
           ? byCode(body, mac, key)
           : judgeSignature(readPem(publicKey).toString('utf8'), body.toString('utf8')),
       );
-      if (output === 'json') printJson({ file, ...judged });
-      else printText(printable(`${words[judged.verdict]}: ${file}: ${judged.because}`));
-      process.exitCode = exits[judged.verdict];
+      if (output === 'json') printJson({ file, ...result });
+      else printText(printable(`${words[result.verdict]}: ${file}: ${result.because}`));
+      process.exitCode = exits[result.verdict];
     });
 }
 

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
+import { approvalFor } from '../../../config/approval.ts';
 import type { Settings } from '../../../config/settings.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { approvalFor } from '../../../config/warnings.ts';
 import type { Slug } from '../../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import { leftRunning } from '../../../contracts/recovery/result.ts';
@@ -27,7 +27,7 @@ const limits =
   'Temporal and the worker run inside this command: on this machine alone, nobody else sees or steers the recovery, and it stands still ' +
   'while the command does not run. The same command again goes on where it was.';
 
-/** Ctrl-C, as shells report it. */
+/** The exit code that shells report for Ctrl-C. */
 const interruptedCode = 130;
 
 export function runCommand(): Command {
@@ -98,7 +98,7 @@ async function recover(
   const { signal } = interrupted;
   let followed: Followed;
   do {
-    // Without the run's id: a recovery whose history grew long goes on as another run.
+    // No run id: a recovery with a long history continues as a new run.
     followed = await follow(recoveries, workflowId, painter, undefined, { untilPerson: true, signal });
   } while (
     followed.kind === 'left' &&
@@ -125,7 +125,10 @@ async function recover(
   printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
 }
 
-/** Throws UsageError for what acts on hosts: their agents must reach Temporal, and that of `rekindle run` listens on the loopback alone. */
+/**
+ * Throws UsageError for a scenario that needs host agents. They cannot reach the embedded Temporal, which listens on
+ * loopback.
+ */
 export function refuseHosts({ inventory }: Pick<Settings, 'inventory'>, slug: Slug, input: RecoveryInput): void {
   if (ownValue(inventory.clusters, input.cluster)?.kind !== 'self-managed') return;
   const { layers = ['control-plane'] } = input as { readonly layers?: readonly string[] };
@@ -137,10 +140,10 @@ export function refuseHosts({ inventory }: Pick<Settings, 'inventory'>, slug: Sl
   );
 }
 
-/** Two recoveries never act on the same target, and each Temporal knows only its own: throws UsageError where the configured one has it running. */
+/** Throws UsageError if the configured Temporal is running the same recovery, which the embedded one cannot detect. */
 async function refuseSecond(configured: Settings, workflowId: string): Promise<void> {
   const session = await openSession(configured, 1_500).catch(() => null);
-  if (session === null) return; // nobody answers there: that is what `run` is for
+  if (session === null) return; // no Temporal service, which is the normal case for `run`
   try {
     const { status } = await session.recoveries.describe(workflowId).catch(() => ({ status: 'unknown' }));
     if (status !== 'running') return;
@@ -161,8 +164,9 @@ function unfinishedOption(): Option {
 }
 
 /**
- * The recovery `workflowId` where it was begun here and is not over; null where it is to be started. A worker would have all others go on as
- * well, perhaps days later: so somebody must have said what becomes of them. Throws UsageError that names them otherwise.
+ * Returns the unfinished recovery `workflowId`, or null if it must be started. The worker would also continue all
+ * other unfinished recoveries, perhaps days later, so this throws UsageError unless `--unfinished` says what to do
+ * with them.
  */
 export async function begunBefore(
   { client, recoveries }: Pick<Session, 'client' | 'recoveries'>,

@@ -6,12 +6,12 @@ import { inventoryDigest, loadInventory } from '../../../config/load.ts';
 import { fromMarkdown } from '../../reports/html/from-markdown.ts';
 import { page } from '../../reports/html/page.ts';
 import { makeRunbook } from '../../runbook/runbook.ts';
-import { printAside, printJson, printText, UsageError } from '../output.ts';
+import { createCheckReporter, printAside, printJson, printText, UsageError } from '../output.ts';
 import { printable } from '../render/format.ts';
 
 interface RunbookOptions {
   readonly cluster: string;
-  /** A folder: here `--output` is no format. */
+  /** A directory, not a format. */
   readonly output?: string;
   readonly live?: boolean;
   readonly store?: boolean;
@@ -45,7 +45,9 @@ async function write({ cluster, output, live, store, o: format }: RunbookOptions
   const inventory = loadInventory(inventoryPath);
   const inventorySha256 = inventoryDigest(inventoryPath);
   const plans =
-    live && Object.hasOwn(inventory.clusters, cluster) ? await (await workers()).askLivePlans(cluster) : null;
+    live && Object.hasOwn(inventory.clusters, cluster)
+      ? await (await workers()).fetchLivePlans(cluster, createCheckReporter(cluster))
+      : null;
   if (plans !== null && 'silence' in plans) printAside(printable(`no dry runs: ${plans.silence}`));
   const now = Date.now();
   const markdown = makeRunbook({ inventory, cluster, inventorySha256, now, plans });
@@ -76,7 +78,7 @@ async function write({ cluster, output, live, store, o: format }: RunbookOptions
   } else printText(done.length === 0 ? markdown : done.join('\n'));
 }
 
-/** Renamed into place, so that a full disk never leaves half a runbook where there was a whole one. */
+/** Writes through a rename, so that a full disk never truncates an existing runbook. */
 function saved(folder: string, name: string, text: string): string {
   const file = join(folder, name);
   const part = `${file}.${process.pid}.part`;

@@ -27,7 +27,7 @@ export function startCommand(): Command {
 }
 
 async function start(slug: string, options: StartOptions): Promise<void> {
-  // Whoever goes through a server needs no inventory: the server has one.
+  // With a server, no local inventory is needed.
   const settings = readRemoteServer() === null ? loadSettings() : null;
   const environment = settings?.environment ?? readEnvironment();
   const { scenario, input } = readRecovery(slug, options, { environment, inventory: settings?.inventory });

@@ -74,16 +74,16 @@ export function terminateCommand(): Command {
         throw new UsageError('--reason: expected one line of 1 to 2,000 characters.');
       }
       if (options.yes !== true) await confirmTermination(workflowId);
-      const said = await withRecoveries(({ steering }) => steering.terminate(workflowId, record));
-      if (options.output === 'json') printJson({ workflowId, answer: said });
-      else printText(said.split('\n').map(shownLine).join('\n'));
+      const reply = await withRecoveries(({ steering }) => steering.terminate(workflowId, record));
+      if (options.output === 'json') printJson({ workflowId, answer: reply });
+      else printText(reply.split('\n').map(shownLine).join('\n'));
     });
 }
 
 async function confirmTermination(workflowId: string): Promise<void> {
   printAside(terminationWarning);
-  const said = await askLine(`\nTerminate ${shownLine(workflowId)}? [y/N] `);
-  if (!/^y(es)?$/i.test(said ?? ''))
+  const reply = await askLine(`\nTerminate ${shownLine(workflowId)}? [y/N] `);
+  if (!/^y(es)?$/i.test(reply ?? ''))
     throw new UsageError('not confirmed, so nothing was terminated. To confirm without a prompt, add --yes.');
 }
 
@@ -116,9 +116,9 @@ function acted({ actor, reason, comment = reason }: SteerOptions) {
 }
 
 async function answer(workflowId: string, { output }: OutputOptions, update: Promise<string>): Promise<void> {
-  const said = await update;
-  if (output === 'json') printJson({ workflowId, answer: said });
-  else printText(shownLine(said));
+  const reply = await update;
+  if (output === 'json') printJson({ workflowId, answer: reply });
+  else printText(shownLine(reply));
 }
 
 function parkedStep({ operatorRequest, workflowId, standstill, phase }: Progress): string {
@@ -126,7 +126,7 @@ function parkedStep({ operatorRequest, workflowId, standstill, phase }: Progress
   throw new UsageError(`no step of ${workflowId} waits for a decision: it is ${standstill ?? phase}.`);
 }
 
-/** Shows the plan and asks; where nobody can answer, the hash must be given. */
+/** Shows the plan and prompts for confirmation. Without a terminal, `--plan` is required. */
 async function readPlan({ plan, standstill, phase, workflowId }: Progress, decision: string): Promise<string> {
   if (plan === null || standstill !== 'awaiting-approval') {
     throw new UsageError(`${workflowId} awaits no approval: it is ${standstill ?? phase}.`);
@@ -139,8 +139,8 @@ async function readPlan({ plan, standstill, phase, workflowId }: Progress, decis
   }
   const ask = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    const said = await ask.question(`\n${decision} this plan? [y/N] `);
-    if (!/^y(es)?$/i.test(said.trim())) throw new UsageError('not sent; the plan still waits for an answer.');
+    const reply = await ask.question(`\n${decision} this plan? [y/N] `);
+    if (!/^y(es)?$/i.test(reply.trim())) throw new UsageError('not sent; the plan still waits for an answer.');
   } finally {
     ask.close();
   }

@@ -8,11 +8,11 @@ import {
 import type { Style } from './format.ts';
 import { columns, minute } from './format.ts';
 
-/** More than a screen has; `-o json` has the rest. */
+/** `-o json` is not truncated. */
 const mostRows = 40;
 const mostExposed = 20;
 
-/** What is installed, what is exposed, then the restore points, newest first. */
+/** Backup tools, unprotected PVCs, then the restore points, newest first. */
 export function renderBackups(found: ClusterBackups, style: Style): string[] {
   const { cluster, namespace, claim, velero, tools, points, pointsOmitted, unread } = found;
   const scope = [cluster, namespace, claim].filter((part) => part !== null).join('/');

@@ -1,6 +1,10 @@
+/**
+ * Renders command output for a terminal. This file has the shared styles, tables and escaping; the other files each
+ * render one view.
+ */
 import { shownLine, shownText } from '../../../lib/shown-text.ts';
 
-/** How words are emphasised. `plain` for pipes and for NO_COLOR. */
+/** `plain` is for pipes and NO_COLOR. */
 export interface Style {
   bold(text: string): string;
   dim(text: string): string;
@@ -21,7 +25,7 @@ export const coloured: Style = {
   warn: code(33, 39),
 };
 
-/** Rows as aligned columns, two blanks between them; the last column is not padded. A row stays one line. */
+/** Aligns rows in columns, two spaces apart. Line breaks in a cell become spaces. */
 export function columns(given: readonly (readonly string[])[]): string[] {
   const rows = given.map((row) => row.map((cell) => cell.replaceAll(/\s*\n\s*/g, ' ')));
   const widths: number[] = [];
@@ -35,14 +39,14 @@ export function columns(given: readonly (readonly string[])[]): string[] {
   );
 }
 
-/** `2026-01-01 04:30`, of a time in ISO 8601 and UTC. */
+/** `2026-01-01 04:30` from an ISO 8601 time in UTC. */
 export function minute(at: string): string {
   return at.slice(0, 16).replace('T', ' ');
 }
 
 /**
- * The same value with texts that a terminal may show: what a cluster or a person wrote must not move the cursor, colour the screen, or
- * add or hide a line of a plan that is about to be approved. A text alone keeps its lines; those within a value are one line each.
+ * Escapes control characters, so that text from a cluster or a user cannot move the cursor or add or hide a line of a
+ * plan. A top-level string keeps its line breaks; nested strings become one line each.
  */
 export function printable<T>(value: T): T {
   return (typeof value === 'string' ? shownText(value) : cleaned(value)) as T;
@@ -63,10 +67,7 @@ export interface ScreenSize {
 const styling = /\p{Cc}\[[0-9;]*m/uy;
 const unstyled = '\u001b[0m';
 
-/**
- * Lines that a terminal shows without wrapping or scrolling, so that they can be drawn over: each cut to its width, and of more
- * lines than rows the first and the last ones.
- */
+/** Truncates lines so that they neither wrap nor scroll and can be redrawn. Keeps the first line and the last ones. */
 export function fitToScreen(lines: readonly string[], { columns, rows }: ScreenSize): string[] {
   const shown = lines.flatMap((line) => line.split('\n')).map((line) => cut(line, columns));
   const room = rows - 1;
@@ -75,7 +76,7 @@ export function fitToScreen(lines: readonly string[], { columns, rows }: ScreenS
   return [...shown.slice(0, 1), `  … ${shown.length - 1 - last} more lines`, ...shown.slice(-last)];
 }
 
-/** Cut to so many visible characters; styling takes no room and is ended where the cut falls. */
+/** Truncates to `width` visible characters. Escape sequences do not count, and styling is reset at the cut. */
 function cut(line: string, width: number): string {
   let visible = 0;
   let styled = false;

@@ -3,7 +3,7 @@ import { duration } from '../../../lib/text.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import { columns } from './format.ts';
 
-/** What Temporal knows of one recovery by itself. */
+/** The fields that Temporal provides without a worker. */
 export function renderListed(recovery: ListedRecovery, now: number): string[] {
   const { workflowId, scenario, target, cluster, startedAt } = recovery;
   const facts = [
@@ -17,7 +17,6 @@ export function renderListed(recovery: ListedRecovery, now: number): string[] {
   return columns(facts);
 }
 
-/** One line a recovery, in the order given. */
 export function renderList(recoveries: readonly ListedRecovery[], now: number): string[] {
   if (recoveries.length === 0)
     return ['no recoveries; `rekindle start <scenario>` starts one, and `rekindle list --history` includes older runs'];

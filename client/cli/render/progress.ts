@@ -36,7 +36,7 @@ export function renderProgress(progress: Progress, now: number, style: Style, wi
   ];
 }
 
-/** `volume-rebind claim production/data-db-0: executing, 12 s, about 40 s left`. */
+/** Scenario, target, state, elapsed time and estimate. */
 export function headline(progress: Progress, now: number, style: Style): string {
   const { slug, target, cluster, phase, standstill, result } = progress;
   const state = result?.status ?? standstill ?? phase;
@@ -44,7 +44,7 @@ export function headline(progress: Progress, now: number, style: Style): string 
   return `${style.bold(slug)} ${target || cluster}: ${style.bold(state)}, ${duration(elapsed)}${remaining(progress)}`;
 }
 
-/** Small overruns are the nature of an expectation; a step that takes half as long again, and ten seconds more, is late. */
+/** A step is late once it overruns its estimate by more than half, and by more than ten seconds. */
 function remaining({ etaSeconds, lateSeconds = 0, steps, plan }: Progress): string {
   if (etaSeconds === null) return '';
   const running = steps.find(({ state }) => state === 'running');
@@ -98,7 +98,7 @@ export function whatNext(progress: Progress, style: Style, withCommands = true):
   return standstill === 'paused' ? ['', `next: rekindle resume ${workflowId}`] : [];
 }
 
-/** The plan as an operator reads it before approving: what happens to what, how it is undone, what is lost. */
+/** The plan as an approver sees it: data loss, preconditions, and each step's effect and rollback. */
 export function renderPlan(plan: Plan, style: Style): string[] {
   return [
     `${style.bold('plan')} ${plan.hash}`,
@@ -124,7 +124,6 @@ function dataLoss({ recoveryPoint: { seconds, basis } }: Plan): string {
   return seconds === null ? `unknown, ${basis}` : `${duration(seconds)}, ${basis}`;
 }
 
-/** How it ended, and what to do next. */
 export function renderResult(result: RecoveryResult, style: Style): string[] {
   switch (result.status) {
     case 'recovered':
@@ -152,7 +151,7 @@ export function renderResult(result: RecoveryResult, style: Style): string[] {
   }
 }
 
-/** What happened between two looks at a recovery, as lines for a log; `before` is null at the first look. Pure. */
+/** Log lines for the changes between two progress snapshots. `before` is null at first. */
 export function changes(before: Progress | null, after: Progress, style: Style, withCommands = true): string[] {
   const noted = newEntries(before?.timeline ?? [], after.timeline).map(({ at, what, actor }) => ({
     at,
@@ -176,7 +175,7 @@ function newEntries(before: readonly TimelineEntry[], after: readonly TimelineEn
   return after.filter(({ at }) => at > last.at);
 }
 
-/** Printed now and then while nothing changes, so that a log shows that somebody still looks. */
+/** Printed periodically while nothing changes, to show that the command is still following. */
 export function heartbeat(progress: Progress, now: number, style: Style): string {
   const step = progress.steps.find(({ state }) => state === 'running');
   const detail = step === undefined ? '' : `: ${step.title}${step.detail === '' ? '' : `, ${step.detail}`}`;
@@ -184,7 +183,7 @@ export function heartbeat(progress: Progress, now: number, style: Style): string
   return `${clock(now)} ${headline(progress, now, style)}${detail}${waits.join('')}`;
 }
 
-/** What a person must read and do, once for each time that the recovery waits for somebody. */
+/** The plan and next commands, printed once each time the recovery starts to wait for an operator. */
 function halted(before: Progress | null, after: Progress, style: Style, withCommands: boolean): string[] {
   const { standstill, plan, operatorRequest } = after;
   const same =

@@ -9,13 +9,13 @@ import type {
 import type { Style } from './format.ts';
 import { columns, minute } from './format.ts';
 
-/** More than a screen has; `-o json` has the rest. */
+/** `-o json` is not truncated. */
 const mostRows = 40;
 
 const words: Readonly<Record<Readiness, string>> = { ready: 'ready', partly: 'partly ready', 'not-ready': 'NOT READY' };
 const plurals: Readonly<Record<TargetKind, string>> = { etcd: 'etcd', namespace: 'namespaces', claim: 'claims' };
 
-/** The verdict, what is missing and what to do about it, then each thing with what it would come back from. */
+/** The verdict, each problem with its fix, then each target with its recovery source. */
 export function renderReadiness(found: ClusterReadiness, style: Style): string[] {
   const { cluster, madeAt, readiness, score, parts, excluded, reasons, reasonsOmitted, targets, targetsOmitted } =
     found;
@@ -56,7 +56,7 @@ function rowOf({ kind, name, readiness, source, ageSeconds, provedAt }: JudgedTa
   ];
 }
 
-/** One line a check, and under it what to do. */
+/** One line per check, with its fix below it. */
 export function renderFindings(findings: readonly Finding[], style: Style): string[] {
   const paint = { ok: style.good, warn: style.warn, fail: style.bad };
   const lines = columns(findings.map(({ state, check, found }) => [state, check, found]));

@@ -201,11 +201,11 @@ describe('etcd snapshots', () => {
   });
 
   it('`doctor` names each record that cannot be read', async () => {
-    const examine = async (objects: readonly Fixture[]) =>
+    const runDoctor = async (objects: readonly Fixture[]) =>
       (await Promise.all(checkStoredBackups(doctorSettings(), bucketWith(objects).regions))).flat();
     const [archive] = load('config-archive-record');
-    expect(await examine([...current, archive])).toMatchObject([{ state: 'ok' }]);
-    expect(await examine([...snapshotAt('2027-01-01', '{'), newerJson(archive, 3)])).toMatchObject([
+    expect(await runDoctor([...current, archive])).toMatchObject([{ state: 'ok' }]);
+    expect(await runDoctor([...snapshotAt('2027-01-01', '{'), newerJson(archive, 3)])).toMatchObject([
       { state: 'warn', found: expect.stringMatching(/abcdef01.db.json is damaged/) },
       { state: 'warn', found: newer },
     ]);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { approvalFor } from '../../../config/approval.ts';
 import { parseInventory } from '../../../config/load.ts';
-import { approvalFor } from '../../../config/warnings.ts';
 
 function inventory(top: string, own: string) {
   return parseInventory(
