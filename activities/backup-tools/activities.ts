@@ -26,7 +26,7 @@ export interface BackupToolDependencies {
 
 type Look = (cluster: KubernetesPort, signal: AbortSignal) => Promise<readonly InstalledTool[]>;
 
-/** Empty: it is not installed. */
+/** Each detector returns an empty list if its tool is not installed. */
 const looks: Readonly<Record<BackupTool, Look>> = {
   async 'volume-snapshots'(cluster, signal) {
     if (!(await cluster.serves(kinds.volumeSnapshotClass, signal))) return [];
@@ -45,7 +45,7 @@ const looks: Readonly<Record<BackupTool, Look>> = {
   },
 };
 
-/** Its restore points are served by a server of its own, which may be away while the definitions are there. */
+/** K10 serves restore points from its own API server, which can be down while the CRDs exist. */
 async function kastenTrouble(cluster: KubernetesPort, signal: AbortSignal): Promise<string | null> {
   try {
     return (await cluster.serves(kastenKinds.restorePoint, signal)) ? null : 'its API is not registered';
@@ -64,7 +64,7 @@ export function createBackupToolActivities({
     findMirroredPools: async ({ cluster }) =>
       (await clusters.cluster(cluster).list(toolKinds.cephBlockPool, {}, pace.signal())).flatMap(mirroredPool),
 
-    /** Safe to retry: reads only. What this worker may not read is named, and hides nothing else. */
+    /** Safe to retry: reads only. A permission error for one tool is reported and does not hide the others. */
     async findBackupTools(input) {
       const cluster = clusters.cluster(input.cluster);
       const tools: InstalledTool[] = [];
@@ -86,7 +86,6 @@ type SnapshotClass = KubernetesObject & { readonly driver?: string };
 
 const mostNamed = 5;
 
-/** Pure, as all of these. */
 function volumeSnapshots(classes: readonly SnapshotClass[]): InstalledTool {
   const drivers = [...new Set(classes.flatMap(({ driver }) => driver ?? []))].sort();
   const detail =
@@ -113,7 +112,7 @@ function rookCeph({ metadata, status = {} }: CephCluster): InstalledTool {
   };
 }
 
-/** None for a pool without mirroring. */
+/** Empty for a pool without mirroring. */
 export function mirroredPool({ metadata, spec, status }: KubernetesObject): MirroredPool[] {
   const { name = metadata.name, mirroring } = fieldsOf(spec);
   const { enabled, mode = 'unknown' } = fieldsOf(mirroring);
@@ -127,7 +126,7 @@ export function mirroredPool({ metadata, spec, status }: KubernetesObject): Mirr
   return [{ pool: `${metadata.namespace}/${name}`, healthy: health === 'OK', detail: vendorMessage(detail) }];
 }
 
-/** `trouble`: what its own API server answered instead of restore points; null where it answered. */
+/** `trouble` is the error of K10's API server, or null if it responded. */
 function kastenK10(policies: readonly KastenPolicy[], trouble: string | null): InstalledTool {
   const active = policies.filter(({ spec }) => spec?.paused !== true);
   const detail = trouble ?? `${active.length} of ${policies.length} policies are active`;

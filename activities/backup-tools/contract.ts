@@ -1,3 +1,7 @@
+/**
+ * Detects backup tools other than Velero: CSI snapshots, snapscheduler, Rook Ceph and Kasten K10. Its activities only
+ * read.
+ */
 import { z } from 'zod';
 import type { BackupTool } from '../../contracts/backup-tools.ts';
 import { inputsOf } from '../runtime/checked-inputs.ts';
@@ -6,19 +10,19 @@ import { ofCluster } from '../runtime/input-fields.ts';
 export interface InstalledTool {
   readonly tool: BackupTool;
   readonly version: string | null;
-  /** Null: it gives no account of itself. */
+  /** Null if the tool does not report its health. */
   readonly healthy: boolean | null;
-  /** One line for people: how it is set up, or what is wrong with it. */
+  /** One line that describes its configuration or its problem. */
   readonly detail: string;
 }
 
 export interface FoundTools {
   readonly tools: readonly InstalledTool[];
-  /** What could not be asked, each with the reason: it may be installed. */
+  /** Tools that could not be checked, each with the reason. They may be installed. */
   readonly unread: readonly string[];
 }
 
-/** A block pool of Rook whose images can be mirrored to another Ceph. */
+/** A Rook block pool whose images are mirrored to another Ceph cluster. */
 export interface MirroredPool {
   /** `rook-ceph/replicapool`: `clusterID` and `pool`, as storage classes name it. */
   readonly pool: string;

@@ -46,7 +46,7 @@ export function createKastenActivities({ clusters, pace = activityRuntime }: Kas
         policies: policies.map((one) => policyFacts(one, found.points, pace.now())),
       };
     },
-    /** Safe to retry: the action is looked for by its name first. */
+    /** Safe to retry: an existing action of that name is reused. */
     startKastenRun: (input) => startRun(clusters.cluster(input.cluster), input, pace),
     /** Safe to retry: reads only. */
     watchKastenRun: (input) => watchAction({ clusters, pace }, input, actionKinds.run),
@@ -62,7 +62,7 @@ export function createKastenRestoreActivities({
   return {
     /** Safe to retry: reads, and stores a list that is named after its content. */
     surveyKastenRestore: (input) => surveyRestore(deps, input),
-    /** Safe to retry: namespace, RestorePoint and action are each looked for by name first. */
+    /** Safe to retry: an existing namespace, RestorePoint or action is reused. */
     startKastenRestore: (input) => startRestore(deps, input),
     /** Safe to retry: reads only. */
     watchKastenRestore: (input) => watchAction(deps, input),
@@ -73,15 +73,15 @@ export function createKastenRestoreActivities({
   };
 }
 
-/** Each is a call whose answer has every object of a namespace. */
+/** Each read returns every object of a namespace. */
 const mostRead = 200;
-/** Their names pass through the history. */
+/** PVC names are stored in the workflow history. */
 const mostClaims = 2_000;
 const inTurn = limitConcurrency(4);
 
 /**
- * Adds their claims to the newest usable snapshot and the newest usable export of each namespace. `points`: newest first. A point whose
- * details are forbidden, broken or not understood stays without `claims`.
+ * Adds PVC names to the newest usable snapshot and export of each namespace. `points` is sorted newest first. A point
+ * whose details cannot be read gets no `claims`.
  */
 export async function withHeldClaims(
   cluster: KubernetesPort,
@@ -118,15 +118,14 @@ async function claimsOf(cluster: KubernetesPort, content: string, signal: AbortS
   }
 }
 
-// Policies of K10: whether they keep their frequency, and a run on demand. K10 makes ExportActions and ImportActions for the run of a policy.
 
 const hourMs = 3_600_000;
-/** The longest that each frequency allows between two runs. */
+/** The longest interval between two runs at each frequency. */
 const hoursOf = { '@hourly': 1, '@daily': 24, '@weekly': 7 * 24, '@monthly': 31 * 24, '@yearly': 366 * 24 } as const;
-/** A run takes its time. */
+/** Allows for the duration of a run. */
 const graceHours = 1;
 
-/** Pure; `points` newest first, `now` in milliseconds since the epoch. */
+/** `points` is sorted newest first. `now` is in milliseconds since the epoch. */
 export function policyFacts(policy: KubernetesObject, points: readonly KastenPoint[], now: number): KastenPolicyFacts {
   const { metadata, spec, status } = policy;
   const { frequency, paused, actions: listed } = fieldsOf(spec);
@@ -171,7 +170,7 @@ async function createRun(
     throw new RekindleError('drifted', `K10 policy ${namespace}/${policy} has changed since the plan was made`);
   return cluster.create<KubernetesObject>(actionKinds.run, {
     metadata: { namespace, name, annotations: recoveryMarks(input) },
-    // The retention of the policy does not cover a run on demand.
+    // The policy's retention does not apply to an on-demand run.
     spec: { subject, expiresAt: new Date(pace.now() + ttlHours * hourMs).toISOString() },
   });
 }

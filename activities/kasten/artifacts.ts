@@ -1,4 +1,7 @@
-/** What a restore point holds, by the `details` of its content. Definitions may be Secrets: only names, labels and the identity of PVCs leave this module. */
+/**
+ * Reads the contents of a restore point. Manifests can be Secrets, so only names, labels and PVC identities leave this
+ * module.
+ */
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { objectName } from '../../contracts/name-schemas.ts';
@@ -12,9 +15,9 @@ export interface Artifact {
   /** `deployments.apps` */
   readonly resource: string;
   readonly name: string;
-  /** Null where K10 does not show the definition. */
+  /** Null if K10 does not return the manifest. */
   readonly labels: Readonly<Record<string, string>> | null;
-  /** Of a PVC, if K10 shows its definition. */
+  /** Set for a PVC whose manifest K10 returns. */
   readonly identity?: { readonly uid: string | undefined; readonly volumeName: string | undefined };
 }
 
@@ -32,12 +35,12 @@ const spec = z.object({
     .regex(/^[-a-z0-9.]{0,253}$/)
     .nullish(),
   resource: z.string().regex(/^[-a-z0-9]{1,63}$/),
-  // In a filter an empty name, or one with a wildcard, would stand for other objects.
+  // In a filter, an empty name or a wildcard would match other objects.
   name: objectName.regex(/^[^*?]+$/),
   config: z.unknown().optional(),
 });
 
-/** Artifacts without `spec` are the data of volumes. */
+/** Artifacts without `spec` are volume data. */
 const details = z.object({
   metadata: z.object({ uid: z.string().nullish() }),
   status: z.object({
@@ -52,7 +55,7 @@ const definition = z.object({
   spec: z.object({ volumeName: z.string().optional() }).optional().catch(undefined),
 });
 
-/** @throws RekindleError `backup-unreadable` where the content is gone, or K10's answer is not understood in full */
+/** @throws RekindleError `backup-unreadable` if the content was deleted or K10's response cannot be parsed */
 export async function readHoldings(cluster: KubernetesPort, name: string, signal: AbortSignal): Promise<Holdings> {
   const answer = await cluster.read(withDetails(kastenKinds.restorePointContent), { name }, signal);
   if (answer === null) throw new RekindleError('backup-unreadable', `K10 no longer has the content ${name}`);

@@ -15,7 +15,7 @@ export interface Search {
   readonly cluster: KubernetesPort;
   readonly signal: AbortSignal;
   readonly input: Pick<KastenSurveyInput, 'backup' | 'profile' | 'namespaceMapping'>;
-  /** What is wanted of a point; throws a refusal where that is nothing. */
+  /** Selects artifacts of a restore point. Throws a refusal if none match. */
   select(artifacts: readonly Artifact[]): readonly Artifact[];
 }
 
@@ -24,13 +24,14 @@ export interface Chosen {
   readonly artifacts: readonly Artifact[];
 }
 
-/** The newest usable restore point of a namespace, or the one of that name; and those before it that cannot be used. */
+/** Returns the named or the newest usable restore point of a namespace, and the newer points that were skipped. */
 export async function choosePoint(
   search: Search,
   namespace: string,
 ): Promise<{ chosen: Chosen | null; passedOver: PassedPoint[] }> {
   const { cluster, signal, input } = search;
-  // By the label of the content: whoever may write to the namespace can make a RestorePoint that refers to anything.
+  // Trust only the content's label: anyone with write access to the namespace can create a RestorePoint that refers to
+  // any content.
   const [listed, contents, profiles] = await Promise.all([
     cluster.list(kastenKinds.restorePoint, { namespace }, signal),
     cluster.list(kastenKinds.restorePointContent, { labelSelector: `${labels.namespace}=${namespace}` }, signal),
@@ -65,13 +66,13 @@ export async function choosePoint(
   return { chosen: null, passedOver };
 }
 
-/** Of one backup the export comes first: its snapshot may have been lost with whatever else was. */
+/** Prefers a backup's export to its snapshot, which may have been lost in the same incident. */
 function bestFirst(one: KastenPoint, other: KastenPoint): number {
   const time = ({ takenAt }: KastenPoint) => (takenAt === null ? 0 : Date.parse(takenAt));
   return time(other) - time(one) || Number(other.exported) - Number(one.exported) || one.name.localeCompare(other.name);
 }
 
-/** These are restored only by name. */
+/** Imported and partial restore points are restored only by name. */
 function mustBeOwn(marks: Readonly<Record<string, string>>): void {
   if (labels.importProfile in marks)
     throw new RekindleError('nothing-selected', 'it was imported from another cluster');

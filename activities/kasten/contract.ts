@@ -1,4 +1,8 @@
-/** Kasten K10 as its API shows it. It serves its kinds itself, and only lists, reads, creates and deletes them: nothing here is watched or changed. */
+/**
+ * Lists Kasten K10 restore points, runs policies and restores through RestoreActions. K10's aggregated API supports
+ * only get, list, create and delete, so nothing here watches or patches.
+ */
+
 
 import { z } from 'zod';
 import { kastenTransforms } from '../../contracts/kasten-schemas.ts';
@@ -24,29 +28,29 @@ import {
 } from '../runtime/input-fields.ts';
 
 export interface KastenPoint {
-  /** That was saved, and that the restore point lies in. */
+  /** The namespace that was backed up, which also contains the RestorePoint. */
   readonly namespace: string;
-  /** Of the RestorePoint; of its content where the RestorePoint went with its namespace. */
+  /** The RestorePoint's name, or the content's name if the RestorePoint was deleted with its namespace. */
   readonly name: string;
-  /** Whether the RestorePoint is there: without it K10 restores nothing before one is made for the content. */
+  /** Whether the RestorePoint exists. K10 cannot restore a content without one. */
   readonly listed: boolean;
-  /** Null: nobody says that what it refers to is still there. */
+  /** Null if the RestorePointContent was not found. */
   readonly content: string | null;
-  /** Whether the data left the storage of the cluster; K10 keeps a second point for that. */
+  /** Whether the data was exported from the cluster's storage. K10 keeps a separate point for the export. */
   readonly exported: boolean;
   readonly takenAt: string | null;
   readonly sizeBytes: number | null;
-  /** `namespace/name` of the policy that made it; absent for none. */
+  /** `namespace/name` of the policy that created it, if any. */
   readonly policy?: string;
   /** Whether it came from another cluster. */
   readonly imported?: true;
-  /** Why the profile of an export cannot be used; absent where it can, and for a snapshot. */
+  /** Why the export's profile is unusable. Absent for a usable profile and for a snapshot. */
   readonly obstacle?: string;
-  /** Names of the claims that it holds; absent where they were not read. */
+  /** The names of its PVCs. Absent if they were not read. */
   readonly claims?: readonly string[];
 }
 
-/** Never its spec, which holds the key to its exports. */
+/** Omits the policy's spec, which contains the key to its exports. */
 export interface KastenPolicyFacts {
   /** `namespace/name` */
   readonly name: string;
@@ -55,9 +59,9 @@ export interface KastenPolicyFacts {
   /** `backup`, `export`, `import`, `restore` */
   readonly actions: readonly string[];
   readonly valid: boolean;
-  /** Between two runs; null where it is paused, or runs only on demand. */
+  /** Null if the policy is paused or runs only on demand. */
   readonly intervalSeconds: number | null;
-  /** Since when it owes a restore point; null where it is on time, or takes no backups by itself. */
+  /** Null if the policy is on time or takes no scheduled backups. */
   readonly overdueSince: string | null;
 }
 
@@ -69,10 +73,10 @@ export interface KastenRunInput extends RecoveryIdentity, Omit<ActionInput, 'lim
 }
 
 export interface KastenPoints {
-  /** The newest of each namespace, exported and not; newest first. None where K10 is not installed. */
+  /** The newest snapshots and exports of each namespace, newest first. Empty if K10 is not installed. */
   readonly points: readonly KastenPoint[];
   readonly omitted: number;
-  /** Absent from older workers. */
+  /** Absent in results of older workers. */
   readonly policies?: readonly KastenPolicyFacts[];
   /** Objects that could not be read, each with its reason. */
   readonly skipped: readonly string[];
@@ -80,7 +84,7 @@ export interface KastenPoints {
 
 export interface KastenActivities {
   listKastenPoints(input: { readonly cluster: string; readonly withClaims?: boolean }): Promise<KastenPoints>;
-  /** Returns when the RunAction was created, by the clock of the cluster. */
+  /** Returns the RunAction's creation time, by the cluster's clock. */
   startKastenRun(input: KastenRunInput): Promise<string>;
   watchKastenRun(input: ActionInput): Promise<ActionState>;
 }
@@ -104,10 +108,10 @@ export interface ChosenPoint {
   readonly target: string;
   readonly name: string;
   readonly content: string;
-  /** SHA-256 over the identity of the content and the names of what it holds. */
+  /** SHA-256 of the content's uid and the names of its artifacts. */
   readonly digest: string;
   readonly takenAt: string;
-  /** Where the export is read from; null for a snapshot in the cluster's own storage. */
+  /** The location profile of an export. Null for a snapshot in the cluster's storage. */
   readonly profile: { readonly namespace: string; readonly name: string } | null;
 }
 
@@ -154,15 +158,15 @@ export interface StartKastenInput extends ListedObjectsInput {
 }
 
 export interface ActionState {
-  /** K10's word for it; `Gone` where there is no such action. */
+  /** K10's state, or `Gone` if the action does not exist. */
   readonly state: string;
   readonly ended: boolean;
   readonly percent: number | null;
-  /** Failed phases, causes from the outermost in, and exceptions that K10 went on after. */
+  /** Failed phases, error causes from the outermost inwards, and non-fatal exceptions. */
   readonly problems: readonly string[];
 }
 
-/** Of the objects that were to be created, how many exist and how many do not, with up to ten of each. */
+/** How many of the objects to create exist and how many are missing, with up to ten of each. */
 export type Presence = Readonly<
   Record<'present' | 'missing', { readonly count: number; readonly samples: readonly string[] }>
 >;

@@ -2,7 +2,7 @@ import { type Kind, kind } from '../kubernetes/api/kinds.ts';
 
 const served = 'apps.kio.kasten.io/v1alpha1';
 
-/** Served by K10 itself, and so away when it is. */
+/** Served by K10's own API server, so unavailable while K10 is down. */
 export const kastenKinds = {
   restorePoint: kind(served, 'RestorePoint', 'restorepoints'),
   restorePointContent: kind(served, 'RestorePointContent', 'restorepointcontents', 'cluster'),
@@ -10,17 +10,17 @@ export const kastenKinds = {
 
 const acting = 'actions.kio.kasten.io/v1alpha1';
 
-/** Served by K10 itself as well. Creating one starts it; none is ever changed. */
+/** Also served by K10. Creating an action starts it, and actions are immutable. */
 export const actionKinds = {
   restore: kind(acting, 'RestoreAction', 'restoreactions'),
   run: kind(acting, 'RunAction', 'runactions'),
   cancel: kind(acting, 'CancelAction', 'cancelactions'),
 } as const satisfies Record<string, Kind>;
 
-/** A custom resource: where exports are kept. */
+/** A custom resource that defines where exports are stored. */
 export const profileKind = kind('config.kio.kasten.io/v1alpha1', 'Profile', 'profiles');
 
-/** The same objects with what a list leaves out: the artifacts of a restore point, the phases of an action. */
+/** The `details` subresource adds what a list omits: a restore point's artifacts, an action's phases. */
 export function withDetails(of: Kind): Kind {
   return { ...of, subresource: 'details' };
 }

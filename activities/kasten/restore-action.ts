@@ -1,8 +1,8 @@
 /**
- * K10 replaces the claims and workloads that a RestoreAction covers, data included. So:
- * 1. The action names, one by one, the objects that the plan creates and that are still missing.
- * 2. It is never made with an empty list, which to K10 means everything.
- * 3. Every claim that exists is excluded by name as well, so that none comes along with its workload.
+ * K10 replaces the PVCs and workloads that a RestoreAction covers, including their data. Therefore:
+ * 1. The action lists each planned object that is still missing.
+ * 2. The list is never empty, because K10 would then restore everything.
+ * 3. Existing PVCs are also excluded by name, so that none is restored along with its workload.
  */
 
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
@@ -88,13 +88,13 @@ interface PointRef {
   readonly name: string;
 }
 
-/** Null where there is no such RestorePoint. */
+/** Null if the RestorePoint does not exist. */
 async function contentOf(cluster: KubernetesPort, ref: PointRef): Promise<unknown> {
   const found = await cluster.read(kastenKinds.restorePoint, ref);
   return found === null ? null : fieldsOf(fieldsOf(found.spec).restorePointContentRef).name;
 }
 
-/** A RestorePoint of the approved content: K10's own, or a new one where that went with its namespace. */
+/** Returns a RestorePoint of the approved content. Creates one if K10's was deleted with its namespace. */
 async function ensurePoint(cluster: KubernetesPort, input: StartKastenInput): Promise<PointRef> {
   const { from, target, name, content } = input.point;
   const original = { namespace: from, name };
@@ -111,7 +111,10 @@ async function ensurePoint(cluster: KubernetesPort, input: StartKastenInput): Pr
   return own;
 }
 
-/** The objects that the plan creates in a namespace. A kind that does not answer is an error: its objects are not known to be missing. */
+/**
+ * Splits the objects to create into present and missing. Throws if a kind cannot be listed, because its objects may
+ * exist.
+ */
 async function lookFor({ clusters, regions, pace }: PlanDependencies, input: ListedObjectsInput, namespace: string) {
   const planned = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
   const live = await LiveKinds.of(clusters.cluster(input.cluster), pace.signal());
@@ -138,18 +141,16 @@ export async function findRestored(
   return { present: counted(present), missing: counted(missing) };
 }
 
-// How an action stands. K10 offers no watch, so it is polled.
 
-/** Any other state may still change, `AttemptFailed` too: K10 tries three times. */
+/** Any other state can still change, including `AttemptFailed`: K10 tries three times. */
 const endings: readonly unknown[] = ['Complete', 'Failed', 'Cancelled', 'Skipped'];
-/** Of problems, and of the causes of one. */
+/** Limits both the problems and the causes of each problem. */
 const most = 8;
 
-/** Pure. */
 export function actionState(action: KubernetesObject | null): ActionState {
   if (action === null) return { state: 'Gone', ended: true, percent: null, problems: ['K10 has no such action'] };
   const { state, progress, error, exceptions, actionDetails } = fieldsOf(action.status);
-  // The phases of a complete action include those of attempts that failed before it.
+  // A completed action also lists the phases of earlier, failed attempts.
   const phases = state === 'Complete' ? [] : listOf(fieldsOf(actionDetails).phases).map(fieldsOf);
   const problems = [
     ...phases
@@ -170,7 +171,7 @@ export function actionState(action: KubernetesObject | null): ActionState {
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** A cause is an object, the same as JSON text, or a sentence. */
+/** A cause is an object, its JSON string, or plain text. */
 function causesOf(error: unknown, depth = 0): string[] {
   if (!error || depth === most) return [];
   try {
@@ -181,7 +182,10 @@ function causesOf(error: unknown, depth = 0): string[] {
   }
 }
 
-/** Waits for the end; at the limit, answers with the last state that was seen, `Unreachable` where none was. */
+/**
+ * Polls until the action ends, because K10 has no watch. On timeout, returns the last state, or `Unreachable` if none
+ * was read.
+ */
 export async function watchAction(
   { clusters, pace }: Omit<PlanDependencies, 'regions'>,
   input: ActionInput,
@@ -205,7 +209,7 @@ export async function watchAction(
   }
 }
 
-/** K10 cancels as best it can: the answer says whether the action has really ended. */
+/** Cancellation is best effort in K10. The result says whether the action ended. */
 export async function cancelAction(
   deps: PlanDependencies,
   input: ActionInput & RecoveryIdentity,

@@ -22,17 +22,20 @@ import { type Chosen, choosePoint } from './choose-point.ts';
 import type { KastenPlan, KastenSurvey, KastenSurveyInput, PassedPoint } from './contract.ts';
 import { actionKinds, kastenKinds } from './kinds.ts';
 
-/** So many points that were passed over are named. */
+/** Maximum number of skipped restore points to report. */
 const mostNamed = 20;
 
-/** What K10 would restore, object by object. That it cannot is an answer, not an error: Velero may. */
+/**
+ * Plans a K10 restore object by object. Returns a refusal instead of throwing, because Velero may still be able to
+ * restore.
+ */
 export async function surveyRestore(deps: PlanDependencies, input: KastenSurveyInput): Promise<KastenSurvey> {
   try {
     return await survey(deps, input);
   } catch (error) {
     if (!(error instanceof RekindleError) || !/^restorepoint/i.test(String(error.details.target))) throw error;
     if (error.code === 'forbidden') {
-      // Rights are judged first: a kind that does not exist is forbidden too.
+      // The API server authorizes first, so a kind that does not exist is also forbidden.
       const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), deps.pace.signal());
       const contents = resourceOf(kastenKinds.restorePointContent);
       const installed = (live.kind(contents) ?? live.silence(contents)) !== null;
@@ -95,7 +98,7 @@ function refused(code: RefusalCode, message: string, passed: readonly PassedPoin
   return { kind: 'refused', code, message, passedOver: passed.slice(0, mostNamed) };
 }
 
-/** Objects of the namespace by kinds and labels. Cluster-scoped ones (its storage classes) are never restored. */
+/** Filters artifacts by kind and label. Cluster-scoped ones, such as StorageClasses, are never restored. */
 function selected(all: readonly Artifact[], { resources, selector }: KastenSurveyInput, live: LiveKinds) {
   const kinds = resources?.flatMap((word) => [word, ...live.namesOf(word)]);
   const labelSelector = selector === null ? null : parseSelector(selector);
@@ -130,7 +133,6 @@ async function planned(live: LiveKinds, { from, target }: Chosen['point'], artif
   return { ...object, action: exists ? 'keep' : 'create' };
 }
 
-// Where the data of the saved PVCs is now. K10 does not show which volume it saved, so the PVC's history decides.
 
 const maxListed = 50;
 
@@ -154,7 +156,7 @@ async function findMismatchedClaims(live: LiveKinds, chosen: readonly Chosen[]):
   return mismatched.slice(0, maxListed);
 }
 
-/** K10 always provisions a new volume, and would pass over these newer ones. */
+/** K10 always provisions a new volume, and would ignore these newer ones. */
 async function findRetainedVolumes(
   live: LiveKinds,
   chosen: readonly Chosen[],

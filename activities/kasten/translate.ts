@@ -8,10 +8,10 @@ import { vendorMessage } from '../../lib/vendor-message.ts';
 import type { KubernetesObject } from '../kubernetes/api/port.ts';
 import type { ChosenPoint, KastenPoint, KastenPoints } from './contract.ts';
 
-/** Of each namespace, exported and not. */
+/** Per namespace, counted separately for snapshots and exports. */
 const mostOfNamespace = 5;
 
-/** What K10 writes on contents. */
+/** Labels that K10 sets on a RestorePointContent. */
 export const labels = {
   namespace: 'k10.kasten.io/appNamespace',
   policy: 'k10.kasten.io/policyName',
@@ -24,7 +24,7 @@ export const labels = {
 
 const time = z.iso.datetime({ offset: true }).nullish();
 
-/** No server of Kubernetes has checked these: K10 answers by itself. */
+/** K10 serves these objects itself, so the Kubernetes API server has not validated them. */
 const restorePoint = z.object({
   metadata: z.object({ name: objectName, namespace: label('the name of a namespace') }),
   spec: z.object({ restorePointContentRef: z.object({ name: objectName }).nullish() }).nullish(),
@@ -36,7 +36,7 @@ const pointContent = z.object({
   status: z.object({ scheduledTime: time, actionTime: time }).nullish(),
 });
 
-/** Each restore point with what it refers to, and the contents whose RestorePoint is gone. Pure. */
+/** Joins RestorePoints with their contents, and adds the contents whose RestorePoint was deleted. */
 export function everyPoint(
   points: readonly KubernetesObject[],
   contents: readonly KubernetesObject[],
@@ -65,7 +65,7 @@ export function everyPoint(
   return { points: [...listed, ...alone], skipped: [...read.skipped, ...behind.skipped] };
 }
 
-/** The newest of them, each with where it came from and whether its profile can be used. Pure. */
+/** The newest restore points, each with its origin and any problem with its profile. */
 export function kastenPoints(
   points: readonly KubernetesObject[],
   contents: readonly KubernetesObject[],
@@ -104,7 +104,7 @@ function isExported(content: z.output<typeof pointContent> | undefined): boolean
 
 const nameOf = (kind: string) => (object: KubernetesObject) => `${kind} ${String(object.metadata?.name).slice(0, 100)}`;
 
-/** Pure. @throws RekindleError `kasten-profile-unusable` */
+/** @throws RekindleError `kasten-profile-unusable` */
 export function usableProfile(
   wanted: string | undefined,
   profiles: readonly KubernetesObject[],
@@ -121,7 +121,7 @@ export function usableProfile(
   return { namespace: found.metadata.namespace ?? '', name: found.metadata.name };
 }
 
-/** Why a restore through it would be refused; null where it would not. Pure. */
+/** Why the profile is unusable, or null. */
 function profileObstacle(wanted: string | undefined, profiles: readonly KubernetesObject[]): string | null {
   try {
     usableProfile(wanted, profiles);

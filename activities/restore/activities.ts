@@ -1,3 +1,8 @@
+/**
+ * Restores Kubernetes objects from a Velero backup, directly or through a Velero Restore. A restore reads the backup
+ * (`archive/`), plans (`plan/`, `volumes/`), rewrites objects (`transform/`), creates them (`apply/`) and checks the
+ * result (`verify/`).
+ */
 import { activityRuntime } from '../runtime/activity-runtime.ts';
 import { applyObjects } from './apply/apply-objects.ts';
 import { linkOwners } from './apply/link-owners.ts';
@@ -35,40 +40,40 @@ export function createRestoreActivities({
     findBackup: (input) => findBackup(deps, input),
 
     /**
-     * Safe to retry: reads only; the list that it stores is named by its content.
-     * @throws RekindleError `invalid-input` for a selector or kind that means nothing, `backup-unreadable`, `velero-silent`,
+     * Safe to retry: only reads, and stores a content-addressed list.
+     * @throws RekindleError `invalid-input` for an invalid selector or kind, `backup-unreadable`, `velero-silent`,
      * `velero-file-damaged`
      */
     surveyRestore: (input) => surveyRestore(deps, input),
 
-    /** Safe to retry: a configuration that this recovery holds is left as it is. */
+    /** Safe to retry: skips configurations that this recovery has already changed. */
     holdWebhooks: (input) => holdWebhooks(open(input), input.webhooks, input),
 
-    /** Safe to retry: changes only what this recovery holds. */
+    /** Safe to retry: reverts only this recovery's changes. */
     releaseWebhooks: (input) => releaseWebhooks(open(input), input.webhooks, input),
 
-    /** Safe to retry: nothing is deleted before the answer of this was recorded. */
+    /** Safe to retry: nothing is deleted until this result is recorded. */
     saveReplaced: (input) => saveReplaced(deps, input),
 
-    /** Safe to retry: deletes by the uid that was saved, so never what was recreated. @throws RekindleError `not-yet` */
+    /** Safe to retry: deletes by the saved uid, so never a recreated object. @throws RekindleError `not-yet` */
     removeReplaced: (input) => removeReplaced(deps, input),
 
-    /** Safe to retry: creates only where nothing is. */
+    /** Safe to retry: creates only missing objects. */
     putBackReplaced: (input) => putBackReplaced(deps, input),
 
-    /** Safe to retry: a ConfigMap of that name with this recovery's mark is its own. @throws RekindleError `already-exists` */
+    /** Safe to retry: reuses this recovery's ConfigMap. @throws RekindleError `already-exists` */
     putResourceModifiers: (input) => putModifiers(open(input), input),
 
-    /** Safe to retry: takes away only the ConfigMap that carries this recovery's mark. */
+    /** Safe to retry: deletes only a ConfigMap that this recovery created. */
     removeResourceModifiers: (input) => removeModifiers(open(input), input),
 
-    /** Safe to retry: reads only. @throws RekindleError `not-found` when the restore is gone */
+    /** Safe to retry: reads only. @throws RekindleError `not-found` if the Restore was deleted */
     watchRestore: (input) => watchRestore(open(input), input, pace),
 
-    /** Safe to retry: takes away only a restore of this recovery that has not begun. */
+    /** Safe to retry: deletes only this recovery's Restores that have not started. */
     settleRestores: (input) => settleRestores(deps, input),
 
-    /** Safe to retry: reads only; the list that it stores is named by its content. */
+    /** Safe to retry: only reads, and stores a content-addressed list. */
     judgeRestored: (input) => judgeRestored(deps, input),
 
     /** Safe to retry: reads only. */
@@ -77,18 +82,20 @@ export function createRestoreActivities({
     /** Safe to retry: a PV that is reserved for its PVC, and a PVC that exists, are left alone. @throws RekindleError `drifted` */
     reserveVolumes: (input) => reserveVolumes(deps, input),
 
-    /** Safe to retry: what this recovery has created carries its mark, and is found by its name. @throws RekindleError `unavailable`, `throttled` */
+    /**
+     * Safe to retry: recognizes its own objects by their annotation. @throws RekindleError `unavailable`, `throttled`
+     */
     applyObjects: (input) => applyObjects(deps, input),
 
-    /** Safe to retry: an object that has an owner is left as it is. */
+    /** Safe to retry: skips objects that have an owner. */
     linkOwners: (input) => linkOwners(deps, input),
 
-    /** Safe to retry: deletes by uid and version only what this recovery has created. */
+    /** Safe to retry: deletes only objects that this recovery created, by uid and resourceVersion. */
     takeBackCreated: (input) => takeBackCreated(deps, input),
   };
 }
 
-/** The rules as a ConfigMap in Velero's namespace, marked as this recovery's. */
+/** Stores the rules in a ConfigMap in Velero's namespace. */
 export async function putModifiers(
   cluster: KubernetesPort,
   { veleroNamespace, name, rules, ...holder }: PutModifiersInput,

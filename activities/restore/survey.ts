@@ -43,13 +43,13 @@ import { ClaimPlan } from './volumes/plan-claims.ts';
 const mostErrors = 20;
 const mostFindings = 50;
 
-/** Reads the backup and the cluster, and plans every object. Changes nothing but the list that it stores. */
+/** Reads the backup and the cluster, and plans every object. Writes only the stored lists. */
 export async function surveyRestore(deps: RestoreDependencies, input: SurveyInput): Promise<RestoreSurvey> {
   const saved = await openSaved(deps, input);
   return surveySaved(deps, input, saved, backupSummary(saved.backup).storageLocation);
 }
 
-/** Plans every object of a backup that was read, against the cluster as it is now. `location`: of a backup that is this cluster's own. */
+/** Plans an opened backup against the live cluster. `location` is set for this cluster's own backups. */
 export async function surveySaved(...args: Parameters<typeof planSaved>): Promise<RestoreSurvey> {
   return (await planSaved(...args)).survey;
 }
@@ -95,7 +95,7 @@ export async function planSaved(
     ...{ saved, selected, live, methods, storageClasses: given.storageClasses },
     snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
     savedAt: backupSummary(backup).startedAt,
-    // A cross-cluster restore or a drill makes another cluster's backups known under such a location.
+    // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
     isOwnBackup: location !== null && !location.startsWith('rekindle-from-'),
   });
   const volumes = claims.listMethods();
@@ -230,7 +230,7 @@ function dryRunContext(
   };
 }
 
-/** For the claims that come back with new PersistentVolumes. */
+/** The volumes to create for PVCs that get new PVs. */
 function volumesToMake(
   planned: readonly PlannedObject[],
   selected: readonly SavedObject[],
@@ -252,7 +252,7 @@ function volumesToMake(
 
 function chosenKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): string[] {
   const names = fullNames('resources', words, live, saved);
-  // A claim that comes back without its PersistentVolume waits for it for ever.
+  // A PVC without its PV would stay Pending forever.
   if (names.has('persistentvolumeclaims')) names.add('persistentvolumes');
   return [...names].sort();
 }
@@ -261,7 +261,7 @@ function statusKinds(words: readonly string[], live: LiveKinds, saved: readonly 
   return words.includes('*') ? ['*'] : [...fullNames('restoreStatus', words, live, saved)].sort();
 }
 
-/** A word that means no kind of the cluster may still be one of the backup, which the cluster does not serve. */
+/** A name can also refer to a kind in the backup that the cluster does not serve. */
 function fullNames(
   field: string,
   words: readonly string[],

@@ -32,7 +32,7 @@ export function createStagingActivities({
     findClaimCopies: (input) => findCopies(siteOf(input), input),
     /** Safe to retry: reads only. */
     readClaimShape: (input) => readClaimShape(siteOf(input), input),
-    /** Safe to retry: asks only. */
+    /** Safe to retry: only checks permissions. */
     findMissingStagingRights(input) {
       const { port, veleroNamespace: namespace } = siteOf(input);
       const { apiVersion, plural: resource } = requestKinds[input.kind];
@@ -45,13 +45,13 @@ export function createStagingActivities({
         { verb: 'create', group, resource, ...(group === 'velero.io' && { namespace }) },
       ]);
     },
-    /** Safe to retry: each object is looked for by its name first. */
+    /** Safe to retry: existing objects are reused. */
     startStaging: (input) => startStaging(siteOf(input), input),
-    /** Safe to retry: reads, and after K10 creates the pod where it is missing. */
+    /** Safe to retry: only reads, except that it creates the missing pod after a K10 restore. */
     watchStaging: (input) => watchStaging(siteOf(input), input),
     /** Safe to retry: one guarded patch, unless the volume has been moved already. */
     moveStagedVolume: (input) => moveVolume(siteOf(input), input),
-    /** Safe to retry: what is gone is done. */
+    /** Safe to retry: ignores objects that are already deleted. */
     removeStaging: (input) => removeStaging(siteOf(input), input),
   };
 }
@@ -65,7 +65,7 @@ export async function readClaimShape(
   const own = volumes.find(({ metadata }) => metadata.name === claim?.spec.volumeName);
   const { csi, capacity, storageClassName, volumeMode, accessModes = [] } = own?.spec ?? {};
   if (csi === undefined || !storageClassName || capacity?.storage === undefined || volumeMode === 'Block') return null;
-  // A scratch claim would take such a volume, whatever it holds, and have it overwritten or deleted.
+  // A scratch PVC would bind to such a free PV, whose data would then be overwritten or deleted.
   if (volumes.some(({ spec }) => spec.storageClassName === storageClassName && spec.claimRef === undefined))
     return null;
   return { driver: csi.driver, volume: { storage: capacity.storage, accessModes, storageClassName } };

@@ -1,7 +1,8 @@
 /**
- * The copy of one claim, restored by its own tool into a scratch namespace where no application runs. It has then been read in full, and its
- * volume can be handed to the real claim or thrown away.
+ * Restores the backup of one PVC into a scratch namespace where no application runs. The filled volume is then moved
+ * to the real PVC or deleted.
  */
+
 
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
@@ -34,10 +35,10 @@ export interface DriverCopy {
 }
 
 export interface ClaimCopy {
-  /** Of the Velero backup or K10 restore point. */
+  /** The name of the Velero backup or K10 restore point. */
   readonly name: string;
   readonly takenAt: string;
-  /** Of the claim that was saved; null where the tool does not say. */
+  /** The uid of the saved PVC, if the tool records it. */
   readonly claimUid: string | null;
   readonly from: KopiaCopy | KastenCopy;
 }
@@ -52,7 +53,7 @@ export interface ClaimCopies {
   /** The newest few of each tool. */
   readonly copies: readonly ClaimCopy[];
   readonly unusable: readonly UnusableCopy[];
-  /** Tools that could not be asked, each with the reason. */
+  /** Tools that could not be queried, each with the reason. */
   readonly unread: readonly string[];
 }
 
@@ -87,7 +88,7 @@ export type StagingInput = StagingPlace & Staging;
 export interface StagingState {
   readonly outcome: 'running' | 'filled' | 'failed';
   readonly detail: string;
-  /** Null while the claim is not bound, and for an emptyDir. */
+  /** Null while the PVC is unbound, and for an emptyDir. */
   readonly volumeName: string | null;
 }
 
@@ -100,9 +101,11 @@ export interface MoveVolumeInput extends StagingPlace, ClaimName {
 
 export interface StagingActivities {
   findClaimCopies(input: FindCopiesInput): Promise<ClaimCopies>;
-  /** What a scratch claim asks for to get a volume like that of this one; null unless a CSI driver would provision a new one with a file system. */
+  /**
+   * The spec of a scratch PVC that resembles this one. Null unless a CSI driver would provision a new file-system
+   * volume for it.
+   */
   readClaimShape(input: ClaimName): Promise<{ readonly driver: string; readonly volume: Staging['volume'] } | null>;
-  /** The rights that the worker lacks for it. */
   findMissingStagingRights(input: {
     readonly cluster: string;
     readonly kind: Staging['from']['kind'];
@@ -110,7 +113,7 @@ export interface StagingActivities {
   startStaging(input: StagingInput): Promise<void>;
   watchStaging(input: StagingInput & { readonly limitSeconds: number }): Promise<StagingState>;
   moveStagedVolume(input: MoveVolumeInput): Promise<string>;
-  /** Returns the PersistentVolumes that keep restored data, because no provisioner made them for this. */
+  /** Returns the PVs that still hold restored data, because they were not provisioned for the scratch PVC. */
   removeStaging(input: StagingPlace): Promise<readonly string[]>;
 }
 

@@ -1,4 +1,4 @@
-/** What Velero's repositories and Kasten K10 hold of one claim. */
+/** Finds the backups of one PVC in Velero's repositories and in Kasten K10. */
 import { z } from 'zod';
 import { objectName } from '../../contracts/name-schemas.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
@@ -20,7 +20,7 @@ import type { Site } from './site.ts';
 
 type Found = ClaimCopy | UnusableCopy;
 
-/** Each is checked by a few calls. */
+/** Checking each copy takes several API calls. */
 const mostOfVelero = 5;
 
 export async function findCopies(site: Site, input: FindCopiesInput): Promise<ClaimCopies> {
@@ -119,7 +119,7 @@ async function judged(site: Site, from: string, { kind, metadata, spec, status }
   const { phase = 'gone', startedAt = null } = backup === null ? {} : backupSummary(backup);
   const uploader = spec.uploaderType || spec.datamover || 'kopia';
   const [why] = [
-    // Other volumes of the backup may have failed: this one has completed.
+    // A partially failed backup is usable, because this volume completed.
     ...(['Completed', 'PartiallyFailed'].includes(phase) ? [] : [`its Backup is ${phase}`]),
     ...(['kopia', 'velero'].includes(uploader) ? [] : [`it was written by ${uploader}, and only kopia is supported`]),
     ...(store?.status?.phase === 'Available' ? [] : [`its storage location ${location} is not Available`]),

@@ -1,7 +1,7 @@
 /**
- * How a staged volume leaves the scratch namespace. What must hold:
- * 1. It becomes `Retain` by the very patch that gives it to the real claim.
- * 2. Only a volume that was provisioned for the scratch claim, and still belongs to it, is ever set to `Delete`.
+ * Moves a staged volume out of the scratch namespace, or deletes it. Invariants:
+ * 1. The patch that assigns it to the real PVC also sets `Retain`.
+ * 2. `Delete` is set only on a volume that was provisioned for the scratch PVC and still belongs to it.
  */
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
@@ -15,7 +15,7 @@ import { poll } from '../runtime/polling.ts';
 import type { MoveVolumeInput, StagingPlace } from './contract.ts';
 import { notBackedUp, type Site, stagingRef } from './site.ts';
 
-/** Within one attempt of the activity. */
+/** Per activity attempt. */
 const limitSeconds = 90;
 
 export async function moveVolume({ port, pace }: Site, input: MoveVolumeInput): Promise<string> {

@@ -6,7 +6,7 @@ import { podVolumeRestore } from '../restore/velero/file-volumes.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import { backupKinds } from '../velero/backup/objects.ts';
 
-/** A cluster, and what the inventory says of it. */
+/** A cluster with its inventory settings. */
 export interface Site {
   readonly port: KubernetesPort;
   readonly pace: ActivityRuntime;
@@ -17,7 +17,7 @@ export interface Site {
 
 export const notBackedUp = 'velero.io/exclude-from-backup';
 
-/** The object that asks each tool for the data. */
+/** The kind that requests the data from each tool. */
 export const requestKinds = {
   files: podVolumeRestore,
   moved: backupKinds.dataDownload,
@@ -25,12 +25,12 @@ export const requestKinds = {
   snapshot: kinds.volumeSnapshot,
 } as const;
 
-/** Of the pod and of K10's objects; `namespace` is the scratch namespace. */
+/** The scratch namespace, and the name of the pod and of K10's objects. */
 export function stagingRef({ recoveryId }: Pick<RecoveryIdentity, 'recoveryId'>) {
   return { namespace: `rekindle-staging-${recoveryId}`, name: 'staging' };
 }
 
-/** By the uid of the scratch namespace: a request for an earlier one of the same name proves nothing. */
+/** Includes the scratch namespace's uid, so that a request for an earlier namespace of the same name is not reused. */
 export function veleroRequestRef({ veleroNamespace }: Site, namespaceUid: string) {
   return { namespace: veleroNamespace, name: `rekindle-${namespaceUid}` };
 }

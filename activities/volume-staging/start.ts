@@ -1,4 +1,4 @@
-/** Creates the scratch namespace, a claim and a pod in it, and asks the tool for the data. */
+/** Creates the scratch namespace, a PVC and a pod, and requests the data from the backup tool. */
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { claims, readHoldings } from '../kasten/artifacts.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
@@ -17,7 +17,7 @@ const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');
 
 interface Scratch extends Site {
   readonly input: StagingInput;
-  /** The scratch namespace: what lies outside of it and names it as its owner is collected with it. */
+  /** The scratch namespace. Objects elsewhere name it as their owner, so they are garbage-collected with it. */
   readonly owner: {
     readonly apiVersion: 'v1';
     readonly kind: 'Namespace';
@@ -38,10 +38,13 @@ export async function startStaging(site: Site, input: StagingInput): Promise<voi
   return from.kind === 'snapshot' ? byDriver(scratch, from) : byVelero(scratch, from);
 }
 
-/** The request that a Restore would make for this volume. A Restore cannot be narrowed to one claim, and would start the application. */
+/**
+ * Creates the request that a Restore would create for this volume. A Restore cannot select one PVC, and would start
+ * the application.
+ */
 async function byVelero(scratch: Scratch, from: KopiaCopy): Promise<void> {
   const { input, owner } = scratch;
-  // No provisioner serves a claim with a selector: it waits for the volume that the data mover fills.
+  // Provisioners ignore a PVC with a selector, so it waits for the data mover's volume.
   const selector = { matchLabels: { 'velero.io/dynamic-pv-restore': owner.uid } };
   await ensureClaim(scratch, from.kind === 'moved' ? { selector } : {});
   const pod = { kind: 'Pod', ...stagingRef(input), uid: await ensurePod(scratch) };
@@ -131,7 +134,7 @@ async function ensure(
 ): Promise<string> {
   const metadata = { ...object.metadata, annotations: recoveryMarks(input) };
   const found = (await port.read(of, metadata, pace.signal())) ?? (await port.create(of, { ...object, metadata }));
-  // K10 keeps its objects by itself, and is not known to keep their annotations.
+  // K10 stores its objects itself, and may drop annotations.
   if (madeBy(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
     throw new RekindleError('drifted', `${of.kind} ${metadata.name} was created by somebody else`);
   if (found.metadata.deletionTimestamp !== undefined)
@@ -143,15 +146,18 @@ const podVolume = 'data';
 
 export interface PodParts {
   readonly image: string;
-  /** Of the workload that is to use the volume. */
+  /** The pod spec of the workload that will use the volume. */
   readonly workload: PodSpec | null;
-  /** Of Velero's node agent, where that writes the files through this pod. */
+  /** The pod spec of Velero's node agent, if it writes files through this pod. */
   readonly agent: PodSpec | null;
-  /** Velero marks the end of its work with the uid of the owner of its request. */
+  /** Velero signals completion with the uid of the request's owner. */
   readonly ownerUid: string;
 }
 
-/** Within the pod security level `restricted`. No `fsGroup`: that would change the owners of the restored files. */
+/**
+ * Meets the `restricted` Pod Security Standard. `fsGroup` is omitted because it would change the owners of restored
+ * files.
+ */
 const securityContext = {
   runAsNonRoot: true,
   runAsUser: 65_534,
@@ -160,9 +166,9 @@ const securityContext = {
   seccompProfile: { type: 'RuntimeDefault' },
 };
 
-/** A pod that only mounts the volume, so that it is provisioned where the workload can run. Pure. */
+/** A pod that only mounts the volume, so that it is provisioned where the workload can run. */
 function stagingPod({ claim, from, volume, zones }: Staging, { image, workload, agent, ownerUid }: PodParts) {
-  // The scheduler then chooses a node with room for the files.
+  // The scheduler then chooses a node with enough disk space.
   const room = volume === null && 'sizeBytes' in from ? { 'ephemeral-storage': `${from.sizeBytes}` } : {};
   const container = {
     securityContext,

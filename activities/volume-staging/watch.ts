@@ -1,4 +1,3 @@
-/** `filled` needs both: the tool says that it has completed, and a pod has mounted the volume. */
 
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../lib/objects.ts';
@@ -14,7 +13,7 @@ import type { StagingInput, StagingState } from './contract.ts';
 import { requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
 import { ensurePod } from './start.ts';
 
-/** Waits for the end; at the limit, answers with the last state that was seen. */
+/** Waits until the tool has completed and a pod has mounted the volume. On timeout, returns the last state. */
 export async function watchStaging(
   site: Site,
   input: StagingInput & { readonly limitSeconds: number },
@@ -40,7 +39,7 @@ async function look(site: Site, input: StagingInput): Promise<StagingState> {
   if (uid === undefined) throw new RekindleError('drifted', `namespace ${namespace} was deleted`);
   const tool = await toolState(site, input, uid);
   if (tool.outcome === 'failed') return { ...tool, volumeName: null };
-  // Not before: it could take the volume from the pod through which K10 fills it.
+  // An earlier pod could take the volume from the pod through which K10 fills it.
   if (kind === 'kasten' && tool.outcome === 'filled') await ensurePod({ ...site, input, owner: { uid } });
   const pod = await port.read<Pod>(kinds.pod, ref, pace.signal());
   const claim = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name: input.claim }, pace.signal());
@@ -48,7 +47,7 @@ async function look(site: Site, input: StagingInput): Promise<StagingState> {
   // Files are written through the mount of the pod.
   const mounted = kind === 'files' || pod?.status?.phase === 'Running';
   if (tool.outcome === 'filled' && mounted && (volumeName !== null || input.volume === null)) {
-    // A claim takes a free PersistentVolume of its class before its data source is looked at.
+    // A PVC binds to a free PV of its class before its data source is considered.
     if (kind !== 'snapshot' || volumeName?.includes(claim?.metadata.uid ?? '?')) return { ...tool, volumeName };
     throw new RekindleError('drifted', `the claim was bound to ${volumeName}, which was not made from the snapshot`);
   }

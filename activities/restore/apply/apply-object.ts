@@ -1,8 +1,11 @@
 /**
- * One object of the plan, brought into the cluster. Invariants:
- * 1. What this recovery has created carries its mark and has a name: after a lost reply, or in a repeat, a second creation is refused, and it is found.
- * 2. What somebody else has created since the plan is never overwritten against the policy, and never taken for ours.
- * 3. Each object ends with an outcome and, where it is not as planned, a code and a sentence. Only what stops all of them is thrown.
+ * Applies one planned object. Invariants:
+ * 1. Created objects carry the recovery's annotation, so a retry or a lost response finds them instead of duplicating
+ * them.
+ * 2. An object that another client created since the plan is never overwritten against the policy or mistaken for
+ * ours.
+ * 3. Each object gets an outcome, with a code and a reason if it deviates from the plan. Only errors that affect all
+ * objects are thrown.
  */
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -80,7 +83,7 @@ async function settle(planned: PlannedObject, kind: Kind, prepared: Ready, sourc
   }
 }
 
-/** The object of that name, waiting out a server that is away: what was created before it went must not be given up. */
+/** Reads the object, retrying through an API server outage: it may have been created just before. */
 async function look(
   kind: Kind,
   { object }: Ready,
@@ -104,7 +107,7 @@ async function create(planned: PlannedObject, kind: Kind, ready: Ready, sources:
   return completeCreated(planned.resource, kind, ready, made, sources);
 }
 
-/** What is done with an object that is there. */
+/** Handles an object that already exists. */
 async function meet(
   planned: PlannedObject,
   kind: Kind,
@@ -127,7 +130,7 @@ async function meet(
   return { outcome: 'left', code: 'already-exists', why };
 }
 
-/** A claim could lose its volume; of a namespace the live labels count. */
+/** A PVC could lose its volume, and a namespace's live labels take precedence. */
 const neverChanged: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'persistentvolumes', 'namespaces']);
 
 function failed(code: Code, why: string): End {
@@ -136,13 +139,19 @@ function failed(code: Code, why: string): End {
 
 type Changing = Pick<ApplySources, 'port' | 'bulk' | 'lanes' | 'recoveryId'>;
 
-/** On an object that was there and was changed: by which recovery. Other than the mark of what a recovery has created, and may take back. */
+/**
+ * The recovery that updated an existing object. Distinct from the annotation on created objects, which a rollback may
+ * delete.
+ */
 const changedAnnotation = 'rekindle.io/changed-by';
 
-/** Somebody may write at the same time; a controller does so a few times, not for ever. */
+/** A controller causes a few conflicts at most. */
 const mostConflicts = 5;
 
-/** Makes an object as it was saved, in all that people write. Under compare-and-set: a change that comes in between is looked at first. */
+/**
+ * Patches the user-set fields to their saved values. After a conflict, reads the object again and recomputes the
+ * patch.
+ */
 async function changeObject(
   kind: Kind,
   resource: string,
@@ -171,7 +180,7 @@ async function changeObject(
   }
 }
 
-/** Null where nothing differs. Pure. */
+/** Null if nothing differs. */
 export function patchFor(resource: string, live: KubernetesObject, wanted: KubernetesObject): MergePatch | null {
   const { labels, annotations, ...there } = comparable(resource, live);
   const { labels: wantedLabels, annotations: wantedAnnotations, ...saved } = comparable(resource, wanted);
@@ -187,8 +196,8 @@ function withAnnotation(patch: MergePatch, name: string, value: string): MergePa
 }
 
 /**
- * A new namespace has its `default` account before we come: what the saved one had beside is added, and what the cluster has written counts, as
- * with Velero. Null where it has all of it. Pure.
+ * Kubernetes creates the `default` ServiceAccount before the restore does. Like Velero, this adds what is missing and
+ * keeps the live values. Null if nothing is missing.
  */
 export function accountPatch(found: KubernetesObject, wanted: KubernetesObject): MergePatch | null {
   const resource = 'serviceaccounts';

@@ -14,8 +14,8 @@ import { ServedKinds } from './served-kinds.ts';
 const reportEveryMs = 1_000;
 
 /**
- * Brings a part of the plan into the cluster, wave by wave. A cancel ends it between two objects: what was begun settles, and the answer says what
- * was done until then.
+ * Applies a chunk of the plan, wave by wave. On cancellation, requests in flight finish and the result covers what was
+ * done.
  */
 export async function applyObjects(deps: RestoreDependencies, input: ApplyInput): Promise<AppliedChunk> {
   const { clusters, pace } = deps;

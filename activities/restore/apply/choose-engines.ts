@@ -1,6 +1,6 @@
 /**
- * Which engine restores which kind. Ours wherever the result is the same; Velero what only Velero can bring back, or only Velero may. By kinds and
- * not by objects, because a Velero Restore selects by kind. Pure.
+ * Chooses the engine for each kind: direct where the result is the same, Velero where only Velero is able or
+ * permitted. The choice is per kind because a Velero Restore selects by kind.
  */
 
 import type { EngineChoice } from '../../../contracts/restore-selection.ts';
@@ -23,24 +23,24 @@ import { isNeededFirst } from './order.ts';
 
 export interface EngineFacts {
   readonly engine: EngineChoice;
-  /** Why only Velero can restore anything of this cluster's backups; null for no such reason. */
+  /** Why Velero must restore everything in this cluster, or null. */
   readonly onlyVelero: string | null;
   readonly modifiers: readonly ModifierRule[];
-  /** Kinds that the worker may not create, with what it lacks. */
+  /** Kinds that the worker may not create, with the missing permissions. */
   readonly forbidden: ReadonlyMap<string, string>;
   readonly volumes: ReadonlyMap<string, VolumeData>;
-  /** Whether volumes are made from their snapshots without Velero. */
+  /** Whether Rekindle creates volumes from snapshots itself. */
   readonly ownVolumes: boolean;
   readonly savedOf: (planned: PlannedObject) => SavedObject | undefined;
-  /** Why Velero passes over an object of a kind that it restores, and so do we; null: it does not. */
+  /** Why Velero skips an object, or null. The direct engine skips it too. */
   readonly passedOver: (saved: SavedObject) => string | null;
 }
 
-/** Without the right to make them, a Restore does it on its way. */
+/** If the worker may not create namespaces, a Velero Restore creates them. */
 const namespaces = 'namespaces';
 const volumeKinds: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'persistentvolumes']);
 
-/** The same objects, each that is changed with its engine, and a summary for the plan. */
+/** Assigns an engine to each changed object, and summarizes the split for the plan. */
 export function chooseEngines(
   planned: readonly PlannedObject[],
   facts: EngineFacts,
@@ -48,7 +48,7 @@ export function chooseEngines(
   const changed = planned.filter(({ action }) => changingActions.has(action));
   const whole = facts.engine === 'velero' ? 'asked for' : (facts.onlyVelero ?? wholeBecause(changed, facts));
   const kinds = whole === null ? kindsOfVelero(changed, facts) : new Map<string, string>();
-  // A Restore makes the namespaces on its way: for them alone there is no second engine.
+  // A Restore creates namespaces itself, so they alone do not justify a second engine.
   if (kinds.size > 0 && changed.every(({ resource }) => resource === namespaces || kinds.has(resource)))
     for (const { resource } of changed)
       if (!kinds.has(resource)) kinds.set(resource, 'Velero restores what is in them');
@@ -85,14 +85,14 @@ export function chooseEngines(
   };
 }
 
-/** Velero restores all of a kind or nothing of it; we leave out what a controller makes again, one by one. */
+/** Unlike Velero, the direct engine can skip individual objects that a controller recreates. */
 function direct(planned: PlannedObject, { savedOf, passedOver }: EngineFacts): PlannedObject {
   const saved = savedOf(planned);
   const why = saved === undefined ? null : (leftAlone(saved, { usesCsiSnapshots: false }) ?? passedOver(saved));
   return changedTo(planned, why === null ? { engine: 'direct' } : { action: 'leave', why });
 }
 
-/** Why nothing of it can be restored without Velero, or null. */
+/** Why Velero must restore everything, or null. */
 function wholeBecause(
   changed: readonly PlannedObject[],
   { modifiers, volumes, savedOf, forbidden }: EngineFacts,
@@ -114,7 +114,7 @@ function wholeBecause(
   return data.has('csi-snapshot') ? 'only Velero makes volumes from its CSI snapshots' : null;
 }
 
-/** Kinds with an object that ours cannot bring back as Velero does, each with the reason. */
+/** The kinds that only Velero can restore correctly, each with the reason. */
 function kindsOfVelero(changed: readonly PlannedObject[], facts: EngineFacts): Map<string, string> {
   const kinds = new Map<string, string>();
   const created = new Set(changed.flatMap(({ resource, name }) => (resource === 'persistentvolumes' ? name : [])));
@@ -123,10 +123,10 @@ function kindsOfVelero(changed: readonly PlannedObject[], facts: EngineFacts): M
     const why = facts.forbidden.get(one.resource) ?? ownReason(facts.savedOf(one), facts, created);
     if (why !== null) kinds.set(one.resource, why);
   }
-  // Velero looks for new kinds only where it has restored their definitions itself.
+  // Velero refreshes discovery only if it restored the CRDs itself.
   const defined = changed.find(({ resource, name }) => resource === definitionResource && kinds.has(name));
   if (defined !== undefined) kinds.set(definitionResource, `Velero restores ${defined.name}`);
-  // A claim and its volume are bound by the same hand.
+  // One engine must restore both a PVC and its PV.
   const volumes = [...volumeKinds].map((kind) => kinds.get(kind)).find((why) => why !== undefined);
   if (volumes !== undefined) for (const kind of volumeKinds) kinds.set(kind, volumes);
   return kinds;
@@ -140,14 +140,14 @@ function ownReason(
   if (saved === undefined) return null;
   const { object } = saved;
   const volume = volumeOf(saved);
-  // Under another name its PersistentVolume is in use, and Velero makes a second one.
+  // In a namespace copy the PV is in use, and Velero creates a second one.
   if (volume !== null && volumes.get(volume) === 'native-snapshot' && !(ownVolumes && created.has(volume))) {
     return 'Velero makes volumes from their snapshots';
   }
   return asksForHooks(object) ? onlyHooks : null;
 }
 
-/** The PersistentVolume that an object is, or asks for. */
+/** The name of a PV, or of the PV that a PVC refers to. */
 function volumeOf({ resource, name, object }: SavedObject): string | null {
   if (resource === 'persistentvolumes') return name;
   const { volumeName = null } = (object.spec ?? {}) as { volumeName?: string };
@@ -158,7 +158,7 @@ function isOwned(saved: SavedObject | undefined): boolean {
   return (saved?.object.metadata.ownerReferences ?? []).length > 0;
 }
 
-/** Says of each object that is changed who restores it. Asks the cluster what the worker may do, and what Velero was told to change. */
+/** Assigns engines after checking the worker's permissions and Velero's plugin configuration. */
 export async function shareOut(
   cluster: KubernetesPort,
   input: SurveyInput,
@@ -167,7 +167,7 @@ export async function shareOut(
   signal: AbortSignal,
 ): Promise<{ readonly objects: readonly PlannedObject[]; readonly share?: EngineShare }> {
   const { engine, modifiers, onlyVelero = null, ownVolumes = false } = input;
-  // A run of an earlier version goes on as it began.
+  // A workflow that an earlier release started keeps using Velero.
   if (engine === undefined) return { objects: planned };
   const asked = engine === 'velero' || onlyVelero !== null;
   const restored = restoredVolumes(saved, volumes);
@@ -188,13 +188,13 @@ export async function shareOut(
   });
 }
 
-/** Kinds of which more is looked at than who owns an object and what its annotations ask for. */
+/** Kinds for which the choice needs more than owners and annotations. */
 const lookedInto =
   /^(persistentvolume|pods$|secrets$|jobs\.|replicasets\.|controllerrevisions\.|ipaddresses\.|apiservices\.|volumesnapshot)/;
 
 /**
- * What the choice looks at, read from disk once and with breaks: of tens of thousands of objects it would keep the worker from everything else, its
- * heartbeats included.
+ * Reads the needed fields from disk once. Yields regularly, because tens of thousands of objects would block the
+ * worker's heartbeats.
  */
 async function readOnce(
   planned: readonly PlannedObject[],
@@ -234,7 +234,7 @@ function marksOf(object: KubernetesObject): Marks {
   };
 }
 
-/** Velero's plugins for images and storage classes change what is restored, by ConfigMaps in its namespace. */
+/** ConfigMaps in Velero's namespace configure the plugins that rewrite images and StorageClasses. */
 async function pluginRules(cluster: KubernetesPort, namespace: string, signal: AbortSignal): Promise<string | null> {
   const selection = { namespace, labelSelector: 'velero.io/plugin-config' };
   const rules = (await cluster.list(kinds.configMap, selection, signal)).filter(({ metadata }) =>
@@ -244,7 +244,7 @@ async function pluginRules(cluster: KubernetesPort, namespace: string, signal: A
   return names === '' ? null : `Velero changes what it restores by ${names}`;
 }
 
-/** Their creator must have what they grant, or these verbs: the API server lets nobody raise himself. */
+/** RBAC escalation prevention: creating these needs either the permissions that they grant, or this verb. */
 const raising: Readonly<Record<string, string>> = {
   'roles.rbac.authorization.k8s.io': 'escalate',
   'clusterroles.rbac.authorization.k8s.io': 'escalate',
@@ -253,8 +253,8 @@ const raising: Readonly<Record<string, string>> = {
 };
 
 /**
- * Kinds of the plan that the worker may not restore by itself, by the API server's own answer, each with what is missing. `withStatus`: those of which
- * an object gets its status back.
+ * The planned kinds that the worker may not restore, each with the missing permissions. `withStatus` lists the kinds
+ * whose status is restored.
  */
 export async function forbiddenKinds(
   cluster: Pick<KubernetesPort, 'create'>,
@@ -285,7 +285,7 @@ function rightsFor(path: string, verbs: readonly string[], withStatus: boolean):
   const [resource = '', ...rest] = path.split('.');
   const group = rest.join('.');
   const raise = raising[path];
-  // What a binding binds to is a role.
+  // `bind` is checked on the role, not on the binding.
   const raised = raise === undefined ? [] : [{ verb: raise, group, resource: resource.replace('bindings', 's') }];
   const status = withStatus ? [{ verb: 'patch', group, resource, subresource: 'status' }] : [];
   return [...verbs.map((verb) => ({ verb, group, resource })), ...status, ...raised];

@@ -1,7 +1,6 @@
 /**
- * What a create does not take comes by further calls: a status, and the managers of the fields. Invariants:
- * 1. What others have written meanwhile is left to them.
- * 2. What an object did not get back is said, with the reason: it is there, so nobody would look for it.
+ * Restores what a create request ignores: the status and the field managers. Changes by other clients are kept.
+ * Anything that was not restored is reported, because the object exists and would otherwise look complete.
  */
 
 import type { Code } from '../../../errors/codes.ts';
@@ -16,13 +15,13 @@ import { changedSince, contentMark } from './content-mark.ts';
 import type { ApplySources, End } from './opened-plan.ts';
 import { isServerAway } from './refusals.ts';
 
-/** What an object did not get back. */
+/** Something that could not be restored on an object. */
 interface Lack {
   readonly code: Code;
   readonly why: string;
 }
 
-/** An object that we have just created, or that a former attempt has and nobody has changed since. */
+/** Completes an object that was just created, or that an earlier attempt created and is unchanged. */
 export async function completeCreated(
   resource: string,
   kind: Kind,
@@ -44,7 +43,7 @@ export async function completeCreated(
     try {
       made = await lanes.call(change);
     } catch (error) {
-      // The repeat finds the object, and looks at what it has by then.
+      // The retry finds the object and completes it.
       if (!(error instanceof RekindleError) || isServerAway(error) || isLoginFailure(error)) throw error;
       lacks.push({ code: error.code, why: error.message });
     }
@@ -53,8 +52,8 @@ export async function completeCreated(
 }
 
 /**
- * An object that a former attempt has created. How it was then is not known any more. What somebody has written to since is left to them, and by the
- * undo as well.
+ * Completes an object that an earlier attempt created. If another client has changed it since, it is left alone, also
+ * by a rollback.
  */
 export async function completeFound(
   resource: string,
@@ -85,7 +84,7 @@ function told(lacks: readonly Lack[]): Pick<End, 'code' | 'why'> {
   return { code: first.code, why: `created, and then: ${lacks.map(({ why }) => why).join('; ')}` };
 }
 
-/** Of the status that an object is to get back. One that we gave back goes on: what its controller makes of it is no loss. */
+/** A status that we restored counts as fine even if the controller has updated it since. */
 function statusStanding({ status }: Ready, found: KubernetesObject): 'fine' | 'missing' | 'another' {
   if (status === undefined) return 'fine';
   const writer = statusWriter(objectsOf(found.metadata.managedFields));
@@ -97,12 +96,12 @@ function lacksManagers({ managedFields }: Ready, found: KubernetesObject): boole
   return appliedByServer(managedFields) && !appliedByServer(objectsOf(found.metadata.managedFields));
 }
 
-/** Controllers write a few fields of what others made. */
+/** These managers set only a few fields of objects that others created. */
 const controllers = /^(kube-controller-manager|kube-scheduler|kubelet|velero-server)$/;
 
 /**
- * In whose name an object is created: whoever had written most of it, so that the next change by the same tool meets its own fields. Undefined for
- * an object that nobody is known to have written. Pure.
+ * The field manager to create an object as: the one that owned most fields, so that the same tool's next change does
+ * not conflict. Undefined if none is recorded.
  */
 export function managerOf(managedFields: readonly unknown[]): string | undefined {
   const writers = objectsOf(managedFields).flatMap(({ manager, subresource, fieldsV1 }) =>
@@ -114,17 +113,17 @@ export function managerOf(managedFields: readonly unknown[]): string | undefined
 }
 
 /**
- * Whether the fields must be given back to their managers by a second call: with server-side apply a field that its manager leaves out is taken
- * away only if nobody else has it, and a create makes us, or whom we name, that somebody else. Pure.
+ * Whether managedFields must be restored by a second request. Server-side apply removes an omitted field only if no
+ * other manager owns it, and the create request adds such a manager.
  */
 function appliedByServer(managedFields: readonly unknown[]): boolean {
   return objectsOf(managedFields).some(({ operation, subresource }) => operation === 'Apply' && !subresource);
 }
 
-/** The API server calls a writer who gives no name by its user agent. */
+/** The API server derives the default manager name from the user agent. */
 const ourName = 'rekindle';
 
-/** Who has written the status of an object: nobody yet, we, perhaps with others after us, or others alone. Pure. */
+/** Who has written the status. `we` includes a status that others updated afterwards. */
 function statusWriter(managedFields: readonly unknown[]): 'nobody' | 'we' | 'others' {
   const writers = objectsOf(managedFields).filter(({ subresource }) => subresource === 'status');
   if (writers.length === 0) return 'nobody';

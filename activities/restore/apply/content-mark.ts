@@ -6,8 +6,8 @@ import { comparable } from '../../kubernetes/api/compare-objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 
 /**
- * A digest of what people write in an object: equal as long as nobody changes it, whatever controllers add to its status and annotations. Of a
- * Secret it is the version, which only people change: from a digest a weak password could be guessed. Pure.
+ * A digest of the user-set fields, unaffected by status and controller annotations. For a Secret it is the
+ * resourceVersion, because a digest would allow guessing a weak password.
  */
 export function contentMark(resource: string, object: KubernetesObject): string {
   if (resource === 'secrets') return `version ${object.metadata.resourceVersion}`;
@@ -15,7 +15,7 @@ export function contentMark(resource: string, object: KubernetesObject): string 
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-/** What somebody has nested deeper than any text of it can be made is not what we have created. */
+/** An object nested too deeply to serialize cannot be the one that we created. */
 function textOf(tree: unknown): string {
   try {
     return canonicalJson(tree);
@@ -25,12 +25,12 @@ function textOf(tree: unknown): string {
   }
 }
 
-/** Times of the API are whole seconds; our second call for the managers comes right after the first. */
+/** API timestamps are whole seconds, and our managedFields patch follows the create immediately. */
 const toleranceMs = 2_000;
 
 /**
- * Whether somebody has changed what people write in an object since we created it. `mark`: how it was then; where a worker died before it could say
- * so, the times at which its fields were written decide: those of the backup, which we give back to their managers, are older than the object. Pure.
+ * Whether user-set fields changed since we created the object. If the worker died before recording `mark`, the
+ * managedFields timestamps decide: those restored from the backup predate the object.
  */
 export function changedSince(resource: string, object: KubernetesObject, mark: string | undefined): boolean {
   if (mark !== undefined) return contentMark(resource, object) !== mark;

@@ -1,4 +1,7 @@
-/** `validate: server`: every creation of a plan as a dry run, so that what a policy or a newer API server refuses is known before the first change. */
+/**
+ * Implements `validate: server`. Dry-runs each creation, so that policy and schema rejections appear before the first
+ * change.
+ */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
@@ -23,8 +26,8 @@ export interface DryRunSources {
 type Trial = 'accepted' | { readonly refused: string } | { readonly untried: string };
 
 /**
- * Changes nothing. An object counts as accepted only where the API server said so; changes of existing objects were tried when they were planned.
- * @throws RekindleError where the API server is away
+ * An object counts as accepted only if the API server accepted it. Updates were dry-run during planning.
+ * @throws RekindleError if the API server is unreachable
  */
 export async function dryRunCreations(
   planned: readonly PlannedObject[],
@@ -45,7 +48,7 @@ export async function dryRunCreations(
     else if ('refused' in trial) refusals.push(`${nameOf(one)}: ${trial.refused}`);
     else untried.set(trial.untried, (untried.get(trial.untried) ?? 0) + 1);
   });
-  // Sorted, since the answers come in any order and the plan has a hash.
+  // Responses arrive in any order, and the plan hash must be stable.
   return {
     accepted,
     refused: refusals.length,
@@ -71,7 +74,7 @@ async function tryCreation(
   const prepared = prepareObject(saved, context);
   if (prepared.kind === 'refuse') return { refused: prepared.why };
   if (prepared.kind === 'skip') return { untried: 'that are passed over' };
-  // A Service whose node ports are taken gets others.
+  // A Service gets new node ports if its own are taken.
   const object = saved.resource === 'services' ? withoutNodePorts(prepared.object) : prepared.object;
   const kind = { ...served, apiVersion: object.apiVersion ?? served.apiVersion };
   try {
@@ -85,10 +88,10 @@ async function tryCreation(
 
 function judgeAnswer(error: RekindleError, resource: string): Trial {
   const { next } = judgeRefusal(error, 0);
-  // The name is looked at last, after admission and validation have agreed.
+  // The API server checks for a name conflict last, after admission and validation.
   if (next === 'look') return 'accepted';
   if (next === 'repeat' || /no PriorityClass with name|RuntimeClass \S+ not found/.test(error.message))
     return { untried: 'that need a webhook, a ServiceAccount or a class that is missing now' };
-  // A refusal may quote the object.
+  // The error message may quote the Secret.
   return { refused: resource === 'secrets' ? error.code : error.message };
 }

@@ -2,27 +2,27 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 
 /**
- * How many writes are under way at once: more as long as the API server takes them, half as many once it refuses one. Its priority and fairness
- * gives a worker's identity a share that nobody outside knows, and that changes with what others do. Pure.
+ * The number of concurrent writes. It grows while the API server accepts them and halves on throttling, because the
+ * worker's API Priority and Fairness share is unknown and varies.
  */
 export interface Width {
-  /** Grows by fractions; as many as its whole part are under way. */
+  /** Grows by fractions, and is rounded down for use. */
   readonly limit: number;
-  /** Until the first refusal it grows by one an answer, so that it doubles with each round. */
+  /** Slow start: until the first throttled response, the limit grows by one per response. */
   readonly searching: boolean;
   readonly slowedAt: number;
-  /** Nothing is sent before that, milliseconds since the epoch. */
+  /** No request is sent before this time, in milliseconds since the epoch. */
   readonly restUntil: number;
 }
 
-/** Two small API servers answer so many at once without a queue. */
+/** Two small API servers handle this many requests without queueing. */
 export const firstWidth: Width = { limit: 16, searching: true, slowedAt: Number.NEGATIVE_INFINITY, restUntil: 0 };
 const least = 2;
-/** Measured: beyond that an API server of two cores creates no faster. */
+/** Measured: a two-core API server is no faster beyond this. */
 export const most = 128;
-/** Writes that were sent with the refused one are refused with it: that is one message, not many. */
+/** Throttled responses within this window halve the limit only once. */
 const oneMessageMs = 1_000;
-/** Where a refusal does not say how long to wait. */
+/** The backoff if the response has no Retry-After. */
 const restMs = 1_000;
 
 export function afterAnswer(width: Width): Width {
@@ -37,15 +37,15 @@ export function afterRefusal(width: Width, now: number, retryAfterSeconds: numbe
   return { limit: Math.max(least, width.limit / 2), searching: false, slowedAt: now, restUntil };
 }
 
-/** A server that refuses one write for so long has another problem than a burst. */
+/** Throttling that lasts this long is not a burst. */
 const patienceMs = 120_000;
 
-/** Thrown to whoever wants to begin a call after the activity was cancelled; what was under way has settled. */
+/** Thrown for a call that would start after the activity was cancelled. */
 export class Stopped extends Error {
   override readonly name = 'Stopped';
 }
 
-/** Calls side by side, as many as the API server takes. Of one activity. */
+/** Runs one activity's requests with adaptive concurrency. */
 export class Lanes {
   readonly #pace: Pick<ActivityRuntime, 'now' | 'sleep' | 'signal'>;
   readonly #waiting: (() => void)[] = [];
@@ -61,7 +61,7 @@ export class Lanes {
     return this.#pace.signal().aborted;
   }
 
-  /** The call's answer. One that the server refuses for its load was not executed, and is repeated. */
+  /** Retries a throttled request, which the server did not execute. */
   async call<T>(work: () => Promise<T>): Promise<T> {
     const began = this.#pace.now();
     for (;;) {
@@ -84,8 +84,8 @@ export class Lanes {
   }
 
   /**
-   * Does the work for the items in their order, side by side. Resolves once all that was begun has settled, with whether everything was begun;
-   * the first failure ends it like a cancel, and is thrown.
+   * Runs `work` for each item, concurrently and in order. Waits for work in flight, and returns whether all items were
+   * started. The first failure stops new work and is thrown.
    */
   async each<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<boolean> {
     let next = 0;
@@ -107,12 +107,12 @@ export class Lanes {
     return !this.stopped;
   }
 
-  /** As `each`, for an answer that is about all of the items: a cancel before the last one has settled is thrown. */
+  /** Like `each`, but throws on cancellation. */
   async all<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
     if (!(await this.each(items, work))) this.#pace.signal().throwIfAborted();
   }
 
-  /** One rest for all who wait. A cancel ends it, and is seen by each of them. */
+  /** One backoff timer shared by all callers. Cancellation ends it. */
   #rest(milliseconds: number): Promise<void> {
     this.#resting ??= this.#pace
       .sleep(milliseconds)
@@ -136,7 +136,7 @@ export class Lanes {
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
       } else {
         this.#running += 1;
-        // The width may have grown by more than the one whose place this is.
+        // The limit may have grown by more than one slot.
         if (this.#running < Math.floor(this.#width.limit)) this.#waiting.shift()?.();
         return;
       }

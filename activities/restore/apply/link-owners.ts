@@ -12,8 +12,9 @@ import { Lanes } from './lanes.ts';
 import { openedPlan } from './opened-plan.ts';
 
 /**
- * Gives each object that we have created back to the owners that it had in the backup, by the uids that these have now. At the end, because a Secret
- * comes before the custom resource that owns it. An owner that is not there is left out: the garbage collector would delete the object.
+ * Restores the ownerReferences of created objects, with the owners' new uids. Runs last, because a Secret is created
+ * before the custom resource that owns it. A missing owner is omitted, or the garbage collector would delete the
+ * object.
  */
 export async function linkOwners(deps: RestoreDependencies, input: DirectInput): Promise<string> {
   const { clusters, pace } = deps;
@@ -33,7 +34,7 @@ export async function linkOwners(deps: RestoreDependencies, input: DirectInput):
     const kind = live.kind(resource);
     const found = await live.find(resource, namespace, name);
     if (kind === null || found === null || madeBy(found) !== input.recoveryId) return;
-    // Its operator has taken it back already, or a worker that died since has linked it.
+    // Its operator or an earlier attempt has already set the owner.
     if ((found.metadata.ownerReferences ?? []).length > 0) {
       counts.linked += 1;
       return;
@@ -49,7 +50,7 @@ export async function linkOwners(deps: RestoreDependencies, input: DirectInput):
       await lanes.call(() => bulk.patch(kind, found.metadata, { metadata: { ownerReferences } }, { uid }));
       counts.linked += 1;
     } catch (error) {
-      // The judgement names an object without its owner.
+      // Verification reports the missing owner.
       if (!(error instanceof RekindleError) || error.retryable || isLoginFailure(error)) throw error;
       counts.without += 1;
     }

@@ -19,7 +19,7 @@ export interface OpenedPlan {
   readonly volumes: RestoredVolumes;
 }
 
-/** Between two chunks of one restore pass milliseconds; after that the next one opens the backup again. */
+/** Chunks of one restore are milliseconds apart. After this time the backup is opened again. */
 const keptMs = 30_000;
 
 let kept: {
@@ -29,7 +29,7 @@ let kept: {
   readonly drop: NodeJS.Timeout;
 } | null = null;
 
-/** The plan and the backup of a restore, opened once for all of its chunks that come to this worker. */
+/** Opens the plan and the backup once for all chunks that run on this worker. */
 export function openedPlan(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
   const key = JSON.stringify([input.cluster, input.list.sha256, input.content, input.priorities, input.recoveryId]);
   const plan = kept?.key === key ? kept.plan : open(deps, input);
@@ -41,7 +41,7 @@ export function openedPlan(deps: RestoreDependencies, input: DirectInput): Promi
   return plan;
 }
 
-/** Frees the plan of a recovery that has applied it, before its judgement needs the memory. */
+/** Frees an applied plan before verification needs the memory. */
 export function closePlan(recoveryId: string): void {
   if (kept?.recoveryId === recoveryId) kept = null;
 }
@@ -66,7 +66,7 @@ function isDirect({ engine }: PlannedObject): boolean {
   return engine === 'direct';
 }
 
-/** What became of an object, beside its name. */
+/** The result of applying an object, without its identity. */
 export type End = Omit<AppliedObject, 'resource' | 'kind' | 'namespace' | 'name'>;
 
 export interface ApplySources {

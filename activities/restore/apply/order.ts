@@ -1,11 +1,9 @@
 /**
- * The order in which objects are created: what the API server or a controller enforces, and nothing more, so that a wave is long. Pure.
- *
- * 1. A custom resource is refused until its definition is established, and for two seconds after that the API server holds it back: definitions
- *    come first of all, and custom resources as late as may be.
- * 2. Namespaces come before their content; classes, service accounts and limits before pods; volumes before claims.
- * 3. What judges other objects (webhooks, admission policies, quotas) or takes requests over (API services) comes last: its backend is only
- *    restored here.
+ * The creation order. It encodes only what the API server or a controller enforces, to keep waves large.
+ * 1. CRDs come first and custom resources late: the API server delays creations for two seconds after a CRD is
+ * established.
+ * 2. Namespaces precede their contents. Classes, ServiceAccounts and limits precede pods. PVs precede PVCs.
+ * 3. Webhooks, admission policies, quotas and APIServices come last, because their backends are part of the restore.
  */
 import { grouped } from '../../../lib/objects.ts';
 import type { PlannedObject } from '../core/contract.ts';
@@ -57,7 +55,7 @@ const workloads = waves.length;
 const custom = workloads + 1;
 const last = custom + 1;
 
-/** Groups of Kubernetes itself; a project's own end in `.k8s.io` or `.x-k8s.io` as well, and are custom. */
+/** Built-in API groups. Custom groups can also end in `.k8s.io` or `.x-k8s.io`. */
 const ownGroup =
   /^(apps|batch|autoscaling|policy|(coordination|discovery|events|networking|node|resource|scheduling|storage)\.k8s\.io)$/;
 
@@ -69,21 +67,21 @@ function waveOf(resource: string): number {
   return group === '' || ownGroup.test(group) ? workloads : custom;
 }
 
-/** Whether workloads and custom resources want it there before them. */
+/** Whether the kind must exist before workloads and custom resources. */
 export function isNeededFirst(resource: string): boolean {
   return waveOf(resource) < workloads;
 }
 
-/** Objects that may be created side by side, once all before them are there. */
+/** Objects that can be created concurrently once the earlier waves exist. */
 export interface Wave {
-  /** Position of the first in the whole order. */
+  /** The index of its first object in the overall order. */
   readonly from: number;
   readonly objects: readonly PlannedObject[];
 }
 
 /**
- * All waves. `priorities`: namespaces as the backup has them, the most urgent first, each group in all of its waves before the next; the cluster's
- * own objects and namespaces themselves come before all of them, and what judges others after them.
+ * `priorities` lists groups of source namespaces, most urgent first. Each group completes its waves before the next
+ * starts. Cluster-scoped objects come before all groups, and the `late` kinds after them.
  */
 export function wavesOf(
   planned: readonly PlannedObject[],
@@ -105,7 +103,7 @@ export function wavesOf(
     });
 }
 
-/** The part of the waves between two positions of the order. */
+/** The waves, restricted to a range of the overall order. */
 export function cutWaves(all: readonly Wave[], from: number, count: number): readonly (readonly PlannedObject[])[] {
   return all
     .map((wave) => wave.objects.slice(Math.max(0, from - wave.from), Math.max(0, from + count - wave.from)))

@@ -4,12 +4,11 @@ import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 
 /**
- * What follows from a refused creation.
- *
- * - `look`         one of its name is there, or was a moment ago; `late`: longer than a deletion takes
- * - `other-ports`  its node ports are given out: the Service comes back with others
- * - `repeat`       it may go better after a pause, or was created all the same, which the next answer says
- * - `fail`         this object cannot be created; the others can
+ * The next action after a failed create request.
+ * - `look`: an object of that name exists or just existed. `late` means for longer than a deletion takes.
+ * - `other-ports`: the Service's node ports are taken, so it gets new ones.
+ * - `repeat`: retry after a pause. The retry also shows whether the request succeeded after all.
+ * - `fail`: this object cannot be created. The others continue.
  */
 export type Answer =
   | { readonly next: 'look'; readonly late: boolean }
@@ -17,17 +16,17 @@ export type Answer =
   | { readonly next: 'repeat'; readonly pauseMs: number }
   | { readonly next: 'fail'; readonly code: Code; readonly why: string };
 
-/** How long each is waited out, milliseconds. */
+/** How long to retry for each cause, in milliseconds. */
 const patience = {
-  /** The grace period of pods, and a webhook's time. */
+  /** A pod's grace period plus a webhook timeout. */
   deletion: 60_000,
-  /** A restart of the API server, then the whole activity is repeated. */
+  /** An API server restart. After that, the whole activity is retried. */
   server: 90_000,
-  /** Controllers make the account of a new namespace, and count a new quota, within their first loop. */
+  /** Controllers create a namespace's ServiceAccount and compute a new quota in their first loop. */
   controllers: 20_000,
-  /** A kind is served soon after its definition is established. */
+  /** A kind is served soon after its CRD is established. */
   kind: 20_000,
-  /** A webhook takes up to 30 seconds; three refusals are no hiccup. */
+  /** Three attempts with a webhook timeout of up to 30 seconds. */
   webhook: 65_000,
 } as const;
 
@@ -36,14 +35,14 @@ const soon = { next: 'repeat', pauseMs: 500 } as const;
 const webhookFailed = /failed calling webhook /;
 const quotaUncounted = /status unknown for quota/;
 
-/** Whether a failed call says nothing about its object: the API server, or the etcd behind it, did not answer. */
+/** Whether the API server or etcd did not respond, so that the error says nothing about the object. */
 export function isServerAway({ code, message }: RekindleError): boolean {
   return (
     code === 'reply-lost' || (code === 'unavailable' && !webhookFailed.test(message) && !quotaUncounted.test(message))
   );
 }
 
-/** @throws the error itself where it concerns all objects: no rights at all, or a server that stays away */
+/** @throws the error if it affects all objects: an authentication failure or a lasting outage */
 export function judgeRefusal(error: unknown, waitedMs: number): Answer {
   if (!(error instanceof RekindleError)) throw error;
   const { code, message, details } = error;
@@ -61,7 +60,7 @@ export function judgeRefusal(error: unknown, waitedMs: number): Answer {
       if (waitedMs >= patience.server) throw error;
       return { ...soon, pauseMs: 1_000 };
     case 'not-found':
-      // Without a reason the path is unknown, not the namespace.
+      // A 404 without a reason means an unknown path, not a missing namespace.
       return details.reason === null ? within(patience.kind) : fail;
     case 'rejected-by-api':
       return /provided port is already allocated/.test(message) ? { next: 'other-ports' } : fail;
@@ -77,7 +76,7 @@ export function judgeRefusal(error: unknown, waitedMs: number): Answer {
   }
 }
 
-/** A Service whose ports on the nodes the cluster gives out. Pure. */
+/** Removes the node ports so that the cluster allocates new ones. */
 export function withoutNodePorts(service: KubernetesObject): KubernetesObject {
   const { healthCheckNodePort: _health, ...spec } = fieldsOf(service.spec);
   const ports = objectsOf(spec.ports).map(({ nodePort: _port, ...port }) => port);

@@ -15,14 +15,14 @@ import { LiveKinds } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { readList, storeList } from '../core/stored-list.ts';
 
-/** An object that is deleted to be recreated, exactly as it was. */
+/** The live state of an object before it is deleted and recreated. */
 interface ReplacedObject {
   readonly resource: string;
   readonly uid: string;
   readonly object: KubernetesObject;
 }
 
-/** Saves the definitions of all objects that will be recreated, sealed, because Secrets may be among them. */
+/** Saves the objects that will be recreated. The list is encrypted because it can include Secrets. */
 export async function saveReplaced(deps: RestoreDependencies, input: ListedObjectsInput): Promise<StoredList> {
   const { regions, pace } = deps;
   const sealing = deps.sealing();
@@ -41,7 +41,7 @@ export async function saveReplaced(deps: RestoreDependencies, input: ListedObjec
   return { ...(await storeList(regions, input.lists, input, 'replaced', [sealed])), objects: replaced.length };
 }
 
-/** Deletes exactly the saved objects, each by its uid. Returns one line. */
+/** Deletes the saved objects by uid. */
 export async function removeReplaced(
   deps: RestoreDependencies,
   input: ListedObjectsInput & { readonly saved: StoredList },
@@ -61,7 +61,7 @@ export async function removeReplaced(
   return `${removed.length} deleted${removed.length === 0 ? '' : `: ${removed.slice(0, 10).join(', ')}`}`;
 }
 
-/** Makes the saved objects again where nothing of their name is. One that cannot be made is named, and keeps none of the others away. */
+/** Recreates the saved objects that are missing. A failure is reported and does not stop the others. */
 export async function putBackReplaced(
   deps: RestoreDependencies,
   input: ListedObjectsInput & { readonly saved: StoredList | null },
@@ -90,7 +90,7 @@ export async function putBackReplaced(
       await cluster.create(kind, cleanDefinition(object));
       back.push(told);
     } catch (error) {
-      // The refusal may quote values of the object.
+      // The error message may quote values of the object.
       if (!(error instanceof RekindleError) || error.retryable || isLoginFailure(error)) throw error;
       left.push(`${told}: the API refuses it (${error.code})`);
     }
@@ -104,7 +104,7 @@ function toRecreate({ regions, pace }: RestoreDependencies, { lists, list }: Lis
 
 const goneSeconds = 60;
 
-/** A finalizer may keep an object: then it must not be taken for a recreated one. */
+/** An object that a finalizer keeps must not be mistaken for the recreated one. */
 async function untilGone(
   deps: RestoreDependencies,
   input: ListedObjectsInput & { readonly saved: StoredList },

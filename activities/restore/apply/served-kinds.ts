@@ -6,10 +6,13 @@ import type { PlannedObject } from '../core/contract.ts';
 import { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
-/** The API server establishes one definition after another: seventy took a busy one longer than that. So this counts from the last. */
+/**
+ * Counts from the last progress: CRDs are established one by one, and a busy API server needed longer than this for
+ * 70.
+ */
 const stalledMs = 30_000;
 
-/** Where each kind is served: looked at again once definitions have come back. */
+/** API discovery, refreshed after CRDs are restored. */
 export class ServedKinds {
   readonly #port: KubernetesPort;
   readonly #pace: ActivityRuntime;
@@ -25,22 +28,23 @@ export class ServedKinds {
     return new ServedKinds(port, pace, await LiveKinds.of(port, pace.signal()));
   }
 
-  /** In the version in which the backup has the object: the API server converts it. Null where its kind is not served at all. */
+  /** Uses the object's saved API version, which the API server converts. Null if the kind is not served. */
   kindOf({ resource, object }: SavedObject): Kind | null {
     const served = this.#live.kind(resource);
     return served === null ? null : { ...served, apiVersion: object.apiVersion ?? served.apiVersion };
   }
 
   /**
-   * Waits until the definitions serve their kinds, for as long as more of them do. One that never does hides none of the others: it is seen by
-   * its objects. @throws RekindleError `not-yet` where the activity's own time ends first
+   * Waits for the CRDs to be established, as long as there is progress. A CRD that never is shows up as failures of
+   * its objects.
+   * @throws RekindleError `not-yet` if the activity times out first
    */
   async established(definitions: readonly PlannedObject[]): Promise<void> {
     const names = new Set(definitions.map(({ name }) => name));
     let best = { waiting: names.size, at: this.#pace.now() };
     await poll(this.#pace, Number.POSITIVE_INFINITY, 'not-yet', async () => {
       const waiting = await this.#waiting(names).catch((error: unknown) => {
-        // An API server that is down establishes nothing: that time does not count.
+        // An API server outage does not count as a stall.
         best.at = this.#pace.now();
         throw error;
       });
@@ -52,7 +56,7 @@ export class ServedKinds {
     });
   }
 
-  /** Discovery first: definitions are megabytes, and each is called as its kind is. */
+  /** Checks discovery first, because CRDs are megabytes in size. A CRD's name equals its resource name. */
   async #waiting(names: ReadonlySet<string>): Promise<number> {
     this.#live = await LiveKinds.of(this.#port, this.#pace.signal());
     const unnamed = [...names].filter((name) => this.#live.kind(name) === null).length;

@@ -1,8 +1,8 @@
 /**
- * The undo of what was created directly. Invariants:
- * 1. Only what carries this recovery's mark is touched, each by its uid and version.
- * 2. What somebody has changed since it was created stays, and so does what may hold data or the work of others by now.
- * 3. What stays is listed, and so is what may have stayed: only what was looked for and is not there counts as deleted.
+ * Rolls back what the direct engine created. Invariants:
+ * 1. Only objects with this recovery's annotation are deleted, by uid and resourceVersion.
+ * 2. Objects that were modified since, or that may contain data or other objects, are kept.
+ * 3. An object counts as deleted only once it is confirmed absent. All others are listed.
  */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { grouped } from '../../../lib/objects.ts';
@@ -37,13 +37,13 @@ interface Removing {
   readonly port: KubernetesPort;
   readonly live: LiveKinds;
   readonly lanes: Lanes;
-  /** How each object was when it was created, by uid. */
+  /** The content digest of each object at creation, by uid. */
   readonly marks: ReadonlyMap<string, string>;
 }
 
 const mostSamples = 10;
 
-/** Of these a deletion may lose more than we have made. */
+/** Deleting these could destroy more than the restore created. */
 const neverTakenBack: Readonly<Record<string, string>> = {
   persistentvolumeclaims: 'it may hold data by now',
   persistentvolumes: 'it may hold data by now',
@@ -64,20 +64,20 @@ export async function takeBackCreated(deps: RestoreDependencies, input: TakeBack
   } else {
     const lanes = new Lanes(pace);
     const takeBack = async (one: Created) => {
-      // Deleted already: by a worker that died since, or with what it was in.
+      // Already deleted by an earlier attempt, or with its namespace.
       const why = isLeaving(one)
         ? null
         : (neverTakenBack[one.resource] ?? (await remove({ port, live, lanes, marks }, one)));
       if (why === null) gone.push({ ...one, uid: uidOf(one) });
       else left.push(leftOver(one, why));
     };
-    // The last first: nothing loses what it needs before it is gone itself.
+    // Reverse order, so that dependents are deleted before their dependencies.
     for (const { objects } of wavesOf(created, []).toReversed())
       await lanes.all(objects as readonly Created[], takeBack);
   }
   const still = await stillThere(port, live, pace, gone);
   left.push(...still);
-  // What went before this worker took over counts as well.
+  // Includes deletions by earlier attempts.
   const removed = input.way === 'leave' ? 0 : gone.length - still.length;
   return {
     removed,
@@ -89,7 +89,7 @@ export async function takeBackCreated(deps: RestoreDependencies, input: TakeBack
   };
 }
 
-/** By the label, which everything but a namespace has; a Restore of Velero has another name in it. */
+/** Selects by the restore-name label, which all objects except namespaces have. Velero Restores use other values. */
 async function createdBy(port: KubernetesPort, live: LiveKinds, input: TakeBackInput): Promise<readonly Created[]> {
   const labelSelector = `velero.io/restore-name=${labelValue(input.restoreName)}`;
   const lists = await Promise.all(
@@ -117,8 +117,8 @@ function uidOf({ object }: Created): string {
 }
 
 /**
- * How what the recovery has created was then, by uid, and what of it was not found by its marks: it is gone, somebody has written it again without
- * them, or its kind cannot be listed.
+ * Returns the content digests by uid, and the created objects that were not found by label and annotation. Those were
+ * deleted, were rewritten without them, or cannot be listed.
  */
 async function appliedBefore(
   { regions, pace }: RestoreDependencies,
@@ -139,7 +139,7 @@ async function appliedBefore(
   return { marks, unmet: [...unmet.values()] };
 }
 
-/** Null once it is deleted, else why it stays. */
+/** Returns null if the object was deleted, or else the reason for keeping it. */
 async function remove(removing: Removing, one: Created): Promise<string | null> {
   const { port, live, lanes, marks } = removing;
   const { resource, served, object } = one;
@@ -159,18 +159,18 @@ async function remove(removing: Removing, one: Created): Promise<string | null> 
       return error.message;
     }
   }
-  // A controller has written its status in between, or a person has changed it.
+  // The conflict is either a status update or a user's change.
   const again = await lanes.call(() => findObject(port, served, object.metadata));
   if (again === null || again.metadata.uid !== uid) return null;
   if (again.metadata.resourceVersion === resourceVersion) return 'the API refuses its deletion';
   return remove(removing, { ...one, object: again });
 }
 
-/** The cluster makes these in every namespace, or on account of what is going. */
+/** Objects that Kubernetes creates in every namespace, or for the objects being deleted. */
 const ofTheCluster =
   /^(events(\.events\.k8s\.io)?|configmaps (kube-root-ca|openshift-service-ca)\.crt|serviceaccounts default|endpoints|endpointslices\.discovery\.k8s\.io|leases\.coordination\.k8s\.io)( |$)/;
 
-/** What would be lost with a namespace beside what the cluster makes again, as a reason to leave it; null for nothing. */
+/** Why deleting the namespace would destroy other objects, or null. */
 export async function othersIn(port: KubernetesPort, live: LiveKinds, namespace: string): Promise<string | null> {
   for (const kind of live.all().filter(({ namespaced }) => namespaced)) {
     const silence = live.silence(resourceOf(kind));
@@ -183,7 +183,7 @@ export async function othersIn(port: KubernetesPort, live: LiveKinds, namespace:
     );
     if (found !== undefined) return `it holds ${kind.kind} ${found.metadata.name}`;
   }
-  // The kinds of a group that does not answer are not among those above.
+  // The loop above misses the kinds of unavailable API groups.
   const [unknown] = live.silences();
   return unknown === undefined ? null : `it may hold more: ${unknown}`;
 }
@@ -195,7 +195,7 @@ interface Named {
   readonly name: string;
 }
 
-/** An object that should not be there any more. */
+/** An object that should no longer exist. */
 export interface Expected extends Named {
   readonly uid: string;
 }
@@ -208,12 +208,12 @@ function leftOver({ resource, kind, namespace, name }: Named, why: string): Left
   return { resource, kind, namespace, name, why };
 }
 
-/** A namespace ends once its pods have, which have 30 seconds by default; what takes longer is named. */
+/** A namespace terminates after its pods, whose default grace period is 30 seconds. */
 const goneSeconds = 120;
 
 /**
- * Those that are not gone, with the reason; what is being deleted is waited for, since it may come in the way of what is put back afterwards. An
- * object counts as gone only by a list of its kind that does not have its uid: what cannot be asked for may be there.
+ * Returns the objects that may still exist, each with the reason. Waits for terminating ones, which could block the
+ * next rollback step. An object counts as deleted only if a successful list lacks its uid.
  */
 async function stillThere(
   port: KubernetesPort,
@@ -228,7 +228,7 @@ async function stillThere(
   const uids = new Set(asked.map(({ uid }) => uid));
   let still = asked.map((one) => leftOver(one, 'deleted, and nobody could say whether it is gone'));
   await poll(pace, goneSeconds, 'not-yet', async () => {
-    /** Whether it is being deleted, by uid. */
+    /** Whether each object is terminating, by uid. */
     const there = new Map<string, boolean>();
     const take = async (page: readonly KubernetesObject[]) => {
       for (const { metadata } of page)

@@ -15,15 +15,15 @@ export type BackupFileKind =
   | 'BackupVolumeSnapshots'
   | 'PodVolumeBackups';
 
-/** The files of one backup, wherever they are read from. */
+/** The files of one backup, from the bucket or through Velero. */
 export interface BackupFiles {
-  /** Where they are, for messages. */
+  /** The location, for messages. */
   readonly place: string;
-  /** Null when there is no such file. */
+  /** Null if the file does not exist. */
   open(kind: BackupFileKind): Promise<OpenedFile | null>;
 }
 
-/** From the bucket itself: neither Velero nor its cluster need live. */
+/** Reads the bucket directly, which works without Velero and its cluster. */
 export function bucketFiles(
   { regions, pace }: Pick<RestoreDependencies, 'regions' | 'pace'>,
   store: BackupStore,
@@ -40,7 +40,7 @@ export function bucketFiles(
   };
 }
 
-/** By addresses that Velero signs, for a bucket that only Velero may read. */
+/** Reads through Velero's signed URLs, for a bucket that the worker cannot access. */
 export function signedFiles(
   { clusters, files, pace }: Pick<RestoreDependencies, 'clusters' | 'files' | 'pace'>,
   { cluster, ...target }: Omit<DownloadTarget, 'kind'> & { readonly cluster: string },

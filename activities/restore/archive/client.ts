@@ -1,12 +1,11 @@
 import { extract, type Header } from 'tar-stream';
 import type { ArchiveMember, Archives } from './port.ts';
 
-/** By tar-stream. */
 export const tarArchives: Archives = {
   members(open) {
     const unpacked = extract();
     unpacked.on('entry', (header, content, next) => {
-      // It fails only with the whole archive, which says so itself.
+      // An entry fails only with the whole archive, which reports the error.
       content.on('error', () => {});
       const guarded = <T>(run: () => T): T | undefined => {
         try {

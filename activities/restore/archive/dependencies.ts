@@ -7,7 +7,7 @@ import type { BackupStore } from '../../velero/api/contract.ts';
 import type { SignedFiles } from '../../velero/api/download.ts';
 import type { KeptContents } from './read-tarball.ts';
 
-/** What it takes to work with the objects of a plan, whichever tool restores them. */
+/** The dependencies that Velero and Kasten K10 restores share. */
 export interface PlanDependencies extends Pick<RestoreDependencies, 'regions' | 'pace'> {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
 }
@@ -15,9 +15,12 @@ export interface PlanDependencies extends Pick<RestoreDependencies, 'regions' | 
 export interface RestoreDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'> & BulkClusters;
   readonly files: SignedFiles;
-  /** Contents of backups that were read here. */
+  /** This worker's cache of backup contents. */
   readonly contents: KeptContents;
-  /** Where the inventory has the backups of a cluster, or any cluster's backups of that bucket; null: it does not name it. */
+  /**
+   * A cluster's backup store in the inventory or, given `bucket`, any cluster's store in that bucket. Null if there is
+   * none.
+   */
   readonly stores: (cluster: string, bucket?: string) => BackupStore | null;
   /** API groups and kinds that the inventory exempts from being held back in a cluster; default none. */
   readonly allowedCustomResources?: (cluster: string) => readonly string[];
@@ -26,7 +29,7 @@ export interface RestoreDependencies {
   readonly regions: S3Regions;
   /** Shows whether an EBS volume exists and what it was created from. Absent: both are unknown. */
   readonly ec2?: Ec2Regions;
-  /** Seals definitions that are deleted; null: nothing is deleted. */
+  /** Encrypts the manifests of deleted objects. Without keys, nothing is deleted. */
   readonly sealing: () => KeyRing | null;
   readonly pace: ActivityRuntime;
 }

@@ -6,7 +6,7 @@ import { keyOf, type SavedFiles, type SavedObject } from '../core/saved-objects.
 import type { ArchiveMember } from './port.ts';
 import type { Spool, SpoolPlace } from './spool.ts';
 
-/** The objects of a spool; the one that was read last is kept, since a decision asks for the same one several times. */
+/** Caches the last object read, because planning accesses the same one repeatedly. */
 class SpooledObjects {
   readonly #spool: Spool;
   #last: { readonly place: SpoolPlace; readonly object: KubernetesObject } | null = null;
@@ -23,7 +23,7 @@ class SpooledObjects {
   }
 }
 
-/** An object of a backup whose content stays on disk until somebody asks for it. */
+/** A backup object whose content stays on disk until it is accessed. */
 class SpooledObject implements SavedObject {
   declare readonly object: KubernetesObject;
   declare otherVersions?: readonly SavedObject[];
@@ -43,7 +43,7 @@ class SpooledObject implements SavedObject {
     this.name = name;
     this.#objects = objects;
     this.place = place;
-    // A property of the object itself, so that a copy by spreading has it too.
+    // An own property, so that object spread copies it.
     Object.defineProperty(this, 'object', onDemand);
   }
 
@@ -59,14 +59,14 @@ const onDemand: PropertyDescriptor = {
   },
 };
 
-/** etcd takes objects of 1.5 MiB unless told otherwise, and JSON writes some of their bytes with six. */
+/** etcd's default limit is 1.5 MiB per object, and JSON escapes some bytes as six. */
 const longestObject = 16 * 1024 * 1024;
-/** Three names of at most 253 characters and the folders between them; a longer path is kept nowhere. */
+/** Fits three names of up to 253 characters and the directories between them. */
 const longestPath = 1_024;
 
 /**
- * Judges the members of a backup's tarball one after another, and spools the objects among them. Everything that it throws is a reason not to
- * use the backup: Velero never writes it.
+ * Validates the entries of a backup tarball and spools its objects. It throws only for content that Velero never
+ * writes, which makes the backup unusable.
  */
 export class MemberReader {
   readonly #spool: Spool;
@@ -141,7 +141,7 @@ export class MemberReader {
     }
     this.#demandRoom();
     const place = this.#spool.append(content);
-    // The name as the object has it: cut out of a path, it would keep the whole path in memory.
+    // Uses the object's own name: a substring of the path would keep the whole path in memory.
     const about = { resource: this.#shared(resource), namespace: this.#shared(namespace), name: metadata.name };
     this.#objects.set(key, new SpooledObject(about, this.#spooled, place));
   }
@@ -161,7 +161,7 @@ export class MemberReader {
       throw new Error(`it holds more than ${this.#most} objects`);
   }
 
-  /** One text for all objects of a kind or a namespace. */
+  /** Interns kind and namespace strings. */
   #shared<Text extends string | null>(text: Text): Text {
     if (text === null) return text;
     const known = this.#texts.get(text);
@@ -173,7 +173,7 @@ export class MemberReader {
 
 type TypedObject = KubernetesObject & { readonly apiVersion: string; readonly kind: string };
 
-/** Null for what is no object of Kubernetes. */
+/** Null if the content is not a Kubernetes object. */
 function objectIn(content: Buffer): TypedObject | null {
   if (isTooDeep(content)) return null;
   try {
@@ -186,7 +186,7 @@ function objectIn(content: Buffer): TypedObject | null {
   }
 }
 
-/** What every API server demands of the metadata of any kind, and what is read of them everywhere. */
+/** Checks the metadata fields that the API server validates and that the restore reads for every kind. */
 function isMetadata({ labels, annotations, ownerReferences }: Readonly<Record<string, unknown>>): boolean {
   const isTexts = (value: unknown) =>
     value === undefined || (isObject(value) && Object.values(value).every((text) => typeof text === 'string'));
@@ -196,28 +196,30 @@ function isMetadata({ labels, annotations, ownerReferences }: Readonly<Record<st
   return isTexts(labels) && isTexts(annotations) && owned;
 }
 
-/** `deployments.apps` is of `apps`, `services` of the core group, which has no name. */
+/** `apps` for `deployments.apps`, and the empty string for the core group. */
 function groupOfResource(resource: string): string {
   const dot = resource.indexOf('.');
   return dot < 0 ? '' : resource.slice(dot + 1);
 }
 
-/** What a path of a backup's tarball stands for. */
+/** The meaning of a path in a backup tarball. */
 export type MemberPath =
   | { readonly kind: 'object'; readonly resource: string; readonly namespace: string | null; readonly name: string }
   /** The object in another API version, which Velero saves with `EnableAPIGroupVersions`. */
   | { readonly kind: 'version'; readonly resource: string; readonly namespace: string | null; readonly name: string }
   /** The version of the format. */
   | { readonly kind: 'format' }
-  /** The same object again in its preferred version, and whatever later formats add. */
+  /** A duplicate in the preferred version, or a file of a later format. */
   | { readonly kind: 'passed-over' }
-  /** Velero writes none of that form: it leads out of where it is unpacked. */
+  /** A path that could escape the extraction directory. Velero never writes one. */
   | { readonly kind: 'hostile' };
 
-/** `resources/deployments.apps/namespaces/production/web.json`; copies by version are in a folder more (`.../v1beta1/...`). */
+/**
+ * `resources/deployments.apps/namespaces/production/web.json`. Versioned copies have an extra directory, such as
+ * `v1beta1/`.
+ */
 const object = /^resources\/([^/]+)\/(v\d[a-z\d]*\/)?(?:namespaces\/([^/]+)|cluster)\/([^/]+)\.json$/;
 
-/** Pure. */
 export function readPath(path: string): MemberPath {
   const plain = path.startsWith('./') ? path.slice(2) : path;
   // RBAC objects may have a backslash in their names, and Velero writes names unchanged.
@@ -231,7 +233,7 @@ export function readPath(path: string): MemberPath {
 
 const newest = { major: 1, minor: 1 };
 
-/** Whether a backup of that format (`1.1.0`) is one that is read here. Pure. */
+/** Whether a backup format version, such as `1.1.0`, is supported. */
 export function isKnownFormat(version: string): boolean {
   const [, major, minor] = /^(\d+)\.(\d+)\.\d+$/.exec(version.trim()) ?? [];
   return Number(major) === newest.major && Number(minor) <= newest.minor;

@@ -13,25 +13,25 @@ import type { TarballContents } from './read-tarball.ts';
 import { deriveVolumeInfos } from './volume-infos.ts';
 
 export interface OpenSavedInput extends WantedBackup {
-  /** Digest of the tarball that was approved: what was read here before is then not asked for again. Absent: whatever is stored now. */
+  /** The digest of the approved tarball, which allows a cache hit. If absent, the current tarball is read. */
   readonly content?: string | undefined;
 }
 
-/** What a backup holds, wherever it is read from. */
+/** The contents of a backup. */
 export interface SavedBackup extends TarballContents {
   readonly backup: BackupObject;
-  /** Velero's files of results and of volumes, as text; null where there is none. */
+  /** Velero's results and volume-info files. `infos` is null if there is no volume information. */
   readonly results: string;
   readonly infos: string | null;
 }
 
-/** What was opened last of contents that are still kept. */
+/** The backup last opened for each cached tarball. */
 const opened = new WeakMap<TarballContents, SavedBackup>();
 
 /**
- * Opens a backup for reading; its objects stay on disk until they are asked for.
- * @throws RekindleError `not-found`, `artefact-changed` for another content than the approved one, `backup-unreadable`, `velero-silent`,
- * `velero-file-damaged`
+ * Opens a backup. Its objects stay on disk until they are accessed.
+ * @throws RekindleError `not-found`, `artefact-changed` if the content is not the approved one, `backup-unreadable`,
+ * `velero-silent`, `velero-file-damaged`
  */
 export async function openSaved(deps: RestoreDependencies, input: OpenSavedInput): Promise<SavedBackup> {
   const { content, backup } = input;
@@ -43,7 +43,7 @@ export async function openSaved(deps: RestoreDependencies, input: OpenSavedInput
   return saved;
 }
 
-/** As `openSaved`, where it is known already which files they are. */
+/** Opens a backup whose files have been located. */
 export async function openFound(
   { contents }: Pick<RestoreDependencies, 'contents'>,
   { backup, files }: FoundFiles,
@@ -75,7 +75,7 @@ function lacking({ place }: BackupFiles, name: string, kind: BackupFileKind): Re
 
 export interface WantedBackup extends VeleroPlace, RecoveryIdentity {
   readonly backup: string;
-  /** The bucket of another cluster, whose backup it is; default: the cluster's own. */
+  /** The bucket of another cluster's backup. Defaults to this cluster's own. */
   readonly store?: BackupStore;
 }
 
@@ -85,8 +85,8 @@ export interface FoundFiles {
 }
 
 /**
- * Where the files of a backup are read: in the bucket where the inventory names it and the worker may read it, else by Velero. Where the cluster
- * has no such Backup, because Velero, its namespace or its definitions are gone, the inventory alone says where the bucket is.
+ * Reads from the bucket if the inventory names it and the worker has access, and otherwise through Velero. If the
+ * cluster has no such Backup, for example after Velero was deleted, only the inventory locates the bucket.
  * @throws RekindleError `not-found`
  */
 async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promise<FoundFiles> {
@@ -106,7 +106,7 @@ async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promis
   throw new RekindleError('not-found', `Backup ${name} is not in cluster ${cluster}${also}`);
 }
 
-/** As the cluster has it; null where Velero is gone, too. */
+/** Null if the Backup or Velero itself is missing. */
 async function knownBackup(
   { clusters, pace }: RestoreDependencies,
   { cluster: name, veleroNamespace: namespace, backup }: WantedBackup,
@@ -120,7 +120,10 @@ async function knownBackup(
   }
 }
 
-/** The bucket of a backup's location; null for one that the inventory does not name: an object of a cluster does not lead the worker anywhere. */
+/**
+ * The bucket of the backup's storage location. Null unless the inventory names it, so that a cluster object cannot
+ * redirect the worker.
+ */
 async function storeOf(
   { clusters, stores, pace }: RestoreDependencies,
   { cluster, veleroNamespace: namespace }: WantedBackup,
@@ -135,7 +138,7 @@ async function storeOf(
   return named === null ? null : { region: named.region, bucket, prefix };
 }
 
-/** Null where the worker may not read it, and somebody else can be asked. */
+/** Returns null on an access error if Velero is available as a fallback. */
 async function readRecord(
   { regions, pace }: RestoreDependencies,
   store: BackupStore,
@@ -150,7 +153,7 @@ async function readRecord(
   }
 }
 
-/** A bucket of that name may be another one where the location names a store of its own. */
+/** A location with its own S3 endpoint can have a different bucket of the same name. */
 function isSame(stored: BackupObject, known: BackupObject): boolean {
   return stored.status?.startTimestamp === known.status?.startTimestamp;
 }

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 
-/** What an archive says of a member before its content. */
+/** The header of an archive entry. */
 export interface ArchiveMember {
   readonly path: string;
   /** `file`, `directory`, `symlink` and others. */
@@ -8,11 +8,10 @@ export interface ArchiveMember {
   readonly bytes: number;
 }
 
-/** Reads archives. */
 export interface Archives {
   /**
-   * Takes an unpacked tar as it comes. `open` is asked for each member, one after another: it answers what takes its whole content, or null to
-   * pass over it. What either of them throws ends the stream with that error; so does a tar that is none, or breaks off.
+   * Consumes an uncompressed tar stream. For each entry, `open` returns a callback for its whole content, or null to
+   * skip it. The stream fails if either throws, or if the tar is invalid or truncated.
    */
   members(open: (member: ArchiveMember) => ((content: Buffer) => void) | null): Writable;
 }

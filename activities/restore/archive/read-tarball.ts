@@ -9,10 +9,9 @@ import { MemberReader } from './member-reader.ts';
 import type { Archives } from './port.ts';
 import { Spool } from './spool.ts';
 
-/** What one backup may take of the disk and of the memory of a worker: three times a cluster of 100,000 objects. */
+/** Limits the disk and memory that one backup can use: three times a cluster of 100,000 objects. */
 export const largestBackup = { unpackedBytes: 6 * 1024 ** 3, objects: 300_000 };
 
-/** Of what is unpacked at a time. */
 const partBytes = 256 * 1024;
 
 export interface TarballContents extends SavedFiles {
@@ -21,7 +20,7 @@ export interface TarballContents extends SavedFiles {
 }
 
 export interface Tarball {
-  /** As messages name it: `nightly.tar.gz`. */
+  /** The name for messages, such as `nightly.tar.gz`. */
   readonly file: string;
   readonly packed: Readable;
 }
@@ -33,11 +32,11 @@ export interface TarballLimits {
 }
 
 /**
- * Reads a backup's tarball in one pass; its objects go to disk. What must hold:
- * 1. Nothing is taken for read before the tarball has ended as Velero ends one, with its checksum and its last block.
- * 2. An object is what its path says, and there is one of a path: Velero would create what is in the file, the plan names what is on the path.
- * 3. Memory does not grow with the content, and the disk only up to a limit; a tarball that is not read keeps none of it.
- * @throws RekindleError `backup-unreadable` for a tarball that breaks one of these; an error of `packed` as it is
+ * Reads a backup tarball in one pass and spools its objects to disk. Invariants:
+ * 1. Nothing is returned until the gzip checksum and the tar trailer are verified.
+ * 2. Each path appears once and matches its object, because the plan shows the path and Velero creates the content.
+ * 3. Memory does not grow with the content, disk use is bounded, and a rejected tarball frees its disk space.
+ * @throws RekindleError `backup-unreadable` if an invariant is violated. Errors of `packed` pass through.
  */
 export async function readTarball(
   archives: Archives,
@@ -51,7 +50,8 @@ export async function readTarball(
   const members = archives.members((member) => reader.open(member));
   const received = tapped((part) => digest.update(part));
   let broken: Error | null = null;
-  // Outside the pipeline, which would hand a refusal to `packed` as well: it would then pass for a download that broke off.
+  // Outside the pipeline, which would propagate a validation error to `packed` and make it look like a failed
+  // download.
   finished(packed, { writable: false }, (error) => {
     if (!error) return;
     broken = error;
@@ -97,7 +97,7 @@ function tapped(look: (part: Buffer) => void): Transform {
   });
 }
 
-/** A tar ends with two blocks of zeros: one that was cut between two members has none. */
+/** A tar ends with two blocks of zeros. One that is truncated between entries lacks them. */
 class TarEnd {
   readonly #most: number;
   #bytes = 0;
@@ -122,25 +122,23 @@ class TarEnd {
   }
 }
 
-/** A file of a backup as it comes. */
 export interface OpenedFile {
   readonly body: Readable;
-  /** Another one as soon as other bytes are stored; null where nothing says so. */
+  /** Changes whenever the stored bytes change. Null if the store does not report one. */
   readonly version: string | null;
 }
 
-/** Backups whose objects are kept on disk; what is dropped goes from the disk once no activity reads it any more. */
+/** The number of backups cached on disk. An evicted one is freed once no activity reads it. */
 const mostKept = 3;
 
 /**
- * Contents of backups that activities of one worker share: planning, applying in parts and judging read one tarball once. What must hold:
- * 1. What is shared is named by the digest of its bytes, or by a version that S3 changes with them.
- * 2. One reading of a version at a time.
+ * Caches backup contents, so that planning, applying and verifying on one worker read a tarball once. Entries are
+ * keyed by digest or by S3 version, and each version has one read in flight.
  */
 export class KeptContents {
   readonly #archives: Archives;
   readonly #limits: TarballLimits;
-  /** By digest, the one that was used last at the end. */
+  /** By digest, least recently used first. */
   readonly #kept = new Map<string, TarballContents>();
   readonly #digests = new Map<string, string>();
   readonly #underWay = new Map<string, Promise<TarballContents>>();
@@ -150,7 +148,6 @@ export class KeptContents {
     this.#limits = limits;
   }
 
-  /** What was read here before and has that digest, or null. */
   find(digest: string): TarballContents | null {
     const found = this.#kept.get(digest);
     if (found === undefined) return null;
@@ -159,7 +156,7 @@ export class KeptContents {
     return found;
   }
 
-  /** @throws RekindleError as `readTarball` */
+  /** @throws RekindleError see `readTarball` */
   async read(file: string, { body, version }: OpenedFile): Promise<TarballContents> {
     const known = version === null ? null : this.find(this.#digests.get(version) ?? '');
     const underWay = version === null ? undefined : this.#underWay.get(version);
@@ -186,7 +183,7 @@ export class KeptContents {
   }
 }
 
-/** Another activity read it and was cancelled, or failed: this one reads for itself when it is tried again. */
+/** The activity that started the shared read failed or was cancelled. The retry reads the tarball itself. */
 function gaveUp(file: string): RekindleError {
   return new RekindleError('unavailable', `${file}: the activity that read it for this one, too, gave up`);
 }

@@ -4,10 +4,9 @@ import { join } from 'node:path';
 
 const algorithm = 'aes-256-gcm';
 const tagBytes = 16;
-/** Records are sealed together: a cipher of its own costs more than a small record. */
+/** Records are encrypted in blocks, because setting up a cipher costs more than a small record. */
 const blockBytes = 64 * 1024;
 
-/** Where a record lies in its spool. */
 export interface SpoolPlace {
   readonly block: number;
   readonly start: number;
@@ -17,16 +16,17 @@ export interface SpoolPlace {
 const closing = new FinalizationRegistry<number>((descriptor) => closeSync(descriptor));
 
 /**
- * Records on disk instead of in memory, for this process alone. What must hold:
- * 1. The file has no name from its first byte on and a key that is nowhere but here: nothing is left to find or to read, however the process ends.
- * 2. A record is read as it was written, or not at all.
- * 3. The file is closed once nobody can ask for a record any more, never before.
+ * Encrypted temporary storage for this process. Invariants:
+ * 1. The file is unlinked before the first write and the key stays in memory, so nothing readable survives the
+ * process.
+ * 2. Reads are authenticated.
+ * 3. The file is closed only once the spool is unreachable.
  */
 export class Spool {
   readonly #key = randomBytes(32);
-  /** Null once it is closed: its number may be another file's by then. */
+  /** Null after closing, because the descriptor can be reused. */
   #descriptor: number | null;
-  /** Where each sealed block ends in the file. */
+  /** The end offset of each encrypted block. */
   readonly #ends: number[] = [];
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
@@ -39,7 +39,9 @@ export class Spool {
     closing.register(this, this.#descriptor, this);
   }
 
-  /** Gives the disk back at once, not at some later garbage collection; for a spool whose places were given to nobody. */
+  /**
+   * Frees the disk space now instead of at garbage collection. Only for a spool whose records were never handed out.
+   */
   discard(): void {
     closing.unregister(this);
     closeSync(this.#file);
@@ -59,7 +61,7 @@ export class Spool {
     return place;
   }
 
-  /** What was appended can be read from here on. */
+  /** Makes appended records readable. */
   flush(): void {
     if (this.#waitingBytes === 0) return;
     const cipher = createCipheriv(algorithm, this.#key, nonceOf(this.#ends.length));
@@ -94,7 +96,7 @@ export class Spool {
   }
 }
 
-/** Blocks are counted, so no nonce is used twice with a key. */
+/** The block number is unique per key, so no nonce repeats. */
 function nonceOf(block: number): Buffer {
   const nonce = Buffer.alloc(12);
   nonce.writeUInt32BE(block, 8);

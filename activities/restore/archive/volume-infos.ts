@@ -3,7 +3,7 @@ import { fieldsOf, objectsOf, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
-/** Where the data of a volume lies in a backup. `none`: nowhere; its claim comes back empty. */
+/** How a backup saved a volume's data. With `none`, the PVC is restored empty. */
 export type VolumeData = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
 
 const methods: Readonly<Record<string, VolumeData>> = {
@@ -12,14 +12,14 @@ const methods: Readonly<Record<string, VolumeData>> = {
   PodVolumeBackup: 'file-system',
 };
 
-/** A snapshot of the cloud itself, as Velero's AWS plugin takes it. */
+/** An EBS snapshot taken by Velero's AWS plugin. */
 export interface NativeSnapshot {
   /** `snap-...` */
   readonly snapshotId: string;
-  /** Of the volume: `gp3`. */
+  /** The volume type, such as `gp3`. */
   readonly type: string;
   readonly iops: number | null;
-  /** Where Velero makes the volume; null where it found none to note. */
+  /** The zone in which Velero creates the volume, if it recorded one. */
   readonly zone: string | null;
 }
 
@@ -42,7 +42,8 @@ interface VolumeInfo {
 }
 
 /**
- * By the name of the PersistentVolume. A volume whose snapshot failed has no data. `null`: a server before 1.13 wrote no such file.
+ * The backup method by PV name. A failed snapshot counts as `none`. `text` is null for Velero before 1.13, which
+ * writes no such file.
  * @throws RekindleError `velero-file-damaged`
  */
 export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap<string, VolumeData> {
@@ -55,7 +56,7 @@ export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap
   return known;
 }
 
-/** The native snapshots by the name of the PersistentVolume. @throws RekindleError `velero-file-damaged` */
+/** The native snapshots by PV name. @throws RekindleError `velero-file-damaged` */
 export function parseNativeSnapshots(text: string | null, file: string): ReadonlyMap<string, NativeSnapshot> {
   const data = parseVolumeInfos(text, file);
   const known = new Map<string, NativeSnapshot>();
@@ -107,11 +108,14 @@ export function volumeRecords(text: string | null, file: string): readonly Volum
   return objectsOf(infos) as readonly VolumeInfo[];
 }
 
-// Velero 1.12 writes no BackupVolumeInfos. Its other files say the same, and later servers read them for such backups too.
 
 type VolumeFile = 'BackupVolumeSnapshots' | 'PodVolumeBackups';
 
-/** In the format of BackupVolumeInfos; null if the backup has no PVC. @throws RekindleError `velero-file-damaged` */
+/**
+ * Builds BackupVolumeInfos for Velero 1.12 from its other files, as later Velero versions do. Null if the backup has
+ * no PVC.
+ * @throws RekindleError `velero-file-damaged`
+ */
 export async function deriveVolumeInfos(
   objects: readonly SavedObject[],
   backup: string,

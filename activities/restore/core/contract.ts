@@ -15,15 +15,14 @@ import type { EngineChoice } from '../../../contracts/restore-selection.ts';
 
 /**
  * What a restore does with one object.
- *
- * - `create`   it is not there
- * - `same`     it is there as it was saved; nothing is done
- * - `update`   it differs, the policy says so, and the API accepts the change
- * - `recreate` it differs in a field that cannot be changed: it is saved, deleted and created
- * - `keep`     it differs and stays as it is, by the policy
- * - `conflict` it differs, was to be changed, and cannot be
- * - `unserved` the cluster does not serve its kind in a version that the backup has, or does not answer for it
- * - `leave`    not restored on purpose: controllers make it, it is finished, or it means nothing elsewhere
+ * - `create`: it does not exist.
+ * - `same`: it matches the backup.
+ * - `update`: it differs, the policy allows an update, and the API server accepts it.
+ * - `recreate`: an immutable field differs, so it is saved, deleted and created.
+ * - `keep`: it differs, and the policy keeps it.
+ * - `conflict`: it differs and cannot be updated.
+ * - `unserved`: its kind is unavailable, or not served in a saved version.
+ * - `leave`: it is skipped, because a controller recreates it, it has finished, or it is specific to its cluster.
  */
 export const plannedActions = [
   'create',
@@ -38,24 +37,24 @@ export const plannedActions = [
 export type PlannedAction = (typeof plannedActions)[number];
 
 export interface PlannedObject {
-  /** As Velero names it: `deployments.apps`. */
+  /** Velero's resource name, such as `deployments.apps`. */
   readonly resource: string;
   readonly kind: string;
-  /** As the backup has it; null for cluster-scoped kinds. */
+  /** The source namespace. Null for cluster-scoped kinds. */
   readonly from: string | null;
-  /** As it is called in the cluster. */
+  /** The target namespace. */
   readonly namespace: string | null;
   readonly name: string;
   readonly action: PlannedAction;
-  /** Why, where the action does not say it; never a value of a field. */
+  /** The reason for the action. Never contains a field value. */
   readonly why?: string;
   /** Paths of the fields that differ, at most ten. */
   readonly differs?: readonly string[];
-  /** Who brings it back, where it is changed. Absent in plans of earlier versions: Velero. */
+  /** The engine of a changed object. Plans of earlier releases omit it and use Velero. */
   readonly engine?: 'direct' | 'velero';
-  /** Of a PVC: the data that it has afterwards. */
+  /** For a PVC: its data source. */
   readonly data?: ClaimData;
-  /** Why that is Velero. */
+  /** Why Velero restores it. */
   readonly engineWhy?: string;
   /** With `leave`: a custom resource that may act outside the cluster. */
   readonly heldBack?: true;
@@ -72,7 +71,7 @@ export interface ExpectedPods {
   readonly group: string;
   readonly kind: string;
   readonly name: string;
-  /** Of the pods, in the cluster. */
+  /** The target namespace of the pods. */
   readonly namespace: string;
   readonly pods: number;
   /** The owner's replica count in the backup, if it has one. */
@@ -125,20 +124,20 @@ export interface HeldBack {
   readonly isCopy?: true;
 }
 
-/** How a plan is shared between the engines. */
+/** How a plan is split between the engines. */
 export interface EngineShare {
-  /** Objects that each creates or changes. */
+  /** The number of objects that each engine creates or changes. */
   readonly direct: number;
   readonly velero: number;
-  /** Why Velero restores everything; null: it does not. */
+  /** Why Velero restores everything, or null. */
   readonly whole: string | null;
-  /** Kinds that Velero restores, each with the reason; `first`: what comes after them needs them. */
+  /** The kinds that Velero restores, with the reason. `first` means that other objects depend on them. */
   readonly kinds: readonly { readonly resource: string; readonly why: string; readonly first: boolean }[];
-  /** Objects of ours that had owners, to whom they are given back. */
+  /** The number of directly restored objects that have ownerReferences. */
   readonly owned: number;
 }
 
-/** A list of objects on S3, since a history takes 2 MiB a message. */
+/** A list of objects stored in S3, because Temporal limits a payload to 2 MiB. */
 export interface StoredList {
   readonly bucket: string;
   readonly key: string;
@@ -148,7 +147,7 @@ export interface StoredList {
   readonly inline?: { readonly gzipBase64: string; readonly reason: string };
 }
 
-/** Where a run keeps its lists. */
+/** The bucket for a recovery's lists. */
 export interface ListPlace {
   readonly region: string;
   readonly bucket: string;
@@ -168,14 +167,14 @@ export interface RestoreSelectionInput {
   readonly includeFinished?: readonly string[];
 }
 
-/** A rule of Velero's resource modifiers, in the parts that decide what it matches; the rest travels along. */
+/** A Velero resource modifier rule. Only the conditions are typed. */
 export interface ModifierRule {
   readonly conditions: {
     readonly groupResource: string;
     readonly namespaces?: readonly string[];
     readonly resourceNameRegex?: string;
     readonly labelSelector?: LabelSelector;
-    /** Fields that must have these values, as JSON where they are no strings. */
+    /** Fields that must have these values. Non-string values are JSON. */
     readonly matches?: readonly { readonly path: string; readonly value?: string }[];
   };
   readonly [field: string]: unknown;
@@ -204,13 +203,13 @@ export interface SurveyInput extends VeleroPlace, RecoveryIdentity, RestoreSelec
   readonly holdBack?: boolean;
 }
 
-/** What the API server said to dry runs of the creations. */
+/** The results of the server-side dry runs. */
 export interface DryRunFindings {
   readonly accepted: number;
   readonly refused: number;
   /** The first ten, each with the reason. */
   readonly refusals: readonly string[];
-  /** `12 whose namespace does not exist yet`. */
+  /** One count and reason per entry. */
   readonly untried: readonly string[];
 }
 
@@ -218,31 +217,31 @@ export interface NamespaceState {
   readonly from: string;
   readonly name: string;
   readonly state: 'absent' | 'active' | 'terminating';
-  /** What keeps a terminating namespace, in the API's words. */
+  /** The conditions that block a terminating namespace. */
   readonly held: readonly string[];
   /** Objects that are created, updated or recreated in it. */
   readonly changes: number;
 }
 
-/** A webhook that must answer for objects of the restore and whose backend is not there. */
+/** An admission webhook that intercepts restored objects and whose backend is unavailable. */
 export interface DeadWebhook {
   readonly kind: 'ValidatingWebhookConfiguration' | 'MutatingWebhookConfiguration';
   readonly configuration: string;
   readonly webhook: string;
-  /** `service system/policy has no endpoint`. */
+  /** Why the backend is unavailable. */
   readonly why: string;
   /** It also intercepts what controllers create from the restored objects, such as pods. */
   readonly blocksControllers?: true;
 }
 
 export interface ClaimFinding {
-  /** As it is to be called in the cluster: `namespace/name`. */
+  /** `namespace/name` in the target. */
   readonly claim: string;
-  /** As the backup has it, where its namespace gets another name. */
+  /** `namespace/name` in the backup, if the namespace is renamed. */
   readonly from?: string;
   readonly code: 'no-data' | 'no-storage-class' | 'zone-without-nodes' | 'volume-released';
   readonly detail: string;
-  /** It goes by itself: a released PersistentVolume whose policy is Delete, once its volume is detached and deleted. */
+  /** The PV is Released with reclaim policy Delete, so it disappears once its volume is deleted. */
   readonly leaving?: boolean;
 }
 
@@ -252,29 +251,29 @@ export interface NamespaceOfClaims {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** A volume of the backup whose data is in a snapshot of the cloud. */
+/** A volume that is restored from an EBS snapshot. */
 export interface SnapshotVolume {
   readonly snapshotId: string;
-  /** Of the former volume: `gp3`. */
+  /** The type of the saved volume, such as `gp3`. */
   readonly type: string;
   readonly iops: number | null;
-  /** What the PVC requests beyond them. */
+  /** What the PVC requests beyond that type and IOPS. */
   readonly attributes?: VolumeAttributes;
   /** The target cluster's name in tags; default: its inventory name. */
   readonly awsClusterName?: string;
   readonly fromZone: string;
-  /** Where the new one is made. */
+  /** The zone of the new volume. */
   readonly zone: string;
-  /** As the backup has them, with the storage classes of the restore. */
+  /** The saved PV and PVC, with StorageClasses mapped. */
   readonly volume: PersistentVolume;
   readonly claim: PersistentVolumeClaim;
   readonly namespace: NamespaceOfClaims;
 }
 
 export interface NodePortFindings {
-  /** Services that come back and had ports on the nodes. */
+  /** The number of restored Services that had node ports. */
   readonly services: number;
-  /** Of their ports those that another Service has by now, at most 20: `Service shop/web: 30080 is that of Service blog/web`. */
+  /** At most 20 of their ports that another Service now uses. */
   readonly taken: readonly string[];
 }
 
@@ -288,53 +287,53 @@ export interface GitOpsSurvey {
   readonly externalManagers: readonly string[];
 }
 
-/** Everything of a restore that can be known before it: bounded in size, with the objects themselves in `list`. */
+/** The plan of a restore. Its size is bounded, and the objects are in `list`. */
 export interface RestoreSurvey {
   readonly backup: BackupSummary;
-  /** SHA-256 of the tarball that the plan is made from. Absent in answers of earlier versions. */
+  /** SHA-256 of the planned tarball. Absent in results of earlier releases. */
   readonly content?: string;
   /** Errors of the backup itself, at most 20. */
   readonly backupErrors: readonly string[];
   readonly counts: Readonly<Record<PlannedAction, number>>;
-  /** Up to ten objects of each action, by `Deployment production/web`, with why or what differs. */
+  /** Up to ten objects per action, each with its reason or differing fields. */
   readonly samples: Readonly<Record<PlannedAction, readonly string[]>>;
   readonly list: StoredList;
   /** SHA-256 of every object and its action, without the explanations that `list` also holds. Absent in results of release 0.1.0. */
   readonly actionsSha256?: string;
   readonly namespaces: readonly NamespaceState[];
-  /** Kinds that the Restore must not touch, as Velero names them. */
+  /** The resources that the Velero Restore excludes. */
   readonly excludedResources: readonly string[];
-  /** The kinds that were asked for, by their full names; null: all. */
+  /** The requested resources, by full name. Null means all. */
   readonly includedResources: readonly string[] | null;
   readonly labelSelector: LabelSelector | null;
-  /** The kinds that get their status back, by their full names or `*`; absent: none was asked for. */
+  /** The resources whose status is restored, by full name or `*`. */
   readonly restoreStatus?: readonly string[];
   readonly unservedKinds: readonly string[];
-  /** Definitions of kinds that are gone and come back before everything else. */
+  /** The number of missing CRDs, which are restored first. */
   readonly definitions: number;
   readonly nodePorts: NodePortFindings;
-  /** Namespaces that were asked for and of which the backup has no object. */
+  /** Requested namespaces that have no objects in the backup. */
   readonly emptyNamespaces: readonly string[];
-  /** What did not answer and was passed over, by name with the reason, at most 20. */
+  /** At most 20 API groups and kinds that could not be read, each with the reason. */
   readonly silences: readonly string[];
   readonly webhooks: readonly DeadWebhook[];
   /** At most 50. */
   readonly claims: readonly ClaimFinding[];
-  /** Claims that come back with data of the backup. */
+  /** The number of PVCs that are restored with data. */
   readonly claimsWithData: number;
   /** Absent if no PVC with a volume is selected. */
   readonly claimData?: ClaimDataSurvey<SnapshotVolume>;
   /** Options that match nothing, one sentence each; absent if there are none. */
   readonly unusedOptions?: readonly string[];
-  /** Why the files of a file-system backup would not come back, or would do harm; at most 20, absent for none. */
+  /** At most 20 reasons why a file-system restore would fail or overwrite data. */
   readonly fileObstacles?: readonly string[];
   /** With `listFiles`: the file-system backups that would be restored. */
   readonly files?: readonly { readonly claim: string; readonly from: KopiaCopy }[];
-  /** Claims and workloads that are to be there afterwards, and can be asked how they are. */
+  /** The number of PVCs and workloads that verification checks. */
   readonly expected: { readonly claims: number; readonly workloads: number };
-  /** Absent where Velero restores everything unasked. */
+  /** Absent if the input names no engine. */
   readonly engines?: EngineShare;
-  /** With `ownVolumes`: those that are to be made, at most 50, and how many they are. */
+  /** With `ownVolumes`: at most 50 of the volumes to create, and their total. */
   readonly volumes?: readonly SnapshotVolume[];
   readonly volumeCount?: number;
   /** With `validate`. */
@@ -370,11 +369,11 @@ export interface FindBackupInput extends VeleroPlace {
 
 export interface FoundBackup {
   readonly backup: BackupSummary | null;
-  /** What the backup lacks of what is wanted, by its specification: `only the kinds configmaps`; null for nothing. */
+  /** What the backup's spec excludes of the selection, or null. */
   readonly lacks?: string | null;
-  /** Whether `latest` had to be one that lacks something which an older one has. */
+  /** Whether `latest` chose a backup that lacks something an older one has. */
   readonly olderHoldsMore?: boolean;
-  /** Newer ones that were passed over, with the reason, at most ten; for a name that is not there, the names that are. */
+  /** At most ten newer backups that were skipped, with the reason. For an unknown name, the existing names. */
   readonly others: readonly string[];
 }
 
@@ -400,7 +399,7 @@ export interface ListedObjectsInput extends RecoveryIdentity {
   readonly list: StoredList;
 }
 
-/** Deleted objects that were made again, and those that could not be, with the reason. */
+/** The result of recreating deleted objects. `left` lists the failures. */
 export interface PutBack {
   readonly detail: string;
   readonly left: readonly string[];
@@ -419,13 +418,13 @@ export interface SettleRestoreInput extends VeleroPlace, RecoveryIdentity {
 }
 
 export interface SettledRestores {
-  /** Those that had not begun and were taken away. */
+  /** Restores that had not started and were deleted. */
   readonly withdrawn: readonly string[];
-  /** Those that still run: Velero knows no cancel. */
+  /** Restores that are still running. Velero cannot cancel them. */
   readonly running: readonly string[];
   readonly created: number;
   readonly samples: readonly string[];
-  /** Kinds that did not answer, at most ten: what was created of them is not among these. */
+  /** At most ten kinds that could not be listed. Their objects are not counted. */
   readonly silences?: readonly string[];
   readonly list: StoredList | null;
 }
@@ -475,11 +474,11 @@ export interface ApplyInput extends DirectInput {
 }
 
 /**
- * - `created`  by this recovery
- * - `changed`  it was there, and is now as saved
- * - `there`    somebody has created it meanwhile, as it was saved
- * - `left`     not touched, by the policy or because the cluster makes its own
- * - `failed`   see `code` and `why`
+ * - `created`: by this recovery.
+ * - `changed`: it existed and was updated.
+ * - `there`: another client created an identical object.
+ * - `left`: skipped by policy, or because Kubernetes creates it.
+ * - `failed`: see `code` and `why`.
  */
 export const appliedOutcomes = ['created', 'changed', 'there', 'left', 'failed'] as const;
 export type AppliedOutcome = (typeof appliedOutcomes)[number];
@@ -491,14 +490,14 @@ export interface AppliedObject {
   readonly name: string;
   readonly outcome: AppliedOutcome;
   readonly uid?: string;
-  /** How it was when it was created, so that a change by somebody else shows. */
+  /** The content digest at creation, used to detect later changes. */
   readonly mark?: string;
   readonly code?: Code;
   readonly why?: string;
 }
 
 export interface AppliedChunk extends Readonly<Record<AppliedOutcome, number>> {
-  /** Fewer than were asked for only after a cancel, or where the worker was shut down. */
+  /** Less than requested only after a cancellation or a worker shutdown. */
   readonly done: number;
   readonly list: StoredList | null;
 }
@@ -512,18 +511,18 @@ export interface TakeBackInput extends ListedObjectsInput {
 
 export interface TakenBack {
   readonly removed: number;
-  /** What this recovery has created and is still there. */
+  /** The number of created objects that still exist. */
   readonly left: number;
   /** Up to ten of these, with the reason. */
   readonly samples: readonly string[];
   /** PersistentVolumes among them. */
   readonly volumes: readonly string[];
-  /** Kinds that did not answer, at most ten. */
+  /** At most ten kinds that could not be listed. */
   readonly silences: readonly string[];
   readonly list: StoredList | null;
 }
 
-/** An object that is not as the plan wanted it. */
+/** An object that does not match the plan. */
 export interface FailedObject {
   readonly object: string;
   readonly reason: string;
@@ -537,11 +536,11 @@ export interface Judgement {
   readonly failed: number;
   /** At most 50; all of them are in `list`. */
   readonly failures: readonly FailedObject[];
-  /** Whether files of a file-system backup are among them: their pods will never start. */
+  /** Whether a file-system restore failed, so that its pods will never start. */
   readonly filesMissing?: true;
-  /** What was looked for and not compared, with the reason: `2 PersistentVolume looked for alone`; at most 20. */
+  /** At most 20 counts of objects that were checked only for existence, with the reason. */
   readonly notCompared?: readonly string[];
-  /** What Velero said about nothing that was planned, at most 20. */
+  /** At most 20 Velero messages that match no planned object. */
   readonly otherMessages: readonly string[];
   readonly list: StoredList | null;
 }
@@ -557,13 +556,13 @@ export interface ReadinessInput {
   readonly limitSeconds: number;
 }
 
-/** Lists name at most 20, and then how many more there are. */
+/** Each list has at most 20 entries, followed by the number of the rest. */
 export interface Readiness {
   readonly claims: { readonly bound: number; readonly missing: readonly string[] };
   readonly workloads: {
     readonly ready: number;
     readonly missing: readonly string[];
-    /** Those that run nothing as they were saved. */
+    /** Workloads that were saved with no replicas. */
     readonly idle: readonly string[];
     readonly idleCount: number;
   };
@@ -571,7 +570,7 @@ export interface Readiness {
   readonly others?: { readonly ready: number; readonly missing: readonly string[] };
   /** What to do about the first workloads and others that are missing. */
   readonly next?: string;
-  /** Claims that came back with data, as `namespace/name`. */
+  /** PVCs that were restored with data, as `namespace/name`. */
   readonly filledClaims: readonly string[];
   /** Those of them whose data is from a retained PV, not from the backup; absent: none. */
   readonly retainedClaims?: readonly string[];
@@ -579,7 +578,7 @@ export interface Readiness {
   readonly data?: ClaimDataCheck;
 }
 
-/** Names here are Temporal activity types. */
+/** These names are Temporal activity types. */
 export interface RestoreActivities {
   findBackup(input: FindBackupInput): Promise<FoundBackup>;
   surveyRestore(input: SurveyInput): Promise<RestoreSurvey>;

@@ -5,7 +5,7 @@ import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { NamespaceOfClaims } from './contract.ts';
 
-/** The namespace with the labels and annotations that it had, where there is none of that name. */
+/** Creates the namespace with its saved labels and annotations, unless it exists. */
 export async function ensureNamespace(
   cluster: KubernetesPort,
   { name, labels, annotations }: NamespaceOfClaims,
@@ -17,7 +17,7 @@ export async function ensureNamespace(
     await cluster.create(kinds.namespace, { metadata });
     return 'created';
   } catch (error) {
-    // Somebody was quicker, or the reply of an earlier try was lost.
+    // Another client created it first, or the response to an earlier attempt was lost.
     if (error instanceof RekindleError && error.code === 'already-exists') return 'as it was';
     throw error;
   }

@@ -3,22 +3,22 @@ import { brokenAlone, type Discovery, type SilentGroup } from '../../kubernetes/
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort, ListSelection } from '../../kubernetes/api/port.ts';
 
-/** `deployments.apps`, `services`: as Velero names a kind. */
+/** Velero's name for a kind, such as `deployments.apps` or `services`. */
 export function resourceOf({ apiVersion, plural }: Kind): string {
   const [group] = apiVersion.split('/');
   return apiVersion.includes('/') ? `${plural}.${group}` : plural;
 }
 
-/** As it is called in the cluster. */
+/** An object's name in the target cluster. */
 export interface NamedObject {
   readonly namespace: string | null;
   readonly name: string;
 }
 
-/** So many namespaces are listed one by one: beyond them the lists cost more than the objects that nobody asked for. */
+/** Up to this many namespaces are listed separately. Beyond that, one cluster-wide list is cheaper. */
 const fewNamespaces = 4;
 
-/** Finds the positions of a name among `wanted`: several, where namespaces become one. Keeps two numbers for each object. */
+/** Indexes `wanted` by name, using two numbers per object. A name has several positions if namespaces are merged. */
 function positionsIn(wanted: readonly NamedObject[]): (namespace: string | null, name: string) => number[] {
   const last = new Map<string | null, Map<string, number>>();
   const before = wanted.map(({ namespace, name }, position) => {
@@ -34,7 +34,7 @@ function positionsIn(wanted: readonly NamedObject[]): (namespace: string | null,
   };
 }
 
-/** The kinds of a cluster by Velero's names, and its objects, each list read once. */
+/** A cluster's kinds by Velero's resource names, with a cache of their objects. */
 export class LiveKinds {
   readonly #cluster: KubernetesPort;
   readonly #signal: AbortSignal;
@@ -61,18 +61,15 @@ export class LiveKinds {
     return [...this.#kinds.values()];
   }
 
-  /**
-   * Why nothing can be said of a kind, or null: its group does not answer, or its objects could not be listed. Such a kind is not
-   * absent, and hides none of the others.
-   */
+  /** Why a kind cannot be read, or null. Its objects may exist, and other kinds are unaffected. */
   silence(resource: string): string | null {
-    // Another version of its group may be silent while its own answers.
+    // Another version of the group may be unavailable while this one works.
     if (this.#kinds.has(resource)) return this.#unread.get(resource) ?? null;
     const group = resource.slice(resource.indexOf('.') + 1);
     return this.#silent.find((one) => one.group === group)?.why ?? null;
   }
 
-  /** Everything that did not answer until now, by name with the reason. */
+  /** The API groups and kinds that could not be read so far, each with the reason. */
   silences(): readonly string[] {
     return [
       ...this.#silent.map(({ group, why }) => `API group ${group} does not answer: ${why}`),
@@ -89,7 +86,7 @@ export class LiveKinds {
     return this.#versions?.filter((kind) => resourceOf(kind) === resource).map(({ apiVersion }) => apiVersion) ?? null;
   }
 
-  /** Full names of the kinds that a person may mean by `deployments`, `Deployment` or `deployments.apps`. */
+  /** Resolves `deployments`, `Deployment` or `deployments.apps` to full resource names. */
   namesOf(word: string): string[] {
     const wanted = word.toLowerCase();
     return [...this.#kinds]
@@ -97,7 +94,7 @@ export class LiveKinds {
       .map(([resource]) => resource);
   }
 
-  /** Null when it is not there, being deleted, or of a kind that is not served. */
+  /** Null if the object is missing or terminating, or its kind is not served. */
   async find(resource: string, namespace: string | null, name: string): Promise<KubernetesObject | null> {
     const kind = this.kind(resource);
     if (kind === null) return null;
@@ -108,8 +105,8 @@ export class LiveKinds {
   }
 
   /**
-   * Judges each of `wanted` by the object that the cluster has of its name; by null as in `find`. The kind is read page by page, and only what
-   * `judge` answers is kept: it may have more objects than the memory of a worker. One answer for each, in their order.
+   * Calls `judge` with each of `wanted` and its live object (null as in `find`), and returns the results in order.
+   * Reads page by page and keeps only the results, because the objects may not fit in memory.
    */
   async judge<T extends NamedObject, Answer>(
     resource: string,
@@ -130,14 +127,14 @@ export class LiveKinds {
         const judging: Promise<void>[] = [];
         for (const found of page) {
           const one = meet(found);
-          // All of them are awaited below: a failure until then is not lost.
+          // Awaited below. This only prevents an unhandled rejection until then.
           one.catch(() => {});
           judging.push(one);
           await pause();
         }
         await Promise.all(judging);
       });
-    // Of a list that broke off, what was met says nothing of the rest.
+    // Discard the results of an incomplete list.
     if (this.silence(resource) !== null) answers = [];
     for (const [at, one] of wanted.entries()) {
       if (!(at in answers)) answers[at] = await judge(one, null);
@@ -146,7 +143,7 @@ export class LiveKinds {
     return answers;
   }
 
-  /** The whole kind at once, or by namespace where there are few of them. */
+  /** Lists by namespace if there are few, and otherwise cluster-wide. */
   async #pages(
     kind: Kind,
     wanted: readonly NamedObject[],
@@ -162,7 +159,7 @@ export class LiveKinds {
     }
   }
 
-  /** The objects of a kind; none where it alone cannot be listed, which `silence` then records. */
+  /** If only this kind cannot be listed, returns nothing and records the reason for `silence`. */
   async list(kind: Kind, selection: ListSelection): Promise<readonly KubernetesObject[]> {
     try {
       return await this.#cluster.list(kind, selection, this.#signal);

@@ -4,20 +4,19 @@ import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { PlannedObject } from './contract.ts';
 import { type PlannedAction, plannedActions } from './contract.ts';
 
-/** One object as the backup has it. */
+/** An object in a backup. */
 export interface SavedObject {
-  /** As Velero names it: `deployments.apps`, `services`. */
+  /** Velero's resource name, such as `deployments.apps` or `services`. */
   readonly resource: string;
   /** Null for cluster-scoped kinds. */
   readonly namespace: string | null;
   readonly name: string;
-  /** Read from disk and parsed at each asking: take it once, and only where it is needed. */
+  /** Each access reads from disk and parses, so avoid repeating it. */
   readonly object: KubernetesObject;
   /** The same object in the other API versions that the backup has; absent if there are none. */
   readonly otherVersions?: readonly SavedObject[];
 }
 
-/** By resource, namespace and name. */
 export function keyOf({ resource, namespace, name }: Pick<SavedObject, 'resource' | 'namespace' | 'name'>): string {
   return `${resource} ${namespace ?? ''} ${name}`;
 }
@@ -26,9 +25,9 @@ export type SavedOf = (
   planned: Pick<PlannedObject, 'resource' | 'from' | 'name' | 'apiVersion'>,
 ) => SavedObject | undefined;
 
-/** Finds the saved object of a planned one. The plan knows a namespace by the name that it gets. */
+/** Looks up the saved object of a planned one. The plan lists a Namespace under its target name. */
 export function savedByPlan(saved: readonly SavedObject[], mapping: Readonly<Record<string, string>>): SavedOf {
-  // By folder and then by name: a joined key for each object would take more memory than the object.
+  // Nested maps, because a joined key per object would use more memory than the object.
   const folders = new Map<string, Map<string, SavedObject>>();
   for (const one of saved) {
     const { resource, namespace, name } = one;
@@ -42,7 +41,7 @@ export function savedByPlan(saved: readonly SavedObject[], mapping: Readonly<Rec
   };
 }
 
-/** The saved object in an API version other than the backup's preferred one. Pure. */
+/** The saved object in an API version other than the backup's preferred one. */
 export function findVersion(saved: SavedObject, apiVersion: string): SavedObject | undefined {
   return saved.otherVersions?.find(
     ({ object }) => object.apiVersion === apiVersion && object.kind === saved.object.kind,
@@ -51,13 +50,13 @@ export function findVersion(saved: SavedObject, apiVersion: string): SavedObject
 
 export interface SavedFiles {
   readonly objects: readonly SavedObject[];
-  /** Files of the archive that hold no object: each is lost, and hides none of the others. */
+  /** Archive files that contain no valid object. The other objects are still usable. */
   readonly damaged: readonly string[];
 }
 
 const longestLabel = 63;
 
-/** As Velero shortens a name, so that its tools find the objects. */
+/** Shortens a name as Velero does, so that its tools find the objects. */
 export function labelValue(name: string): string {
   if (name.length <= longestLabel) return name;
   return name.slice(0, longestLabel - 6) + createHash('sha256').update(name).digest('hex').slice(0, 6);
@@ -84,7 +83,7 @@ export function getGroup(resource: string): string {
 
 const mostSamples = 10;
 
-/** How many objects meet which action, a few of each, and a digest of all. Pure. */
+/** Counts the objects by action, with samples and a digest of all. */
 export function summarize(objects: readonly PlannedObject[]) {
   const counts = Object.fromEntries(plannedActions.map((action) => [action, 0])) as Record<PlannedAction, number>;
   const samples = Object.fromEntries(plannedActions.map((action) => [action, [] as string[]])) as Record<
@@ -101,7 +100,7 @@ export function summarize(objects: readonly PlannedObject[]) {
   return { counts, samples, actionsSha256: digest.digest('hex') };
 }
 
-/** `Deployment production/web (spec.replicas)`. Pure. */
+/** `Deployment production/web (spec.replicas)` */
 function describeObject({ why, differs = [], ...object }: PlannedObject): string {
   const told = [...(why === undefined ? [] : [why]), ...(differs.length === 0 ? [] : [differs.slice(0, 3).join(', ')])];
   return told.length === 0 ? nameOf(object) : `${nameOf(object)} (${told.join('; ')})`;

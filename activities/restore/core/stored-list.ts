@@ -11,18 +11,18 @@ import type { S3Regions } from '../../aws/s3/port.ts';
 import { demandReadable } from '../../aws/s3/translate.ts';
 import type { ListPlace, StoredList } from './contract.ts';
 
-/** A list of more objects is streamed to S3. */
+/** Longer lists are streamed to S3. */
 const mostInMemory = 20_000;
 const linesOfPart = 500;
 /** Temporal accepts 2 MiB for each payload, and one activity input can hold several lists. */
 export const maxInlineLength = 384 * 1024;
 
-/** Beside the report of the same run; the content decides the name, so that a repeat meets its own object. */
+/** Next to the recovery's report. The key is content-addressed, so a retry finds its own object. */
 function keyOf({ workflowId, recoveryId }: RecoveryIdentity, what: string, sha256: string): string {
   return `reports/${workflowId}/${recoveryId}/${what}-${sha256.slice(0, 16)}.json`;
 }
 
-/** Stores a list, one line of JSON an object. Equal lists are one object on S3. If the bucket is unreachable, returns the list inline. */
+/** Stores a list as JSON Lines. If the bucket is unreachable, returns the list inline. */
 export async function storeList(
   regions: S3Regions,
   place: ListPlace,
@@ -89,8 +89,9 @@ function* partsOf(objects: readonly unknown[]): Generator<string> {
 }
 
 /**
- * The objects of a list that are `wanted`. Its text is never whole in memory, and nothing is returned before all of it has matched its digest.
- * @throws RekindleError `definitions-damaged` when the list is gone or its bytes are others; `object-too-large`, `format-unsupported`
+ * Streams a list and keeps the `wanted` objects. Returns nothing until the digest is verified.
+ * @throws RekindleError `definitions-damaged` if the list is missing or altered, `object-too-large`,
+ * `format-unsupported`
  */
 export async function readList<T>(
   regions: S3Regions,
@@ -116,7 +117,7 @@ export async function readList<T>(
     lines[0] = rest + lines[0];
     rest = lines.pop() ?? '';
     count += lines.length;
-    // Sealed objects are one line, however few they are.
+    // An encrypted list is one line, even if it is empty.
     if (count > Math.max(1, objects)) throw damaged();
     try {
       for (const one of lines.map((line) => JSON.parse(line) as T)) if (wanted(one)) kept.push(one);

@@ -41,7 +41,7 @@ export function createBackupStoreActivities({
     async findStoredBackup({ store, ...wanted }) {
       const { backup } = wanted;
       const named = backup === 'latest' ? null : await storedBackup(deps.regions, store, backup, pace.signal());
-      // To name what there is instead, everything is looked at.
+      // If the name is unknown, list all backups to suggest alternatives.
       const all = named === null ? await storedBackups(deps.regions, store, pace.signal()) : [named];
       const chosen = chooseBackup(all, wanted);
       const object = all.find(({ metadata }) => metadata.name === chosen.backup?.name);
@@ -49,8 +49,8 @@ export function createBackupStoreActivities({
     },
 
     /**
-     * As `surveyRestore`, from the bucket itself: neither cluster is changed, and the source need not live.
-     * Safe to retry: reads only; the list that it stores is named by its content.
+     * Like `surveyRestore`, but reads the bucket directly, so the source cluster can be down.
+     * Safe to retry: only reads, and stores a content-addressed list.
      * @throws RekindleError `velero-file-missing`, `velero-file-damaged`, `invalid-input`
      */
     surveyStoredBackup: (input) => surveyStoredBackup(deps, input),
@@ -65,14 +65,14 @@ export function createBackupStoreActivities({
       return { version: newest, backupFrom: there?.spec.storageLocation ?? null };
     },
 
-    /** Safe to retry: a location of that name that reads the same bucket is left as it is. */
+    /** Safe to retry: reuses a read-only location with the same name and bucket. */
     async ensureReadOnlyLocation(input) {
       // Velero follows no redirect, and signs its download URLs for the region of the location.
       const store = { ...input.store, region: await findStoreRegion(deps.regions, input.store, pace.signal()) };
       return ensureReadOnlyLocation(open(input.cluster), { ...input, store }, pace.signal());
     },
 
-    /** Safe to retry: creates only where nothing is. */
+    /** Safe to retry: creates the namespace only if it is missing. */
     ensureNamespace: ({ cluster, namespace, ...holder }) => ensureNamespace(open(cluster), namespace, holder),
 
     /** Safe to retry: an existing placeholder is left as it is. */
@@ -84,16 +84,16 @@ export function createBackupStoreActivities({
     /** Safe to retry: reads only. */
     listHeldBack: (input) => listHeldBack(open(input.cluster), input, pace.signal()),
 
-    /** Safe to retry: takes away only what carries this recovery's mark. */
+    /** Safe to retry: deletes only a location that this recovery created. */
     removeReadOnlyLocation: (input) => removeReadOnlyLocation(open(input.cluster), input, pace.signal()),
 
-    /** Safe to retry: reads only. @throws RekindleError `not-yet` at the limit */
+    /** Safe to retry: reads only. @throws RekindleError `not-yet` on timeout */
     waitBackupSynced: (input) => waitSynced(open(input.cluster), input, pace),
 
     /** Safe to retry: reads only. */
     listNeutralised: ({ cluster, namespaces }) => listNeutralised(open(cluster), namespaces, pace.signal()),
 
-    /** Safe to retry: an object without the mark is promoted already and left alone. */
+    /** Safe to retry: skips objects without the annotation, which are already promoted. */
     promoteNeutralised: ({ cluster, objects, ...holder }) =>
       promoteNeutralised(open(cluster), objects, holder, pace.signal()),
   };
@@ -115,7 +115,7 @@ const patchSchema = z.looseObject({
   metadata: z.looseObject({ annotations: z.record(z.string(), z.unknown()).optional() }).optional(),
 });
 
-/** Everything that still carries the mark, in the order in which it is promoted: what works before what lets traffic in. */
+/** Lists the neutralised objects in promotion order: workloads before Services and Ingresses. */
 export async function listNeutralised(
   cluster: KubernetesPort,
   namespaces: readonly string[] | null,
@@ -138,7 +138,7 @@ export async function listNeutralised(
   return found;
 }
 
-/** Makes each object what it was in the backup. One that is promoted already carries no mark any more and is left alone. */
+/** Reverts each object's neutralisation. Objects without the annotation are already promoted. */
 export async function promoteNeutralised(
   cluster: KubernetesPort,
   objects: readonly NeutralisedObject[],

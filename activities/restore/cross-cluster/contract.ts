@@ -1,3 +1,7 @@
+/**
+ * Restores another cluster's backup from its bucket. Objects that could act outside the target are neutralised until
+ * an operator promotes them.
+ */
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { NeededSnapshots } from '../../aws/snapshot-sharing/contract.ts';
@@ -34,19 +38,19 @@ export interface FindStoredInput extends Omit<FindBackupInput, keyof VeleroPlace
 }
 
 export interface FoundStoredBackup extends FoundBackup {
-  /** Version of the cluster that was backed up, `v1.36.3`; null where the backup does not say. */
+  /** The source cluster's version, such as `v1.36.3`, if the backup records it. */
   readonly sourceVersion: string | null;
 }
 
-/** What is changed on the way, so that nothing acts twice while both clusters live. */
+/** Changes that keep the target from duplicating the source's work while both run. */
 export interface Neutralising {
-  /** CronJobs suspended, load balancers and ingresses without a controller, no DNS record, custom resources held back. */
+  /** Suspends CronJobs, disables load balancers, Ingresses and DNS records, and holds back custom resources. */
   readonly outward: boolean;
-  /** `zero`: Deployments and StatefulSets come back with no replica. */
+  /** `zero` restores Deployments and StatefulSets with no replicas. */
   readonly replicas: 'keep' | 'zero';
-  /** From the class in the backup to that of the target. */
+  /** Source StorageClass to target StorageClass. */
   readonly storageClasses: Readonly<Record<string, string>>;
-  /** From the zone in the backup to that of the target. */
+  /** Source zone to target zone. */
   readonly zones: Readonly<Record<string, string>>;
 }
 
@@ -61,28 +65,28 @@ export interface SurveyStoredInput extends Omit<SurveyInput, 'modifiers'> {
 export interface StoredSurvey extends RestoreSurvey {
   /** Absent unless asked for, and if no volume is created from an EBS snapshot. */
   readonly neededSnapshots?: NeededSnapshots;
-  /** Rules of the input, then those that neutralise. */
+  /** The input's modifier rules, followed by the neutralising ones. */
   readonly rules: readonly ModifierRule[];
   /** Up to 50 objects that are neutralised: `CronJob production/report: suspended`. */
   readonly neutralised: readonly string[];
   readonly neutralisedCount: number;
   /** Present if a neutralised Ingress names the placeholder IngressClass. */
   readonly needsIngressClass?: true;
-  /** Claims whose PersistentVolume would name the source's own volume: both clusters would write to it. */
+  /** PVCs whose PV would point to the source's volume, so that both clusters would write to it. */
   readonly sharedVolumes: readonly string[];
-  /** At most 50; how many they really are is in `movedVolumeCount`. */
+  /** At most 50. `movedVolumeCount` has the total. */
   readonly movedVolumes: readonly SnapshotVolume[];
   readonly movedVolumeCount: number;
-  /** Up to 50 workloads that are sent to another zone. */
+  /** Up to 50 workloads that move to another zone. */
   readonly movedWorkloads: readonly string[];
-  /** Up to 50 workloads that ask for zones, after the mapping, of which none has a node: `Deployment shop/web asks for us-east-1d`. */
+  /** Up to 50 workloads whose required zones have no node after the mapping. */
   readonly unplacedWorkloads: readonly string[];
 }
 
 export interface TargetFacts {
   /** Version of the newest kubelet; null without nodes. */
   readonly version: string | null;
-  /** Where a Backup of that name in the target comes from, by its storage location; null when there is none. */
+  /** The storage location of the target's Backup of that name, or null if there is none. */
   readonly backupFrom: string | null;
 }
 

@@ -10,9 +10,9 @@ import type { LocationInput } from './contract.ts';
 type LocationSpec = StorageLocationObject['spec'] & { readonly config?: Readonly<Record<string, string>> };
 
 /**
- * The source's bucket as a location that this Velero only reads: its garbage collection never deletes what another cluster saved.
- * Provider and settings are those of the cluster's default location, but for bucket and region.
- * @throws RekindleError `already-exists` when a location of that name is another bucket, or may be written to
+ * Adds the source's bucket as a read-only location, so that the target's Velero never deletes the source's backups.
+ * Other settings are copied from the default location.
+ * @throws RekindleError `already-exists` if a location of that name is writable or has another bucket
  */
 export async function ensureReadOnlyLocation(
   cluster: KubernetesPort,
@@ -46,7 +46,7 @@ export async function ensureReadOnlyLocation(
   return 'created';
 }
 
-/** On a location that a recovery found there and reads from: a drill that made it must not take it away any more. */
+/** Set when a recovery reuses a location, so that the drill that created it does not delete it. */
 const sharedAnnotation = 'rekindle.io/shared-with';
 
 export function isShared({ metadata }: StorageLocationObject): boolean {
@@ -63,7 +63,6 @@ async function share(
   await cluster.patch(veleroKinds.storageLocation, { namespace, name }, body, { uid: metadata.uid ?? '' });
 }
 
-/** Pure. */
 function readOnlySpec(own: LocationSpec, { store, credential }: Pick<LocationInput, 'store' | 'credential'>) {
   const { provider, config, backupSyncPeriod, validationFrequency } = own as LocationSpec & {
     readonly backupSyncPeriod?: string;
@@ -81,7 +80,9 @@ function readOnlySpec(own: LocationSpec, { store, credential }: Pick<LocationInp
   };
 }
 
-/** Takes away what this recovery made, with the Backups that were synchronised from there: the bucket is not touched. */
+/**
+ * Deletes the location if this recovery created it, and the Backup objects synced from it. The bucket is not changed.
+ */
 export async function removeReadOnlyLocation(
   cluster: KubernetesPort,
   { veleroNamespace: namespace, name, recoveryId }: LocationInput,
@@ -97,7 +98,7 @@ export async function removeReadOnlyLocation(
   return `location ${name} and ${synced.length} Backups known from it are gone; the bucket is as it was`;
 }
 
-/** @throws RekindleError `not-yet` at the limit */
+/** @throws RekindleError `not-yet` on timeout */
 export function waitSynced(
   cluster: KubernetesPort,
   input: { veleroNamespace: string; name: string; backup: string; limitSeconds: number },

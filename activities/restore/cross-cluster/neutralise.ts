@@ -3,9 +3,9 @@ import type { ModifierRule } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { Neutralising } from './contract.ts';
 
-/** On an object that was neutralised: the JSON merge patch that undoes it. */
+/** On a neutralised object: the JSON merge patch that reverts it. */
 export const neutralisedAnnotation = 'rekindle.io/neutralised';
-/** A class and a controller that nobody has: what names them is left alone. */
+/** No controller serves this class or uses this name. */
 export const placeholderName = 'rekindle-neutralised';
 /** external-dns reads only one of these, depending on its version. */
 const dnsPrefixes = ['external-dns.alpha.kubernetes.io/', 'external-dns.kubernetes.io/'];
@@ -18,7 +18,7 @@ const balancerAnnotations = ['service.beta.kubernetes.io/aws-load-balancer-type'
 interface Change {
   readonly what: string;
   readonly patch: Patch;
-  /** Undoes `patch`. */
+  /** Reverts `patch`. */
   readonly back: Patch;
 }
 
@@ -28,8 +28,8 @@ export interface NeutralisedPlan {
 }
 
 /**
- * The rules by which Velero neutralises what it restores, and what each of them does. `dependents` are workloads of held-back
- * custom resources: an operator's database pods archive to the source's bucket even without the operator. Pure.
+ * Builds and describes the modifier rules that neutralise restored objects. `dependents` are workloads of held-back
+ * custom resources: an operator's database pods archive to the source's bucket even without the operator.
  */
 export function neutralise(
   saved: readonly SavedObject[],
@@ -82,7 +82,7 @@ function suspended(saved: SavedObject): Change | null {
   return { what: 'suspended', patch: { spec: { suspend: true } }, back: { spec: { suspend: false } } };
 }
 
-/** Fields that only a load balancer may have. */
+/** Fields that are not valid on a ClusterIP Service. */
 const balancerFields = [
   'externalTrafficPolicy',
   'healthCheckNodePort',
@@ -96,7 +96,7 @@ function withoutBalancer(saved: SavedObject): Change | null {
   const spec = specOf(saved);
   if (spec.type !== 'LoadBalancer') return null;
   const there = balancerFields.filter((field) => spec[field] !== undefined);
-  // The port for health checks belongs to the cluster that chose it.
+  // The target cluster allocates its own health check port.
   const kept = there.filter((field) => field !== 'healthCheckNodePort');
   const back = { type: 'LoadBalancer', ...Object.fromEntries(kept.map((field) => [field, spec[field]])) };
   const patch = { type: 'ClusterIP', ...Object.fromEntries(there.map((field) => [field, null])) };
@@ -162,7 +162,7 @@ function withoutReplicas(saved: SavedObject): Change | null {
   return { what: 'with no replica', patch: { spec: { replicas: 0 } }, back: { spec: { replicas } } };
 }
 
-/** Claims and PersistentVolumes of a class that is called otherwise in the target. */
+/** Maps the StorageClass of PVCs and PVs. */
 function classChanges(
   saved: readonly SavedObject[],
   classes: Readonly<Record<string, string>>,
@@ -181,13 +181,13 @@ function annotated(name: string, value: string | null): Patch {
 /** A JSON merge patch. */
 export type Patch = Readonly<Record<string, unknown>>;
 
-/** What is changed of one object on its way into the cluster. */
+/** A patch that is applied to an object before it is created. */
 export interface PatchedObject {
   readonly saved: SavedObject;
   readonly patch: Patch;
 }
 
-/** One rule for all objects of a kind and namespace that get the same patch. Pure. */
+/** Builds one rule for all objects with the same kind, namespace and patch. */
 export function mergeRules(changes: readonly PatchedObject[]): readonly ModifierRule[] {
   const groups = new Map<string, PatchedObject & { readonly names: string[] }>();
   for (const { saved, patch } of changes) {

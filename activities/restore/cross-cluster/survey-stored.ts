@@ -26,7 +26,7 @@ import { mergeRules, namesPlaceholderClass, neutralise, type Patch, type Patched
 
 const mostNamed = 50;
 
-/** The backup of a bucket against the cluster that it is restored into. */
+/** Plans the restore of a backup in a bucket against the target cluster. */
 export async function surveyStoredBackup(deps: RestoreDependencies, input: SurveyStoredInput): Promise<StoredSurvey> {
   const { pace, regions } = deps;
   const backup = await knownStoredBackup(regions, input.store, input.backup, pace.signal());
@@ -38,7 +38,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   const { outward } = input.neutralising;
   const dependents = outward ? findDependents(meant, deps.allowedCustomResources?.(input.cluster) ?? []) : undefined;
   const { rules, changes } = neutralise(meant, input.neutralising, dependents);
-  // What a controller makes comes from its template, and is not restored.
+  // Controller-owned objects are recreated from their template, not restored.
   const made = meant.filter((saved) => leftAlone(saved, { usesCsiSnapshots: false }) === null);
   const moved = zoneChanges(made, input.neutralising.zones);
   const modifiers = [...input.modifiers, ...rules, ...mergeRules(moved)];
@@ -115,7 +115,7 @@ function nameOf({ resource, namespace, name, object }: SavedObject): string {
   return `${object.kind ?? resource} ${namespace}/${name}`;
 }
 
-/** What the target has of a name already stays as it is. */
+/** Omits volumes whose PV or PVC already exists in the target. */
 async function absentFrom(cluster: KubernetesPort, volumes: readonly SnapshotVolume[], signal: AbortSignal) {
   if (volumes.length === 0) return [];
   const there = new Set((await cluster.list(kinds.volume, {}, signal)).map(({ metadata }) => metadata.name));
@@ -123,7 +123,7 @@ async function absentFrom(cluster: KubernetesPort, volumes: readonly SnapshotVol
   return volumes.filter(({ volume }, index) => claims[index] === null && !there.has(volume.metadata.name));
 }
 
-/** Workloads that no node takes for its zone alone. */
+/** Workloads whose required zones have no node. */
 async function unplaced(
   cluster: KubernetesPort,
   selected: readonly SavedObject[],
@@ -143,7 +143,7 @@ async function unplaced(
     .slice(0, mostNamed);
 }
 
-/** Without data in the backup and kept by its policy, a PersistentVolume would name the volume that the source still writes to. */
+/** A retained PV without data in the backup would point to the volume that the source still writes to. */
 function sharedVolumes(saved: readonly SavedObject[], infos: string | null, { backup }: RestoreSurvey): string[] {
   const data = parseVolumeInfos(infos, `volumes of ${backup.name}`);
   const claims = new Set(
@@ -164,7 +164,7 @@ interface VolumeSpec {
   readonly claimRef?: { readonly namespace?: string; readonly name?: string };
 }
 
-/** From the zone in the backup to that of the target. */
+/** Source zone to target zone. */
 export type ZoneMapping = Readonly<Record<string, string>>;
 
 interface Requirement {
@@ -185,7 +185,7 @@ interface Placement {
   };
 }
 
-/** Where a kind keeps the specification of its pods, below `spec`. */
+/** The path of each kind's pod spec below `spec`. */
 const podSpecs: Readonly<Record<string, readonly string[]>> = {
   pods: [],
   'deployments.apps': ['template', 'spec'],
@@ -197,7 +197,7 @@ const podSpecs: Readonly<Record<string, readonly string[]>> = {
   'cronjobs.batch': ['jobTemplate', 'spec', 'template', 'spec'],
 };
 
-/** What makes each workload run in the zones of the mapping: node selectors and node affinities that name a zone. Pure. */
+/** Patches that map the zones in node selectors and node affinities. */
 export function zoneChanges(saved: readonly SavedObject[], mapping: ZoneMapping): readonly PatchedObject[] {
   return saved.flatMap((object) => {
     const path = podSpecs[object.resource];
@@ -207,7 +207,7 @@ export function zoneChanges(saved: readonly SavedObject[], mapping: ZoneMapping)
   });
 }
 
-/** Zones that the workload asks for; none where it runs anywhere. Pure. */
+/** The zones that the workload requires. Empty if it can run anywhere. */
 export function zonesAskedFor(object: SavedObject): readonly string[] {
   const path = podSpecs[object.resource];
   const placement = path === undefined ? undefined : placementOf(object, path);
@@ -230,7 +230,7 @@ function placementOf(object: SavedObject, path: readonly string[]): Placement | 
   return found as Placement | undefined;
 }
 
-/** Null where no zone of the mapping is named. Lists are written whole, as a merge patch replaces them. */
+/** Null if no mapped zone appears. Lists are written in full, because a merge patch replaces them. */
 function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: ZoneMapping): Patch | null {
   const selector = Object.fromEntries(
     Object.entries(nodeSelector).flatMap(([key, zone]) => {
@@ -258,7 +258,7 @@ function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: Zon
   return Object.keys(patch).length === 0 ? null : patch;
 }
 
-/** Two zones that become one are named once. */
+/** Zones that map to the same target are deduplicated. */
 function movedTerm(term: Term, mapping: ZoneMapping): Term {
   if (term.matchExpressions === undefined) return term;
   return {

@@ -16,7 +16,7 @@ import { meetsModifier } from '../transform/prepare-object.ts';
 import { noVolumes } from '../transform/volumes.ts';
 import { lostFields } from './created-object.ts';
 
-/** An object of the backup by the names that it gets in the cluster. */
+/** A saved object with its target namespace and name. */
 export interface Wanted extends Omit<PlannedObject, 'action'> {
   readonly saved: SavedObject;
 }
@@ -31,10 +31,10 @@ export interface Comparing {
 
 export type Decided = Pick<PlannedObject, 'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion'>;
 
-/** Deleting one of these would take what is in it, or the data, along. */
+/** Deleting one of these also deletes the objects that it contains or defines. */
 const neverRecreated: ReadonlySet<string> = new Set(['namespaces', 'customresourcedefinitions.apiextensions.k8s.io']);
 
-/** What is done with an object, by what the cluster has of its name. Only a change that is to be made is rehearsed. */
+/** Chooses the action by comparing the saved object with the live one. Only intended changes are dry-run. */
 export async function againstLive(
   { saved, namespace: target, name: called }: Wanted,
   found: KubernetesObject | null,
@@ -43,7 +43,7 @@ export async function againstLive(
   const { resource } = saved;
   const mapping = options.namespaceMapping;
   const kind = live.kind(resource);
-  // A list that failed has no object, which does not mean that there is none.
+  // A failed list does not show that the object is missing.
   if (live.silence(resource) !== null || kind === null)
     return { action: 'unserved', why: unservedBecause(resource, live) };
   if (found === null) return { action: 'create' };
@@ -117,7 +117,7 @@ export function listCreateOnlyResources(
   );
 }
 
-/** Velero never changes a namespace that is there; one that the mapping names has labels of its own. */
+/** Velero never updates an existing namespace. A renamed namespace has its own labels, so it is not compared. */
 function namespaceThere(
   saved: SavedObject,
   found: KubernetesObject,
@@ -153,9 +153,8 @@ function neverRecreatedBecause(resource: string, { spec }: KubernetesObject): st
   return null;
 }
 
-// What is tried before an object is deleted to be recreated: whatever refuses the change may refuse the new object and the undo too.
 
-/** Kubernetes removes it by itself. Any other finalizer may hold the object for ever, or destroy what it stands for. */
+/** Kubernetes removes this finalizer itself. Any other may block forever or destroy an external resource. */
 const ofLoadBalancers = 'service.kubernetes.io/load-balancer-cleanup';
 
 interface Recreation {
@@ -165,7 +164,10 @@ interface Recreation {
   readonly mapping: Readonly<Record<string, string>>;
 }
 
-/** Why the live object must not be deleted, or null. Changes nothing. */
+/**
+ * Why the live object must not be deleted, or null. Dry-runs the deletion, the creation and the rollback, because
+ * whatever rejects the update may reject these too.
+ */
 async function recreationObstacle(
   cluster: Pick<KubernetesPort, 'dryRun'>,
   { kind, saved, found, mapping }: Recreation,
@@ -195,7 +197,7 @@ async function recreationObstacle(
       if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
       if (isHeldByOldObject(error)) continue;
       if (error.retryable && !/failed calling webhook/.test(error.message)) throw error;
-      // The refusal may quote values of the object.
+      // The error message may quote values of the object.
       return `${what} fails in a dry run (${error.code})`;
     }
   }
@@ -209,7 +211,7 @@ function isHeldByOldObject({ code, message }: RekindleError): boolean {
 
 type Tree = Readonly<Record<string, unknown>>;
 
-/** The JSON merge patch that makes `live` equal `wanted`; fields that are only in `live` are taken away. Pure. */
+/** The JSON merge patch from `live` to `wanted`. It removes fields that only `live` has. */
 export function mergePatchOf(live: Tree, wanted: Tree): Tree {
   const patch: Record<string, unknown> = {};
   for (const field of new Set([...Object.keys(live), ...Object.keys(wanted)])) {

@@ -10,12 +10,12 @@ import type { SavedObject } from '../core/saved-objects.ts';
 
 export interface ClaimOptions {
   readonly remapped: boolean;
-  /** From the zone in the backup to that of the new volume. */
+  /** Source zone to target zone. */
   readonly zones?: Readonly<Record<string, string>> | undefined;
   readonly signal: AbortSignal;
 }
 
-/** What stands in the way of the claims that are to be created, or leaves them empty. */
+/** Finds what blocks the PVCs to create, or leaves them empty. */
 export async function claimFindings(
   cluster: KubernetesPort,
   saved: readonly SavedObject[],
@@ -90,13 +90,13 @@ export async function claimFindings(
   return { findings, withData };
 }
 
-/** Null: there is none. A volume that is kept when its claim goes is simply used again. */
+/** Null if there is no data. A retained volume is reused. */
 function dataOf(volume: PersistentVolume | undefined, data: VolumeData): VolumeData | 'kept' | null {
   if (data !== 'none') return data;
   return volume !== undefined && volume.spec.persistentVolumeReclaimPolicy !== 'Delete' ? 'kept' : null;
 }
 
-/** Where a PersistentVolume says that its volume lies. Pure. */
+/** Where a PersistentVolume says that its volume lies. */
 export function zoneOfVolume({ metadata, spec }: PersistentVolume): string | null {
   for (const label of zoneLabels) {
     const named = metadata.labels?.[label];

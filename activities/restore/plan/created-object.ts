@@ -1,7 +1,7 @@
 /**
- * Whether an object that Velero created is what the backup has of it, changed by the rules of the restore. Invariants:
- * 1. What is there in addition is no difference: the server fills in defaults, webhooks and controllers add what is theirs.
- * 2. What the backup has, and the object has not or has otherwise, is one; but for fields that the cluster itself rewrites.
+ * Compares a restored object with the saved one, after modifiers. Additional fields are ignored, because the API
+ * server, webhooks and controllers add their own. A missing or changed field is a difference, unless the cluster
+ * rewrites it.
  */
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -19,20 +19,20 @@ import { lostOwners } from './definitions.ts';
 type Tree = Readonly<Record<string, unknown>>;
 
 export interface CreatedContext {
-  /** From the namespace in the backup to that in the cluster. */
+  /** Source namespace to target namespace. */
   readonly mapping: Readonly<Record<string, string>>;
   readonly modifiers: Modifiers;
   /** Whether an autoscaler of the backup sets the replicas of the workload. */
   readonly autoscaled: (saved: SavedObject) => boolean;
-  /** Whether Services are to have the node ports of the backup. */
+  /** Whether Services must have their saved node ports. */
   readonly nodePorts?: boolean;
 }
 
-/** Paths of what was lost on the way, at most ten; never a value. Pure. */
+/** At most ten paths of missing or changed fields. Never includes values. */
 export function lostFields(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string[] {
   const owners = lostOwners(saved.resource, saved.object, found);
   const wanted = wantedObject(saved, context);
-  // Of another version of its kind it has other fields, and what a modifier makes that we cannot apply is Velero's to know.
+  // Fields cannot be compared across API versions, or after a modifier that only Velero applies.
   if (wanted === null || (found.apiVersion ?? '') !== (saved.object.apiVersion ?? '')) return owners;
   const kept = lasting(saved, comparable(saved.resource, wanted, context.mapping), context);
   const lost = lostPaths(kept, comparable(saved.resource, found));
@@ -40,14 +40,14 @@ export function lostFields(saved: SavedObject, found: KubernetesObject, context:
   return [...lost, ...ports, ...owners].slice(0, 10);
 }
 
-/** Why an object is only looked for and not compared, or null. Pure. */
+/** Why an object is checked only for existence, or null. */
 export function notCompared(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string | null {
   if (byPresence.has(saved.resource)) return 'looked for alone';
   if (wantedObject(saved, context) === null) return 'changed by a modifier that only Velero applies';
   return (found.apiVersion ?? '') === (saved.object.apiVersion ?? '') ? null : 'served in another version';
 }
 
-/** The saved object as the modifiers change it; null where only Velero can say how. */
+/** The saved object after modifiers. Null if only Velero can apply them. */
 function wantedObject(saved: SavedObject, { modifiers, mapping, nodePorts = false }: CreatedContext) {
   try {
     return withModifiers(saved, { modifiers, mapping, keepNodePorts: nodePorts }) ?? saved.object;
@@ -57,12 +57,12 @@ function wantedObject(saved: SavedObject, { modifiers, mapping, nodePorts = fals
   }
 }
 
-/** Without what the cluster or Velero's own actions write again. */
+/** Omits the fields that the cluster or Velero's item actions rewrite. */
 function lasting(saved: SavedObject, tree: Tree, { autoscaled }: CreatedContext): Tree {
   const spec = isObject(tree.spec) ? tree.spec : {};
   switch (saved.resource) {
     case 'persistentvolumeclaims': {
-      // A claim that is filled from a snapshot names it, and is at least as large.
+      // A PVC restored from a snapshot refers to it and can be larger.
       const { resources: _resources, dataSource: _source, dataSourceRef: _reference, ...rest } = spec;
       return { ...tree, spec: rest };
     }
@@ -84,7 +84,7 @@ const kindsOfWorkloads: Readonly<Record<string, string>> = {
   replicationcontrollers: 'ReplicationController',
 };
 
-/** By the HorizontalPodAutoscalers of the backup; those that KEDA makes are among them. Pure. */
+/** Uses the backup's HorizontalPodAutoscalers, including those that KEDA creates. */
 export function autoscaledIn(saved: Iterable<SavedObject>): CreatedContext['autoscaled'] {
   const targets = new Set<string>();
   for (const one of saved) {
@@ -114,13 +114,12 @@ interface ServiceSpec {
 
 const specOf = ({ spec }: KubernetesObject) => (spec ?? {}) as ServiceSpec;
 
-/** The ports that a Service has on every node. */
 function nodePortsOf(service: KubernetesObject): readonly number[] {
   const { ports = [], healthCheckNodePort: health = 0 } = specOf(service);
   return [...ports.map(({ nodePort = 0 }) => nodePort), health].filter((port) => port > 0);
 }
 
-/** Firewalls and load balancers outside of the cluster know these numbers. Pure. */
+/** External firewalls and load balancers depend on these port numbers. */
 export function changedNodePorts(saved: KubernetesObject, found: KubernetesObject): string[] {
   const { ports: live = [] } = specOf(found);
   return (specOf(saved).ports ?? []).flatMap(({ port, protocol = 'TCP', nodePort = 0 }, index) => {
@@ -129,10 +128,7 @@ export function changedNodePorts(saved: KubernetesObject, found: KubernetesObjec
   });
 }
 
-/**
- * Saved node ports that another Service has by now, as `Service shop/web: 30080 is that of Service blog/web`. With one of them Velero could
- * not create the Service, if it were to keep the ports. Pure.
- */
+/** Saved node ports that another Service now uses. Velero cannot create a Service with one of them. */
 function takenNodePorts(
   returning: readonly { readonly planned: PlannedObject; readonly saved: KubernetesObject }[],
   live: readonly KubernetesObject[],
@@ -154,7 +150,7 @@ function takenNodePorts(
   );
 }
 
-/** What is known before the restore of the node ports of the Services that come back. */
+/** Checks the node ports of the Services to restore. */
 export async function nodePortFindings(
   planned: readonly PlannedObject[],
   saved: readonly SavedObject[],

@@ -2,12 +2,12 @@ import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
-/** The kind of the definitions of custom kinds; each is called as Velero calls what it defines: `widgets.example.org`. */
+/** A CRD's name equals Velero's name for its resource, such as `widgets.example.org`. */
 export const definitionResource = 'customresourcedefinitions.apiextensions.k8s.io';
 
 /**
- * The definitions that have to come back before anything else: with a definition all objects of its kind were lost. Where one that is
- * needed is gone and in the backup, these are all that are gone and in the backup, since a Restore takes a kind whole.
+ * The CRDs to restore first. If a needed CRD is missing, this returns all missing CRDs of the backup, because a
+ * Restore selects whole kinds.
  */
 export async function lostDefinitions(
   selected: readonly SavedObject[],
@@ -26,10 +26,10 @@ export async function lostDefinitions(
   return lost.some(({ name }) => unserved.has(name)) ? lost : [];
 }
 
-/** Begins every path of a lost owner. */
+/** The prefix of every path that `lostOwners` returns. */
 export const ownerPath = 'metadata.ownerReferences';
 
-/** Their controllers take them back by their labels. */
+/** Their controllers adopt them by label. */
 const adopted: ReadonlySet<string> = new Set(['pods', 'replicasets.apps', 'controllerrevisions.apps']);
 
 export function isAdopted(resource: string): boolean {
@@ -37,8 +37,8 @@ export function isAdopted(resource: string): boolean {
 }
 
 /**
- * Owners that the saved object had and the live one has not, as `metadata.ownerReferences[Certificate web]`. Velero drops them all: then
- * nothing deletes the object with its owner, and an operator may refuse to touch it. Pure.
+ * The saved owners that the live object lacks, as `metadata.ownerReferences[Certificate web]`. Velero drops all
+ * owners, so the object escapes garbage collection and its operator may reject it.
  */
 export function lostOwners(resource: string, saved: KubernetesObject, found: KubernetesObject): string[] {
   if (isAdopted(resource)) return [];

@@ -10,12 +10,11 @@ import { getGroup, isCustomResource, keyOf, nameOf, type SavedObject } from '../
 import { finishedReason, getRunState } from '../transform/left-alone.ts';
 import { getServiceName, hasSelector, listReadyBackends, sliceResource } from './service-endpoints.ts';
 
-/** Pure. */
 export function getController({ metadata }: KubernetesObject): OwnerReference | undefined {
   return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }
 
-/** The replica count by the convention of the scale subresource. CloudNativePG calls it `instances`. Pure. */
+/** The replica count by the convention of the scale subresource. CloudNativePG calls it `instances`. */
 export function getReplicas({ spec }: KubernetesObject): number | undefined {
   const { replicas, instances } = fieldsOf(spec);
   return [replicas, instances].find((value): value is number => typeof value === 'number');
@@ -61,7 +60,10 @@ class OwnerIndex {
 /** The most numerous kinds of a backup are not indexed, to save memory. */
 const neverOwners: ReadonlySet<string> = new Set(['configmaps', 'secrets', 'events', 'endpoints', sliceResource]);
 
-/** Who brings a pod or ReplicaSet back: a workload of the plan, a controller that is verified by its pods, or nothing that can be verified. */
+/**
+ * What restores a pod or ReplicaSet: a planned workload, a controller that is verified by its pods, or nothing
+ * verifiable.
+ */
 type Source =
   | { readonly workload: PlannedObject }
   | { readonly owner: OwnerReference; readonly saved: SavedObject | undefined; readonly namespace: string }

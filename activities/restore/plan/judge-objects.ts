@@ -13,7 +13,7 @@ import { meetsModifier } from '../transform/prepare-object.ts';
 import { type CreatedContext, lostFields, notCompared } from './created-object.ts';
 import { ownerPath } from './definitions.ts';
 
-/** Kinds whose objects are read at once. */
+/** The number of kinds read concurrently. */
 const kindsAtOnce = 6;
 
 export interface JudgingSources {
@@ -24,7 +24,7 @@ export interface JudgingSources {
   readonly context: CreatedContext;
 }
 
-/** Each planned object as the cluster has it now. */
+/** Compares each planned object with the live cluster. */
 export async function judgeObjects(sources: JudgingSources) {
   const meant = grouped(
     sources.planned.filter(({ action }) => action !== 'leave'),
@@ -82,13 +82,13 @@ function stillDiffers(
   kept: SavedObject,
   created: CreatedContext,
 ): string[] {
-  // What a modifier changed is not as it was saved, and a namespace that is there is never changed: what it has besides is its own.
+  // Modified objects and existing namespaces may have additional fields.
   const isOwn = resource === 'namespaces' || meetsModifier(kept, created);
   if (action === 'create' || action === 'recreate' || isOwn) return lostFields(kept, found, created);
   return differences(comparable(resource, kept.object, created.mapping), comparable(resource, found));
 }
 
-/** Null when the object is as the plan wanted it. Pure. */
+/** Null if the object matches the plan. */
 export function failureOf(
   planned: PlannedObject,
   there: boolean,
@@ -176,23 +176,23 @@ function differing({ differs = [], why }: PlannedObject): string {
   return differs.length === 0 ? (why ?? 'it differs') : `differs in ${differs.slice(0, 5).join(', ')}`;
 }
 
-/** Velero names an object by its plain name in its sentences. */
+/** Velero's messages refer to an object by its bare name. */
 export function mentions(text: string, name: string): boolean {
   const quoted = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`(^|[^a-z0-9.-])${quoted}($|[^a-z0-9.-]|\\.($|\\s))`).test(text);
 }
 
-/** The messages that may be about an object: our own about it, then those of Velero, each in their order. */
+/** The messages that may concern an object: the direct engine's first, then Velero's. */
 export type MessageIndex = (planned: PlannedObject) => readonly RunMessage[];
 
 /**
- * A quota or a policy refuses objects by the thousand, each with a message. Reading all messages for each object would keep a worker from its
- * heartbeats for minutes, so Velero's are found by the rarest word of the object's name. Pure.
+ * A quota or policy can reject thousands of objects. Scanning all messages per object would block heartbeats for
+ * minutes, so Velero's are indexed by word and looked up by the rarest word of the name.
  */
 export function indexMessages(messages: readonly RunMessage[]): MessageIndex {
   const byKey = new Map<string, RunMessage[]>();
   for (const message of messages) {
-    // `Kind namespace/name` has a space, and so is never a word.
+    // `Kind namespace/name` contains a space, so it never collides with a word.
     for (const key of message.object === undefined ? wordsOf(message.text) : [message.object]) {
       const known = byKey.get(key) ?? [];
       known.push(message);

@@ -5,20 +5,16 @@ import type { PlanDependencies } from '../archive/dependencies.ts';
 import type { NamespaceState, PlannedObject, SurveyInput } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
-/** What the recovery changes. */
 export const changingActions: ReadonlySet<string> = new Set(['create', 'update', 'recreate']);
 
-/** Every namespace has these, also an empty one. */
+/** Even an empty namespace has these. */
 export const ofEveryNamespace: ReadonlySet<string> = new Set([
   'configmaps kube-root-ca.crt',
   'configmaps openshift-service-ca.crt',
   'serviceaccounts default',
 ]);
 
-/**
- * Namespaces that are wanted and of which the backup has nothing, because they were gone or empty when it was taken; all of them where it
- * has nothing that was selected. Pure.
- */
+/** The requested namespaces that have no objects in the backup. Returns all of them if the selection is empty. */
 export function emptyNamespaces(
   wanted: readonly string[] | null,
   saved: readonly SavedObject[],
@@ -31,7 +27,7 @@ export function emptyNamespaces(
   return (wanted ?? []).filter((name) => nothing || !held.has(name));
 }
 
-/** How the namespaces of the restore are in the cluster, and their labels, which webhooks select by. */
+/** The state of the target namespaces, and their labels for webhook selectors. */
 export async function namespaceStates(
   { clusters, pace }: PlanDependencies,
   { cluster: name, namespaceMapping }: Pick<SurveyInput, 'cluster' | 'namespaceMapping'>,

@@ -19,7 +19,7 @@ export interface PlanSources {
   readonly cluster: KubernetesPort;
   readonly live: LiveKinds;
   readonly volumes: ReadonlyMap<string, VolumeData>;
-  /** Kinds whose definition comes back before their objects. */
+  /** Kinds whose CRD is restored first. */
   readonly returning: ReadonlySet<string>;
   /** The whole backup; default: the selected objects. */
   readonly saved?: readonly SavedObject[];
@@ -31,9 +31,9 @@ export interface PlanSources {
 }
 
 export interface PlannedRestore {
-  /** In the order of resource, namespace and name. */
+  /** Sorted by resource, namespace and name. */
   readonly objects: readonly PlannedObject[];
-  /** Kinds that the Restore must not touch: left alone altogether, or not served in the backup's preferred version. */
+  /** Kinds that the Restore excludes, because all their objects are skipped or their saved version is not served. */
   readonly excludedResources: readonly string[];
 }
 
@@ -45,11 +45,11 @@ const snapshotKinds: ReadonlySet<string> = new Set([
 const serviceReason = 'its Service makes it';
 const heldBackReason = 'held back: it may act outside the cluster';
 
-/** Kinds whose objects are read at once, each page by page, and dry runs of changes. */
+/** Concurrency limits for listing kinds and for dry runs. */
 const kindsAtOnce = 6;
 const rehearsalsAtOnce = 16;
 
-/** What a Restore of these objects does with each of them, against the cluster as it is now. Changes nothing. */
+/** Plans the action for each object against the live cluster. Changes nothing. */
 export async function planObjects(selected: readonly SavedObject[], sources: PlanSources): Promise<PlannedRestore> {
   const { volumes } = sources;
   const usesCsiSnapshots = [...volumes.values()].includes('csi-snapshot');
@@ -63,7 +63,7 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
     if (isRecreatedForService(saved, findService)) return serviceReason;
     if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
     if (sources.holdsBack?.(saved)) return leftAlone(saved, { usesCsiSnapshots }) ?? heldBackReason;
-    // Data of a file-system backup comes back through the pods.
+    // A file-system backup is restored through the pods.
     if (fileSystem && saved.resource === 'pods') return null;
     return leftAlone(saved, { usesCsiSnapshots });
   };
@@ -80,7 +80,7 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
   );
   const objects = planned.flat();
   const unserved = objects.flatMap(({ action, resource }) => (action === 'unserved' ? resource : []));
-  // Velero would wait without a limit for a cache of the version that is gone.
+  // Velero would wait forever for a cache of a removed API version.
   const excluded = new Set([...excludedResources, ...unserved, ...plan.outdated]);
   return { objects: objects.sort(byName), excludedResources: [...excluded].sort() };
 }
@@ -93,7 +93,7 @@ type Planning = PlanSources &
     readonly outdated: Set<string>;
   };
 
-/** Objects of one kind: those that need no look at the cluster, then the others against one reading of it. */
+/** Plans the objects of one kind with at most one list of the cluster. */
 async function planKind(
   resource: string,
   group: readonly SavedObject[],
@@ -101,7 +101,7 @@ async function planKind(
 ): Promise<readonly PlannedObject[]> {
   const { live, options } = planning;
   const mapping = options.namespaceMapping;
-  // All objects of a kind have one name for it, which was looked at when they were read.
+  // The archive reader has checked that all objects of a resource have the same kind.
   const saidKind = group[0]?.object.kind ?? '';
   const served = live.kind(resource);
   if (served !== null && saidKind !== served.kind) {
@@ -156,7 +156,7 @@ async function planOutdated(
   return { action: 'unserved', why: `${gone}, and the backup has none of the served versions: ${versions.join(', ')}` };
 }
 
-/** What is decided whatever the cluster has, or null. */
+/** The action if it does not depend on the live object, or null. */
 function withoutLooking(saved: SavedObject, { live, volumes, returning, why, excluded }: Planning): Decided | null {
   const { resource, name } = saved;
   const leftBecause = why(saved);
@@ -168,7 +168,7 @@ function withoutLooking(saved: SavedObject, { live, volumes, returning, why, exc
   ) {
     return { action: 'leave', why: leftBecause };
   }
-  // Only with CSI snapshots in the backup, where their kinds must be restored: Velero gives each a name of the Restore.
+  // These kinds are restored only if the backup has CSI snapshots. Velero renames each object.
   if (snapshotKinds.has(resource)) {
     return { action: 'leave', why: 'Velero restores it under a name of its own, to fill the claim' };
   }
@@ -194,8 +194,8 @@ function byName(left: PlannedObject, right: PlannedObject): number {
 type Name = 'resource' | 'kind' | 'from' | 'namespace' | 'name';
 
 /**
- * An entry of the plan. It does not begin with a spread: Node.js 20 gives each `{ ...one, more }` a hidden class of its own, which triples
- * the memory of a plan. Pure.
+ * Avoids a leading spread: Node.js 20 gives each `{ ...one, more }` its own hidden class, which triples a plan's
+ * memory.
  */
 function plannedAs(
   { resource, kind, from, namespace, name }: Pick<PlannedObject, Name>,
@@ -204,7 +204,7 @@ function plannedAs(
   return { resource, kind, from, namespace, name, ...decided };
 }
 
-/** Without a spread, for the same reason. Pure. */
+/** Avoids a spread for the same reason. */
 export function changedTo(planned: PlannedObject, change: Partial<PlannedObject>): PlannedObject {
   return Object.assign({}, planned, change);
 }

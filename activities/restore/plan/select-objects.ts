@@ -5,7 +5,7 @@ import type { ModifierRule, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { finishedReason } from '../transform/left-alone.ts';
 
-/** What of the backup is meant, in full names of kinds. */
+/** The selection, with full resource names. */
 export interface Selection {
   readonly namespaces: readonly string[] | null;
   readonly resources: readonly string[] | null;
@@ -27,8 +27,8 @@ const neverRestored: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The objects that Velero 1.18 takes for a Restore of that selection: cluster-scoped ones only where no namespaces are named, and
- * then also the PersistentVolumes of the claims and the namespaces of everything that it takes. Pure.
+ * Selects objects as Velero 1.18 does. Cluster-scoped objects are included only if no namespaces are named, except for
+ * the PVs of selected PVCs and the namespaces of selected objects.
  */
 export function selectObjects(saved: readonly SavedObject[], selection: Selection): SavedObject[] {
   const { namespaces, resources, labelSelector } = selection;
@@ -75,7 +75,7 @@ function mustExclude({ action, why, heldBack, shared, namespace }: PlannedObject
   return action === 'leave' && (why === finishedReason || heldBack === true);
 }
 
-/** `isRestoredByVelero`: whether a Restore would try to create or update the object. Pure. */
+/** `isRestoredByVelero`: whether a Restore would try to create or update the object. */
 export function buildExclusionRules(
   planned: readonly PlannedObject[],
   isRestoredByVelero: (object: PlannedObject) => boolean,

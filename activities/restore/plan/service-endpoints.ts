@@ -5,17 +5,16 @@ import type { SavedObject } from '../core/saved-objects.ts';
 
 export const sliceResource = 'endpointslices.discovery.k8s.io';
 
-/** The name of the Service that an Endpoints object or an EndpointSlice belongs to. Pure. */
+/** The name of the Service that an Endpoints object or an EndpointSlice belongs to. */
 export function getServiceName(resource: string, { metadata }: KubernetesObject): string {
   return resource === sliceResource ? (metadata.labels?.['kubernetes.io/service-name'] ?? '') : metadata.name;
 }
 
-/** Pure. */
 export function hasSelector({ spec }: KubernetesObject): boolean {
   return Object.keys(fieldsOf(fieldsOf(spec).selector)).length > 0;
 }
 
-/** For each ready address of an Endpoints object or an EndpointSlice, the name of its pod, or null if it has none. Pure. */
+/** For each ready address of an Endpoints object or an EndpointSlice, the name of its pod, or null if it has none. */
 export function listReadyBackends({ subsets, endpoints }: KubernetesObject): (string | null)[] {
   const addresses = [
     ...objectsOf(subsets).flatMap((subset) => objectsOf(subset.addresses)),
@@ -27,7 +26,7 @@ export function listReadyBackends({ subsets, endpoints }: KubernetesObject): (st
   });
 }
 
-/** `findService` looks in the backup. Without the Service, only the labels are left to decide by. Pure. */
+/** `findService` looks in the backup. Without the Service, only the labels are left to decide by. */
 export function isRecreatedForService(
   saved: SavedObject,
   findService: (name: string) => SavedObject | undefined,

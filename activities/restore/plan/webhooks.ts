@@ -7,7 +7,7 @@ import { parseJsonAnnotation } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { DeadWebhook, Expectation, PlannedObject } from '../core/contract.ts';
 
-/** On a webhook configuration that is held: who holds it, and the failure policy of each webhook as it was. */
+/** On a bypassed webhook configuration: the recovery's id and each webhook's original failurePolicy. */
 export const webhookHoldAnnotation = 'rekindle.io/webhook-hold';
 
 const service: Kind = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };
@@ -52,7 +52,7 @@ interface EndpointSlice extends KubernetesObject {
   readonly endpoints?: readonly { readonly conditions?: { readonly ready?: boolean } }[] | null;
 }
 
-/** A namespace that objects go to, with the labels that it has or will have. */
+/** The current or future labels of each target namespace. */
 export type NamespaceLabels = ReadonlyMap<string, Readonly<Record<string, string>>>;
 
 const pods = ['pods', 'pods/binding'];
@@ -86,8 +86,9 @@ function listControllerRequests(changed: readonly Request[], expectations: reado
 }
 
 /**
- * Webhooks that must answer for one of the objects or for what controllers create from them, and whose backend in the cluster is not there. A backend behind an address is not
- * asked. What an object selector leaves out is taken for meant: holding a webhook that nobody asks does no harm.
+ * Finds webhooks that intercept the restored objects, or what controllers create from them, and whose Service is
+ * unavailable. URL backends are not checked. Object selectors are ignored, which errs towards bypassing a webhook that
+ * is never called.
  */
 export async function deadWebhooks(
   cluster: KubernetesPort,
@@ -151,7 +152,7 @@ async function missingBackend(cluster: KubernetesPort, { clientConfig }: Webhook
 
 const noteSchema = z.object({ recoveryId: z.string(), policies: z.record(z.string(), z.string()) });
 
-/** Lets the named webhooks be passed over when they do not answer, noting how they were. Returns one line. */
+/** Sets `failurePolicy: Ignore` on the webhooks, and records the original values. */
 export async function holdWebhooks(
   cluster: KubernetesPort,
   webhooks: readonly DeadWebhook[],
@@ -186,7 +187,7 @@ export async function holdWebhooks(
   return `held: ${held.join(', ') || 'none'}`;
 }
 
-/** Gives each webhook the failure policy that it had. One that was taken away meanwhile stays away. */
+/** Restores each webhook's failurePolicy. A webhook that was removed meanwhile is not recreated. */
 export async function releaseWebhooks(
   cluster: KubernetesPort,
   webhooks: readonly DeadWebhook[],

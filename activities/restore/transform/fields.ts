@@ -3,8 +3,8 @@ import { isObject } from '../../../lib/objects.ts';
 export type Tree = Readonly<Record<string, unknown>>;
 
 /**
- * A copy in which the value at the path is what `change` makes of it; undefined takes the field away. Where the path leads nowhere it is the
- * tree itself. Nothing is assigned by name: `__proto__` is a valid key of a ConfigMap. Pure.
+ * Returns a copy with `change` applied at the path. Undefined removes the field, and a missing path returns the tree
+ * itself. Avoids assignment by key, because `__proto__` is a valid ConfigMap key.
  */
 export function changeAt<T extends Tree>(
   tree: T,
@@ -19,19 +19,17 @@ export function changeAt<T extends Tree>(
   return (after === undefined ? omit(tree, [field]) : { ...tree, [field]: after }) as T;
 }
 
-/** Without the field at the path. Pure. */
 export function removeAt<T extends Tree>(tree: T, path: readonly string[]): T {
   return changeAt(tree, path, () => undefined);
 }
 
-/** With every object of the list at the path changed. Pure. */
+/** Applies `change` to each object of the list at the path. */
 export function changeEach<T extends Tree>(tree: T, path: readonly string[], change: (item: Tree) => unknown): T {
   return changeAt(tree, path, (list) =>
     Array.isArray(list) ? list.map((item) => (isObject(item) ? change(item) : item)) : list,
   );
 }
 
-/** Without the named fields. Pure. */
 export function omit(tree: Tree, names: readonly string[]): Tree {
   return Object.fromEntries(Object.entries(tree).filter(([name]) => !names.includes(name)));
 }

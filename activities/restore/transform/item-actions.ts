@@ -1,6 +1,6 @@
 /**
- * What Velero 1.18 changes in an object of each kind before it creates it ("restore item actions"), without which the API refuses it, or a
- * controller takes it for what it was in the old cluster.
+ * Reimplements the restore item actions of Velero 1.18. Without them, the API server rejects an object or a controller
+ * confuses it with the original.
  */
 import { fieldsOf, isObject, objectsOf, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
@@ -9,7 +9,7 @@ import { preparedClaim, preparedVolume, type RestoredVolumes } from './volumes.t
 
 export interface ActionContext {
   readonly mapping: Readonly<Record<string, string>>;
-  /** Whether Services are to have the node ports of the backup, also those that the cluster gave out. */
+  /** Whether Services keep all saved node ports, including automatically allocated ones. */
   readonly keepNodePorts: boolean;
   readonly volumes: RestoredVolumes;
 }
@@ -31,12 +31,11 @@ const actions: Readonly<Record<string, Action>> = {
   persistentvolumes: (object, { volumes, mapping }) => preparedVolume(object, volumes, mapping),
 };
 
-/** The object as its kind wants it. Pure. */
 export function actedOn(resource: string, object: KubernetesObject, context: ActionContext): KubernetesObject {
   return ownValue(actions, resource)?.(object, context) ?? object;
 }
 
-/** The scheduler chooses the node, admission the priority; the token comes from the new cluster. */
+/** The scheduler sets the node, admission sets the priority, and the new cluster issues the token. */
 function preparedPod(pod: KubernetesObject): KubernetesObject {
   const { serviceAccountName = '' } = (pod.spec ?? {}) as { serviceAccountName?: string };
   const isToken = (name: unknown) => typeof name === 'string' && name.startsWith(`${serviceAccountName}-token-`);
@@ -57,14 +56,14 @@ function preparedJob(job: KubernetesObject): KubernetesObject {
   return changeAt(selected, ['spec', 'template', 'metadata', 'labels'], withoutUid);
 }
 
-/** A token is of one cluster; the new one fills in its own. */
+/** A token is valid in one cluster only. The new cluster issues its own. */
 function preparedSecret(secret: KubernetesObject): KubernetesObject {
   if (secret.type !== 'kubernetes.io/service-account-token') return secret;
   const unnamed = removeAt(secret, ['metadata', 'annotations', 'kubernetes.io/service-account.uid']);
   return changeAt(unnamed, ['data'], (data) => (isObject(data) ? omit(data, ['token', 'ca.crt']) : data));
 }
 
-/** The token Secret that clusters before 1.24 made by themselves is not restored, so nothing names it. */
+/** Removes the reference to the token Secret that Kubernetes generated before 1.24, which is not restored. */
 function preparedAccount(account: KubernetesObject): KubernetesObject {
   const own = `${account.metadata.name}-token-`;
   return changeAt(account, ['secrets'], (secrets) => {
@@ -80,7 +79,7 @@ function preparedBinding(binding: KubernetesObject, { mapping }: ActionContext):
   );
 }
 
-/** Version v1 refuses `preserveUnknownFields: true`: its schemas say it instead. */
+/** v1 rejects `preserveUnknownFields: true`, so the setting moves into the schemas. */
 function preparedDefinition(definition: KubernetesObject): KubernetesObject {
   const { preserveUnknownFields } = (definition.spec ?? {}) as { preserveUnknownFields?: boolean };
   if (definition.apiVersion !== 'apiextensions.k8s.io/v1' || preserveUnknownFields !== true) return definition;
@@ -92,7 +91,7 @@ function preparedDefinition(definition: KubernetesObject): KubernetesObject {
   );
 }
 
-/** Version v1 takes only these two; a configuration of an earlier version may have others. */
+/** v1 accepts only these two `sideEffects` values. Configurations created with earlier versions can have others. */
 function preparedWebhooks(configuration: KubernetesObject): KubernetesObject {
   if (configuration.apiVersion !== 'admissionregistration.k8s.io/v1') return configuration;
   return changeEach(configuration, ['webhooks'], (webhook) =>
@@ -104,7 +103,7 @@ function preparedWebhooks(configuration: KubernetesObject): KubernetesObject {
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Addresses are given out by the cluster; so are node ports, but for those that a person asked for. */
+/** The cluster allocates new IP addresses and node ports, except for ports that were set explicitly. */
 export function preparedService(service: KubernetesObject, keepNodePorts: boolean): KubernetesObject {
   const headless = fieldsOf(service.spec).clusterIP === 'None';
   const free = headless ? service : changeAt(service, ['spec'], (spec) => omit(fieldsOf(spec), addresses));
@@ -128,7 +127,7 @@ function withoutGivenPorts(service: KubernetesObject): KubernetesObject {
   return local && !checkAsked ? removeAt(ports, ['spec', 'healthCheckNodePort']) : ports;
 }
 
-/** What `kubectl apply` was given; null where it was not used, or left nothing that can be read. */
+/** The spec last given to `kubectl apply`. Null if it is missing or invalid. */
 function appliedSpec({ metadata }: KubernetesObject): Tree | null {
   const text = metadata.annotations?.[lastApplied];
   if (text === undefined) return null;

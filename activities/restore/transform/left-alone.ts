@@ -4,17 +4,17 @@ import type { SavedObject } from '../core/saved-objects.ts';
 import { isCustomResource } from '../core/saved-objects.ts';
 import type { RestoredVolumes } from './volumes.ts';
 
-/** In every namespace; they hold the authority of the cluster that made them. */
+/** Kubernetes publishes the cluster's CA in these ConfigMaps in every namespace. */
 const ownByCluster: ReadonlySet<string> = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
 
 const hook = /^(init|post)\.hook\.restore\.velero\.io\//;
 
-/** Whether its annotations ask for commands that only Velero runs. Pure. */
+/** Whether its annotations request restore hooks, which only Velero runs. */
 export function asksForHooks({ metadata }: KubernetesObject): boolean {
   return Object.keys(metadata.annotations ?? {}).some((name) => hook.test(name));
 }
 
-/** Why Velero itself passes over an object of a kind that it restores, or null. Pure. */
+/** Why Velero skips the object, or null. */
 export function passedOver({ resource, object }: Pick<SavedObject, 'resource' | 'object'>): string | null {
   const { phase, completionTime } = fieldsOf(object.status);
   switch (resource) {
@@ -33,11 +33,11 @@ export function passedOver({ resource, object }: Pick<SavedObject, 'resource' | 
 }
 
 /**
- * Why an object is not restored although it was selected, or null. Objects that a controller makes again come back with stale
- * addresses and without their owner when they are restored beside it. Pure.
+ * Why a selected object is skipped, or null. Objects that a controller recreates would be restored with stale
+ * addresses and no owner.
  */
 export function leftAlone(saved: SavedObject, { usesCsiSnapshots }: { usesCsiSnapshots: boolean }): string | null {
-  // Creating an action starts it: an old RestoreAction would put old data over what has just come back.
+  // Creating an action starts it: an old RestoreAction would overwrite the restored data.
   if (/\.(actions|apps)\.kio\.kasten\.io$/.test(saved.resource)) return 'Kasten K10 keeps its own';
   switch (saved.resource) {
     case 'pods':
@@ -47,7 +47,7 @@ export function leftAlone(saved: SavedObject, { usesCsiSnapshots }: { usesCsiSna
       return passedOver(saved);
     case 'configmaps':
       return ownByCluster.has(saved.name) ? 'the cluster makes its own' : null;
-    // With the addresses of the old cluster: the API server deletes them again.
+    // They hold the old cluster's addresses, and the API server would delete them.
     case 'ipaddresses.networking.k8s.io':
       return saved.object.metadata.labels?.['ipaddress.kubernetes.io/managed-by'] === 'ipallocator.k8s.io'
         ? 'the cluster makes its own'
@@ -71,7 +71,7 @@ function madeBy(kind: string | undefined): string | null {
   return kind === undefined ? null : `its ${kind} makes it`;
 }
 
-/** Kinds of which every selected object is left alone: the Restore excludes them. A kind with others keeps them all. Pure. */
+/** The kinds whose selected objects are all skipped. The Restore excludes them. */
 export function excludedKinds(selected: readonly SavedObject[], why: (object: SavedObject) => string | null): string[] {
   const kinds = new Map<string, boolean>();
   for (const saved of selected) {
@@ -127,7 +127,6 @@ const jobEndConditions = ['Complete', 'Failed', 'FailureTarget', 'SuccessCriteri
  */
 export type RunState = 'finished' | 'unfinished' | 'uncertain' | null;
 
-/** Pure. */
 export function getRunState(saved: SavedObject): RunState {
   const { resource } = saved;
   if (resource === 'jobs.batch') return getJobState(saved.object);
@@ -184,10 +183,10 @@ const skip = (why: string): Skipped => ({ kind: 'skip', why });
 
 export const onlyHooks = 'only Velero runs the hooks that its annotations ask for';
 
-/** Names that clusters before 1.24 gave to the token Secrets that they made by themselves. */
+/** The random suffix of the token Secrets that Kubernetes generated before 1.24. */
 const madeByCluster = /^[bcdfghjklmnpqrstvwxz2456789]{5}$/;
 
-/** Why an object is not created although it was planned, or null: Velero passes over it, or only Velero can bring it back. Pure. */
+/** Why a planned object is not created, or null: Velero skips it too, or only Velero can restore it. */
 export function whySkipped(saved: SavedObject, { provisioned, snapshots, made }: RestoredVolumes): Skipped | null {
   const { resource, name, object } = saved;
   const passed = passedOver(saved);

@@ -1,6 +1,6 @@
 /**
- * Velero's resource modifiers, read by us: for what we create ourselves, and to know what Velero should have made. As in Velero 1.18 the
- * conditions of all rules are asked before the first one changes anything, and the rules apply one after another.
+ * Implements Velero's resource modifiers, for the direct engine and for verification. As in Velero 1.18, all
+ * conditions are evaluated first and the matching rules are then applied in order.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -16,9 +16,9 @@ import type { ModifierRule } from '../core/contract.ts';
 
 export interface Modifiers {
   readonly rules: number;
-  /** Whether a rule changes objects like this one, of the namespace that the backup has it in. */
+  /** Whether a rule matches the object, in its source namespace. */
   meets(resource: string, object: KubernetesObject): boolean;
-  /** @throws RekindleError `invalid-input` naming the rule that does not apply */
+  /** @throws RekindleError `invalid-input` naming the rule that cannot be applied */
   modified(resource: string, object: KubernetesObject): KubernetesObject;
 }
 
@@ -28,8 +28,8 @@ interface Rule {
 }
 
 /**
- * A change that only Velero can make is an error of the objects that it meets, not of the others.
- * @throws RekindleError `invalid-input` naming the rule whose conditions cannot be read
+ * A patch that only Velero can apply fails only for the objects that it matches.
+ * @throws RekindleError `invalid-input` naming the rule whose conditions are invalid
  */
 export function readModifiers(rules: readonly ModifierRule[]): Modifiers {
   const read = rules.map((rule, index) => named(index, () => readRule(rule)));
@@ -112,7 +112,7 @@ function byMerging(patches: unknown): Rule['change'] {
   return (object) => read.reduce(mergePatched, object);
 }
 
-/** YAML 1.1, as Velero reads it: `yes` is true. Dates and times of day stay text there. */
+/** YAML 1.1, as in Velero: `yes` is true, while dates and times stay strings. */
 function readYaml(text: string): unknown {
   return parse(text, {
     version: '1.1',
@@ -122,8 +122,8 @@ function readYaml(text: string): unknown {
 }
 
 /**
- * An object after a JSON merge patch, as Velero applies it (Go's json-patch): null takes a field away, and where a value is new or takes the
- * place of one that is no object, nulls within it are left out, also in lists, where RFC 7396 keeps them. Pure.
+ * Applies a JSON merge patch as Go's json-patch does. Null removes a field. Nulls inside a new or replaced value are
+ * dropped, even in lists, where RFC 7396 keeps them.
  */
 function mergePatched(target: unknown, patch: unknown): unknown {
   if (!isObject(target)) return withoutNulls(patch);
@@ -143,7 +143,7 @@ function withoutNulls(value: unknown): unknown {
   return Object.fromEntries(kept.map(([field, inner]) => [field, withoutNulls(inner)]));
 }
 
-/** One operation as a resource modifier writes it: `value` is text that Velero reads as JSON where it looks like it. */
+/** A resource modifier's patch operation. Velero parses `value` as JSON if it looks like JSON. */
 export interface PatchOperation {
   readonly operation: string;
   readonly path: string;
@@ -153,12 +153,12 @@ export interface PatchOperation {
 
 const operations: ReadonlySet<string> = new Set(['add', 'remove', 'replace', 'move', 'copy', 'test']);
 
-/** What Go's ParseFloat takes, and so what Velero puts between no quotes. */
+/** The syntax of Go's ParseFloat. Velero leaves such values unquoted. */
 const number =
   /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|0x(?:[\da-f]+\.?[\da-f]*|\.[\da-f]+)p[+-]?\d+|inf|infinity|nan)$/i;
 
 /**
- * The operation as RFC 6902 has it. The text is put together as Velero does it, so that what is no JSON there is none here.
+ * Converts to RFC 6902. Builds the JSON string as Velero does, so that the same values are invalid.
  * @throws RekindleError `invalid-input`
  */
 export function readOperation({ operation, path, from = '', value = '' }: PatchOperation): Operation {
@@ -175,7 +175,7 @@ export function readOperation({ operation, path, from = '', value = '' }: PatchO
   if (!operations.has(read.op)) throw refused(`${read.op} is no operation of a JSON patch`);
   for (const pointer of read.op === 'move' || read.op === 'copy' ? [read.path, read.from] : [read.path]) {
     if (!/^\//.test(pointer)) throw refused(`${operation} ${pointer}: a path begins with /`);
-    // The library skips these, and takes an index from the end for a new field.
+    // The library ignores these keys, and treats a negative index as a new field.
     if (/\/(__proto__|constructor|prototype|-\d+)(\/|$)/.test(pointer))
       throw refused(`${pointer} cannot be a path here`);
   }
@@ -183,8 +183,8 @@ export function readOperation({ operation, path, from = '', value = '' }: PatchO
 }
 
 /**
- * The object after the operations; the object itself where one of their tests fails.
- * @throws RekindleError `invalid-input` for an operation that does not apply
+ * Applies the operations. Returns the object unchanged if a `test` fails.
+ * @throws RekindleError `invalid-input` for an operation that cannot be applied
  */
 function patched(object: unknown, operations: readonly Operation[]): unknown {
   const copy = JSON.parse(JSON.stringify(object)) as unknown;
@@ -196,7 +196,7 @@ function patched(object: unknown, operations: readonly Operation[]): unknown {
       continue;
     }
     for (const step of stepsOf(copy, operation)) {
-      // What every object inherits is no field.
+      // Inherited properties do not count as fields.
       const there = step.op === 'add' || fieldAt(copy, step.path).found !== undefined;
       const [problem = null] = there ? applyPatch(copy, [step]) : [step];
       if (problem !== null) throw refused(`${operation.op} ${step.path}: the object has no such path`);
@@ -205,7 +205,7 @@ function patched(object: unknown, operations: readonly Operation[]): unknown {
   return copy;
 }
 
-/** By their definition in RFC 6902. The library's own move and copy put a value into a list at any index. */
+/** Expands move and copy as RFC 6902 defines them. The library's versions accept any list index. */
 function stepsOf(object: unknown, operation: Exclude<Operation, TestOperation>): readonly Operation[] {
   if (operation.op !== 'move' && operation.op !== 'copy') return [operation];
   const { from, path } = operation;
@@ -215,7 +215,7 @@ function stepsOf(object: unknown, operation: Exclude<Operation, TestOperation>):
   return operation.op === 'copy' ? [add] : [{ op: 'remove', path: from }, add];
 }
 
-/** As Velero tests: a field that is not there equals null, and below a path that leads nowhere there is nothing to test. Pure. */
+/** As in Velero, a missing field equals null, and a missing parent cannot be tested. */
 function tested(object: unknown, path: string, value: unknown): 'equal' | 'differs' | 'missing' {
   const { parent, found } = fieldAt(object, path);
   if (!isObject(parent) && (!Array.isArray(parent) || found === undefined)) return 'missing';

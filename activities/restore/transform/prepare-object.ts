@@ -17,20 +17,20 @@ export interface PrepareContext extends ActionContext, RecoveryIdentity {
   readonly modifiers: Modifiers;
   /** Name of the Velero backup. */
   readonly backup: string;
-  /** What objects of this restore are labelled with, as those of a Velero Restore are. */
+  /** The value of the restore-name label, as for a Velero Restore. */
   readonly restoreName: string;
-  /** Kinds that get their status back, by Velero's names; `*`: all. An object's annotation `velero.io/restore-status` wins. */
+  /** The resources whose status is restored, or `*`. The annotation `velero.io/restore-status` overrides this. */
   readonly restoreStatus: readonly string[];
 }
 
 export type Prepared =
   | {
       readonly kind: 'create';
-      /** As it is to be created, without managed fields; its owners are linked once they are there. */
+      /** The object to create, without managedFields and ownerReferences. */
       readonly object: KubernetesObject;
-      /** To be written to the subresource afterwards; absent: the controllers make their own. */
+      /** Written to the status subresource after creation. */
       readonly status?: unknown;
-      /** Who had written which field. A create takes none of it. */
+      /** The saved field managers, which a create request ignores. */
       readonly managedFields: readonly unknown[];
     }
   | { readonly kind: 'skip'; readonly why: string }
@@ -39,8 +39,8 @@ export type Prepared =
 export type Ready = Extract<Prepared, { kind: 'create' }>;
 
 /**
- * A saved object as Velero 1.18 would create it: without what the old cluster's server and controllers wrote, changed as its kind wants it,
- * then by the modifiers, then under its namespace and labels here. Pure.
+ * Prepares a saved object as Velero 1.18 does: removes server-set fields, runs the item actions and the modifiers,
+ * then sets the target namespace and labels.
  */
 export function prepareObject(saved: SavedObject, context: PrepareContext): Prepared {
   const { resource, object } = saved;
@@ -66,24 +66,24 @@ export function prepareObject(saved: SavedObject, context: PrepareContext): Prep
   };
 }
 
-/** Without what the old cluster wrote, and as its kind wants it. */
+/** Removes server-set fields and runs the item actions. */
 function resetObject({ resource, object }: SavedObject, context: ActionContext): KubernetesObject {
   const reset = { ...omit(object, ['status']), metadata: omit(object.metadata, ofOldCluster) } as KubernetesObject;
   return actedOn(resource, reset, context);
 }
 
-/** What the object is changed by on its way; nobody who only compares knows the volumes. */
+/** Callers that only compare objects have no volume information. */
 type ModifyContext = Partial<ActionContext> & { readonly modifiers: Modifiers };
 
-/** Whether a modifier meets the object. Velero creates namespaces without asking them. Pure. */
+/** Velero does not apply modifiers to namespaces. */
 export function meetsModifier(saved: SavedObject, { modifiers, ...context }: ModifyContext): boolean {
   if (modifiers.rules === 0 || saved.resource === 'namespaces') return false;
   return modifiers.meets(saved.resource, resetObject(saved, { ...nothingKnown, ...context }));
 }
 
 /**
- * The object as the modifiers change it, but for its names and labels here; null where none meets it. Pure.
- * @throws RekindleError `invalid-input` for a modifier that meets the object and does not apply
+ * The object after modifiers, with its saved namespace and labels. Null if no rule matches.
+ * @throws RekindleError `invalid-input` for a matching modifier that cannot be applied
  */
 export function withModifiers(saved: SavedObject, context: ModifyContext): KubernetesObject | null {
   if (!meetsModifier(saved, context)) return null;
@@ -94,7 +94,7 @@ const nothingKnown: ActionContext = { mapping: {}, keepNodePorts: false, volumes
 
 const ofOldCluster = [...ofOneObject, 'generateName', 'ownerReferences'];
 
-/** The plan, the approval and the undo know an object by the path of its file. */
+/** The plan, the approval and the rollback identify an object by its path in the archive. */
 function otherThanItsPath({ resource, namespace, name, object }: SavedObject): string | null {
   const { name: called, namespace: home = null } = object.metadata;
   if (called === name && home === namespace) return null;
@@ -125,7 +125,7 @@ function named(
 
 const statusAnnotation = 'velero.io/restore-status';
 
-/** Whether an object gets its status back: as its annotation says, else as was asked for its kind. Pure. */
+/** Whether the status is restored. The object's annotation overrides the option. */
 export function wantsStatus(
   resource: string,
   { metadata }: KubernetesObject,
@@ -137,8 +137,8 @@ export function wantsStatus(
 }
 
 /**
- * Why an object cannot be sent as it was saved, or null. A whole number beyond 2^53 has lost digits when it was read: writing it back would
- * change it without a word. Pure.
+ * Why an object cannot be sent unchanged, or null. An integer beyond 2^53 lost digits during parsing, and writing it
+ * back would silently change it.
  */
 function unsendable(object: unknown): string | null {
   const found = search(object, 0);
@@ -146,7 +146,7 @@ function unsendable(object: unknown): string | null {
 }
 
 interface Found {
-  /** From the inside to the outside: only what is found costs a path. */
+  /** Innermost field first, so that a path is built only for a match. */
   readonly path: string[];
   readonly why: string;
 }

@@ -5,19 +5,18 @@ import type { VolumeData } from '../archive/volume-infos.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { changeAt, omit, removeAt } from './fields.ts';
 
-/** How the PersistentVolumes of the backup come back, by their names. */
+/** How each PV of the backup is restored, by name. */
 export interface RestoredVolumes {
-  /** Those that do not: their claims get new volumes, filled from the backup or empty. */
+  /** PVs that are not restored, because their PVCs get newly provisioned volumes. */
   readonly provisioned: ReadonlySet<string>;
-  /** Those whose EBS volume has to be made from its snapshot first. */
+  /** PVs whose EBS volume must first be created from a snapshot. */
   readonly snapshots: ReadonlySet<string>;
-  /** The volumes that were made: `vol-...`. */
+  /** The ids of the EBS volumes that were created. */
   readonly made: Readonly<Record<string, string>>;
 }
 
 export const noVolumes: RestoredVolumes = { provisioned: new Set(), snapshots: new Set(), made: {} };
 
-/** Pure. */
 export function restoredVolumes(
   saved: readonly SavedObject[],
   data: ReadonlyMap<string, VolumeData>,
@@ -34,14 +33,14 @@ export function restoredVolumes(
   };
 }
 
-/** Why Velero makes no PersistentVolume but lets the claim get a new volume, or null. Pure. */
+/** Why Velero skips the PV and provisions a new volume for the PVC, or null. */
 export function newVolumeInstead({ spec }: KubernetesObject, data: VolumeData): string | null {
   const { persistentVolumeReclaimPolicy: policy } = fieldsOf(spec);
   if (data === 'csi-snapshot' || data === 'file-system') return 'its claim gets a new volume, filled from the backup';
   return data === 'none' && policy === 'Delete' ? 'its claim gets a new, empty volume' : null;
 }
 
-/** By them the volume controller knows what it bound, and the scheduler what it chose. */
+/** The volume controller and the scheduler record the old binding in these annotations. */
 const bindingAnnotations = ['pv.kubernetes.io/bind-completed', 'pv.kubernetes.io/bound-by-controller'];
 const claimAnnotations = [
   ...bindingAnnotations,
@@ -71,7 +70,7 @@ export function preparedVolume(
   return volumeId === undefined ? claimed : withVolume(claimed, volumeId);
 }
 
-/** As Velero's AWS plugin writes it: an in-tree volume names its zone where its label does. */
+/** As in Velero's AWS plugin, an in-tree volume id includes the zone if the PV has the zone label. */
 function withVolume(volume: KubernetesObject, volumeId: string): KubernetesObject {
   const zone = volume.metadata.labels?.['failure-domain.beta.kubernetes.io/zone'];
   const inTree = zone === undefined ? volumeId : `aws://${zone}/${volumeId}`;

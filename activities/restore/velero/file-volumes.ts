@@ -1,6 +1,6 @@
 /**
- * Claims whose data is in a file-system backup. Velero writes the files through the pod that it restores, whatever becomes of the claim: a new claim without
- * its pod stays empty, and a new pod puts old files over a claim that was to be kept. Velero calls both `Completed`.
+ * Handles PVCs in a file-system backup. Velero writes files through the restored pod: a new PVC without its pod stays
+ * empty, and a new pod overwrites an existing PVC. Velero reports both as `Completed`.
  */
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -18,12 +18,12 @@ import type { LiveKinds } from '../core/live-kinds.ts';
 export const podVolumeRestore = ofVelero('PodVolumeRestore', 'podvolumerestores');
 
 export interface FileVolume {
-  /** As the backup has it, and as it is called in the cluster. */
+  /** The source and target namespaces. */
   readonly from: string;
   readonly namespace: string;
   readonly claim: string;
   readonly pod: string;
-  /** Its name in the pod. */
+  /** The volume's name in the pod. */
   readonly volume: string;
   /** `kopia` or `restic` */
   readonly uploader: unknown;
@@ -32,7 +32,7 @@ export interface FileVolume {
   readonly newPod: boolean;
 }
 
-/** Those whose claim or pod the plan creates; a claim that several pods mount may come more than once. Pure. */
+/** The volumes whose PVC or pod the plan creates. A PVC that several pods mount can appear more than once. */
 export function fileVolumes(planned: readonly PlannedObject[], infos: string | null, backup: string): FileVolume[] {
   const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
     ({ backupMethod, pvcName, result, skipped }) =>
@@ -61,7 +61,7 @@ export function fileVolumes(planned: readonly PlannedObject[], infos: string | n
   });
 }
 
-/** The repositories of new claims whose snapshots the data mover has uploaded. They need no pod, but the node agent. Pure. */
+/** The repositories of new PVCs whose snapshots the data mover uploaded. They need the node agent, but no pod. */
 export function movedVolumes(
   planned: readonly PlannedObject[],
   infos: string | null,
@@ -81,7 +81,6 @@ export function movedVolumes(
   );
 }
 
-/** Pure. */
 export function kopiaCopies(volumes: readonly FileVolume[], location: string): { claim: string; from: KopiaCopy }[] {
   return volumes.map(({ claim, from: namespace, snapshot }) => ({
     claim,
@@ -89,7 +88,7 @@ export function kopiaCopies(volumes: readonly FileVolume[], location: string): {
   }));
 }
 
-/** Claims and pods that would not come back together. Pure. */
+/** Describes PVCs and pods that would not be restored together. */
 export function separated(volumes: readonly FileVolume[]): string[] {
   const filled = new Set(volumes.flatMap(({ namespace, claim, newPod }) => (newPod ? `${namespace}/${claim}` : [])));
   return volumes.flatMap(({ namespace, claim, pod, newClaim }) => {
@@ -103,7 +102,10 @@ export function separated(volumes: readonly FileVolume[]): string[] {
   });
 }
 
-/** What would leave the pods waiting for their files. `location` is null for another cluster's backup, whose repositories are not known here yet. */
+/**
+ * Why the files cannot be restored. `location` is null for another cluster's backup, whose repositories are not known
+ * here yet.
+ */
 export async function missingMovers(
   live: Pick<LiveKinds, 'list'>,
   volumes: readonly Pick<FileVolume, 'from' | 'uploader'>[],
@@ -128,7 +130,7 @@ export async function missingMovers(
   return [...(runs ? [] : [`no pod of DaemonSet ${namespace}/node-agent is ready to write the files`]), ...broken];
 }
 
-/** Each claim for which no PodVolumeRestore of this recovery has completed. */
+/** The PVCs for which no PodVolumeRestore of this recovery completed. */
 export async function unfilledClaims(
   cluster: KubernetesPort,
   volumes: readonly FileVolume[],
@@ -161,15 +163,15 @@ export async function unfilledClaims(
 
 const mostNamed = 5;
 
-/** Velero reads what restic has saved up to 1.18, and has no restic from 1.19 on. A version that cannot be read is no reason. Pure. */
+/** Velero 1.19 removed restic. A version that cannot be parsed is assumed to have it. */
 export function hasRestic(version: string): boolean {
   const [, major, minor] = /^v?(\d+)\.(\d+)\./.exec(version) ?? [];
   return major === undefined || Number(major) < 1 || (Number(major) === 1 && Number(minor) < 19);
 }
 
 /**
- * Velero would restore the pods and leave their volumes empty.
- * @throws RekindleError `backup-not-usable` where objects that come back had their data saved by restic, and this Velero cannot read it
+ * Without restic, Velero would restore the pods with empty volumes.
+ * @throws RekindleError `backup-not-usable` if the restore needs restic data that this Velero cannot read
  */
 export function demandUploader(
   planned: readonly PlannedObject[],

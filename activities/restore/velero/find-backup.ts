@@ -12,8 +12,8 @@ const mostOthers = 10;
 type Wanted = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable'>;
 
 /**
- * The newest completed backup that holds what is wanted, or the one of that name. Where Velero is out of reach, the bucket itself is asked: what the
- * cluster knows of its backups may be old, or gone with Velero's namespace.
+ * Finds the named backup, or the newest completed one that covers the selection. If Velero is unavailable, reads the
+ * bucket, because the cluster's Backup objects may be stale or deleted.
  */
 export async function findBackup(
   { clusters, regions, stores, pace }: RestoreDependencies,
@@ -28,17 +28,17 @@ export async function findBackup(
 
 interface Candidate {
   readonly object: BackupObject;
-  /** Why it cannot be taken at all: its phase, or a namespace that it does not hold. */
+  /** Why it is unusable: its phase, or a missing namespace. */
   readonly unfit: string | null;
-  /** What it lacks of what is wanted; null for nothing. */
+  /** What it lacks of the selection, or null. */
   readonly lacks: string | null;
-  /** Whether claims have their data in it, or none are wanted. */
+  /** True if it has volume data, or if no PVCs are selected. */
   readonly volumes: boolean;
 }
 
 /**
- * `latest` is the newest that holds all of what is wanted. Where none does, it is the newest of those that hold a part, and
- * `olderHoldsMore` says whether that is less than an older one has. Pure.
+ * `latest` is the newest backup that covers the whole selection, or else the newest that covers a part.
+ * `olderHoldsMore` is set if an older one covers something else.
  */
 export function chooseBackup(backups: readonly BackupObject[], wanted: Wanted): FoundBackup {
   const all = [...backups].sort(newestFirst);
@@ -65,7 +65,7 @@ function candidateOf(object: BackupObject, wanted: Wanted): Candidate {
   const empty = wanted.empty?.includes(object.metadata.name)
     ? 'it holds no object of a namespace that is wanted'
     : null;
-  // Without named namespaces any backup has some, and what it lacks of the others is a part.
+  // If no namespaces are named, a missing one makes the backup partial, not unusable.
   const absent = wanted.namespaces === null ? null : lackingNamespaces(scope, wantedScope(wanted));
   const unfit =
     phase === 'Completed' ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent) : phase;

@@ -5,7 +5,7 @@ import type { SnapshotVolume } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { zoneOfVolume } from '../plan/claim-findings.ts';
 
-/** The volumes of the selected claims whose data is in snapshots, each in the zone that it was in. Pure. */
+/** The volumes of the selected PVCs that have EBS snapshots, each in its original zone. */
 export function snapshotVolumes(
   selected: readonly SavedObject[],
   snapshots: ReadonlyMap<string, NativeSnapshot>,
@@ -41,8 +41,8 @@ export function snapshotVolumes(
 }
 
 /**
- * Those that lie in a zone of the mapping, in their new zone. Velero makes the volume of a snapshot in the zone that its own file of the backup
- * names, whatever the PersistentVolume says (`pkg/restore/pv_restorer.go` of 1.18), so no modifier can move it. Pure.
+ * The volumes whose zone is mapped, with the new zone. A modifier cannot move them: Velero takes the zone from its
+ * backup metadata, not from the PV (`pkg/restore/pv_restorer.go` in 1.18).
  */
 export function inOtherZones(
   volumes: readonly SnapshotVolume[],

@@ -13,10 +13,10 @@ import { nameOf } from '../core/saved-objects.ts';
 import { storeList } from '../core/stored-list.ts';
 
 const pauseMs = 500;
-/** Between two answers of a restore that goes on: a history is no log. */
+/** The minimum interval between progress results, to keep the workflow history small. */
 const leastSeconds = 5;
 
-/** Looks until the restore has ended, has got further, or the limit is reached; then returns its state. */
+/** Polls until the Restore ends, makes progress or the timeout passes, and returns its state. */
 export async function watchRestore(
   cluster: KubernetesPort,
   { veleroNamespace: namespace, name, seen, limitSeconds }: WatchRestoreInput,
@@ -61,8 +61,8 @@ const restoreLabel = 'velero.io/restore-name';
 const mostSamples = 10;
 
 /**
- * After a cancel: takes away a Restore that has not begun, waits a while for one that has, since Velero knows no cancel, and names
- * what was created until now by the label that Velero puts on it.
+ * Runs after a cancellation. Deletes Restores that have not started and waits for the others, which Velero cannot
+ * cancel. Then lists the restored objects by Velero's label.
  */
 export async function settleRestores(deps: RestoreDependencies, input: SettleRestoreInput): Promise<SettledRestores> {
   const { pace } = deps;
@@ -77,7 +77,7 @@ export async function settleRestores(deps: RestoreDependencies, input: SettleRes
     const { resourceVersion = '' } = restore.metadata;
     if (phase === '' || phase === 'New') {
       try {
-        // By its version: a server that has just begun it has changed it.
+        // The resourceVersion precondition fails if Velero has just started it.
         await cluster.remove(veleroKinds.restore, ref, { resourceVersion });
         withdrawn.push(name);
         continue;

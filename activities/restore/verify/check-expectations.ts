@@ -17,7 +17,7 @@ import { getRunState } from '../transform/left-alone.ts';
 const endpointSlice = kind('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices');
 const endpoints = kind('v1', 'Endpoints', 'endpoints');
 
-/** Something that is not back. */
+/** Something that has not recovered. */
 export interface Gap {
   readonly detail: string;
   /** The command that shows the cause. */

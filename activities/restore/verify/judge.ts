@@ -17,20 +17,20 @@ import { fileVolumes, unfilledClaims } from '../velero/file-volumes.ts';
 
 const mostFailures = 50;
 const mostMessages = 20;
-/** Operators take their objects back within one of their loops; after that a person has to. */
+/** Operators adopt their objects within one reconciliation. */
 const adoptionSeconds = 30;
 const pauseMs = 10_000;
 
 /**
- * Every planned object against the cluster as it is now: `Completed` alone says nothing of a single one. What Velero said is only the
- * reason for what is missing; a message that explains no object is reported on its own.
+ * Verifies every planned object against the cluster, because `Completed` says nothing about individual objects.
+ * Velero's messages only explain failures. Those that match no object are reported separately.
  */
 export async function judgeRestored(deps: RestoreDependencies, input: JudgeInput): Promise<Judgement> {
   const { regions, pace } = deps;
   const cluster = deps.clusters.cluster(input.cluster);
   closePlan(input.recoveryId);
   const planned = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
-  // Velero read it after we had compared it.
+  // Read the tarball again: it could have changed between our check and Velero's read.
   const { objects, content, infos } = await openSaved(deps, { ...input, content: undefined });
   if (input.content !== undefined) demandContent(content, input.backup, input.content);
   const savedOf = savedByPlan(objects, {});
@@ -67,7 +67,7 @@ function mappingOf(planned: readonly PlannedObject[]): Record<string, string> {
   return Object.fromEntries(mapping);
 }
 
-/** The messages that name no object of the plan. */
+/** The messages that mention no planned object. */
 function unexplained(messages: readonly RunMessage[], index: MessageIndex, planned: readonly PlannedObject[]) {
   const rest = new Set(messages);
   for (const one of planned)
@@ -92,7 +92,7 @@ async function summed(
   };
 }
 
-/** What the API server said to this recovery itself. */
+/** The API server's errors for objects of the direct engine. */
 async function refusalsOf({ regions, pace }: RestoreDependencies, { lists, applied = [] }: JudgeInput) {
   const said: RunMessage[] = [];
   for (const list of applied) {
@@ -118,7 +118,7 @@ async function messagesOf(deps: RestoreDependencies, input: JudgeInput): Promise
   const messages: RunMessage[] = [];
   for (const name of input.restores) {
     const target = { veleroNamespace: input.veleroNamespace, name, kind: 'RestoreResults' as const, holder: input };
-    // A restore that a restarted server gave up has no results.
+    // A Restore that a Velero restart interrupted has no results.
     const text = await downloadIfThere({ cluster, files, pace }, target);
     if (text === null) continue;
     messages.push(...messagesIn(text, `RestoreResults of ${name}`));
@@ -126,7 +126,7 @@ async function messagesOf(deps: RestoreDependencies, input: JudgeInput): Promise
   return messages;
 }
 
-/** What Velero said is the reason for what is missing, and no proof: without it every object is still looked for. */
+/** A damaged results file is not fatal, because every object is checked anyway. */
 function messagesIn(text: string, file: string): readonly RunMessage[] {
   try {
     const { errors, warnings } = parseResults(text, file);

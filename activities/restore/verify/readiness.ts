@@ -18,12 +18,12 @@ const mostCommands = 3;
 /** A running operator reacts to a new object within seconds, and at the latest in its next periodic reconciliation. */
 const stalledSeconds = 120;
 
-/** Objects that are to be there after the restore, whether it made them or not. Pure. */
+/** The objects that should exist after the restore. */
 function toBeThere(planned: readonly PlannedObject[]): readonly PlannedObject[] {
   return planned.filter(({ action }) => ['create', 'update', 'recreate', 'same'].includes(action));
 }
 
-/** How many of the objects can be asked whether they are bound or run. Pure. */
+/** Counts the PVCs and workloads to verify. */
 export function expectedOf(planned: readonly PlannedObject[]): { readonly claims: number; readonly workloads: number } {
   const there = toBeThere(planned);
   return {
@@ -37,7 +37,7 @@ export function getsData({ data }: PlannedObject): boolean {
   return data?.source === 'retained' || data?.source === 'snapshot';
 }
 
-/** Claims that the restore made, without those that are known to come back empty. Pure. */
+/** The restored PVCs, except those known to be empty. */
 function filledClaims(planned: readonly PlannedObject[], withoutData: readonly string[]): readonly string[] {
   return planned
     .filter((one) => (one.resource === 'persistentvolumeclaims' && one.action === 'create') || getsData(one))
@@ -107,7 +107,7 @@ export async function findMissingPods(
   return { missing: named(gaps.map(({ detail }) => detail)), next: commands.join('\n') };
 }
 
-/** What is beyond the limit is counted, never dropped. */
+/** Truncates a list and counts the rest. */
 function named(lines: readonly string[]): readonly string[] {
   if (lines.length <= mostNamed) return lines;
   return [...lines.slice(0, mostNamed), `${lines.length - mostNamed} more`];
@@ -184,7 +184,7 @@ function adviseDescribing({ resource, namespace, name }: PlannedObject): string 
   return `Find the cause with: kubectl -n ${quoted([namespace ?? '', 'describe', resource, name])}`;
 }
 
-/** Each list is read once a look. */
+/** Caches each list for one check. */
 function once<T>(read: (kind: Kind, namespace: string) => Promise<T>) {
   const known = new Map<string, Promise<T>>();
   return (kind: Kind, namespace: string): Promise<T> => {

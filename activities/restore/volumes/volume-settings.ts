@@ -50,7 +50,7 @@ export async function readVolumeClasses(
   };
 }
 
-/** What a saved PVC requests beyond the type and IOPS that the backup records. Undefined if that is nothing. Pure. */
+/** What a saved PVC requests beyond the type and IOPS that the backup records. Undefined if that is nothing. */
 export function findRestoredAttributes(
   { claim, volume }: Pick<SavedClaim, 'claim' | 'volume'>,
   { type, iops }: Pick<NativeSnapshot, 'type' | 'iops'>,
@@ -80,7 +80,7 @@ export function findRestoredAttributes(
   ]);
 }
 
-/** Where the volume that Velero's plugin would create has less than the PVC requests. Pure. */
+/** Where the volume that Velero's plugin would create has less than the PVC requests. */
 export function listPluginShortfalls(
   { volume }: Pick<SavedClaim, 'volume'>,
   { type, iops }: Pick<NativeSnapshot, 'type' | 'iops'>,
@@ -94,14 +94,14 @@ export function listPluginShortfalls(
 type Tags = Readonly<Record<string, string>>;
 const policyTags = [driverClusterTag, autoModeClusterTag];
 
-/** The tags of a snapshot that would keep the driver of the cluster from attaching its volume. None if the cluster's name is not known. Pure. */
+/** The tags of a snapshot that would keep the driver of the cluster from attaching its volume. None if the cluster's name is not known. */
 export function listForeignTags(tags: Tags, clusterName: string | undefined): string[] {
   return policyTags
     .filter((key) => clusterName !== undefined && (tags[key] ?? clusterName) !== clusterName)
     .map((key) => `the tag ${key}=${tags[key]} of another cluster`);
 }
 
-/** The cluster name that a driver wrote on the saved volume, unless other tags contradict it. Pure. */
+/** The cluster name that a driver wrote on the saved volume, unless other tags contradict it. */
 export function findTaggedName(tags: Tags): string | undefined {
   const [name, ...others] = clustersOf(tags);
   return others.length === 0 && policyTags.some((key) => key in tags) ? name : undefined;

@@ -49,8 +49,8 @@ export function createVeleroActivities({
 
   return {
     /**
-     * Whether a server answers, by its own means: an object that only a running server fills in; and the storage locations.
-     * Safe to retry: the object is taken away again, and Velero deletes one that a killed worker left.
+     * Checks that the server processes a ServerStatusRequest, and lists the storage locations.
+     * Safe to retry: the request is deleted afterwards, or by Velero if the worker dies.
      */
     async readVeleroHealth(input) {
       const cluster = clusters.cluster(input.cluster);
@@ -89,14 +89,14 @@ export function createVeleroActivities({
     },
 
     /**
-     * Safe to retry: an object of that name with this recovery's annotation is its own work.
-     * @throws RekindleError `already-exists` when somebody else made one of that name
+     * Safe to retry: reuses this recovery's Backup.
+     * @throws RekindleError `already-exists` if another client created one of that name
      */
     createBackup: (input) => create(veleroKinds.backup, input),
 
     /**
      * Safe to retry: reads only.
-     * @throws RekindleError `not-yet` at the limit; `not-found` when the backup is gone
+     * @throws RekindleError `not-yet` on timeout, `not-found` if the Backup was deleted
      */
     waitBackup: (input) =>
       poll(pace, input.limitSeconds, 'not-yet', async () => {
@@ -109,9 +109,9 @@ export function createVeleroActivities({
       }),
 
     /**
-     * Safe to retry: an object of that name with this recovery's annotation is its own work.
-     * @throws RekindleError `already-exists` when somebody else made one of that name, `artefact-changed` when it would apply something else
-     * than what was approved
+     * Safe to retry: reuses this recovery's Restore.
+     * @throws RekindleError `already-exists` if another client created one of that name, `artefact-changed` if the
+     * content is not the approved one
      */
     createRestore: (input) => {
       const sources = { cluster: clusters.cluster(input.cluster), files, pace };
@@ -120,7 +120,7 @@ export function createVeleroActivities({
   };
 }
 
-/** A kind that is not served is a path that is not known; only what was looked for and not found comes with a reason. */
+/** A 404 for a kind that is not served has no reason. A 404 for a missing namespace has one. */
 function absentPart({ details }: RekindleError, namespace: string): string {
   const { kind, apiVersion } = veleroKinds.serverStatusRequest;
   return details.reason === 'NotFound' ? `it has no namespace ${namespace}` : `it serves no ${kind} of ${apiVersion}`;

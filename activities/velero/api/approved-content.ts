@@ -8,14 +8,14 @@ import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { CreateRestoreInput } from './contract.ts';
 import { type DownloadSources, openKnown } from './download.ts';
 
-/** Names the content of a backup, as its plan and its restore compare it: SHA-256 of the tarball. */
+/** The SHA-256 of the tarball identifies a backup's content in plans. */
 async function digestOf(tarball: Readable): Promise<string> {
   const digest = createHash('sha256');
   for await (const part of tarball) digest.update(part as Buffer);
   return digest.digest('hex');
 }
 
-/** @throws RekindleError `artefact-changed` for another tarball than the one that a plan was made from */
+/** @throws RekindleError `artefact-changed` if the tarball differs from the planned one */
 export function demandContent(content: string, backup: string, approved: string): void {
   if (content === approved) return;
   throw new RekindleError('artefact-changed', `the content of backup ${backup} is not the one that was approved`, {
@@ -23,10 +23,7 @@ export function demandContent(content: string, backup: string, approved: string)
   });
 }
 
-/**
- * Whether Velero would apply what was approved, and nothing else: the backup's tarball, and the rules that change objects on the way. Both lie
- * where others may write.
- */
+/** Checks that the tarball and the modifier rules are the approved ones. Other clients can write to both. */
 export async function confirmApproved(
   sources: DownloadSources,
   { veleroNamespace, spec, approved, ...holder }: CreateRestoreInput,
@@ -44,7 +41,7 @@ export async function confirmApproved(
     signal,
   );
   const data = (found?.data ?? {}) as Readonly<Record<string, string>>;
-  // Velero reads the one entry, whatever it is called.
+  // Velero reads the only entry, whatever its key.
   const [text = '', ...more] = Object.values(data);
   if (more.length === 0 && isDeepStrictEqual(rulesIn(text), modifiers)) return;
   throw new RekindleError('artefact-changed', `ConfigMap ${name} does not hold the modifiers that were approved`, {

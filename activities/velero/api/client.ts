@@ -6,21 +6,21 @@ import { isLinkLocal } from '../../../lib/outgoing-address.ts';
 import { receivedParts } from '../../../lib/streams.ts';
 import type { SignedFiles } from './download.ts';
 
-/** Milliseconds until the store begins to answer; how long the bytes take is a matter of their number. */
+/** The timeout for the response headers. The body has none, because its size varies. */
 const limitMs = 50_000;
 
-/** Over HTTP. The address carries a signature: it is kept out of every message. */
+/** The URL contains a signature, so messages include only its host and path. */
 export function httpSignedFiles(): SignedFiles {
   return {
     async open(url, signal, listCaBundles) {
       const { host, hostname, pathname } = new URL(url);
       const file = `${host}${pathname}`;
-      // The address comes from an object of the cluster, which others can write.
+      // The URL comes from a cluster object, which other clients can modify.
       if (isLinkLocal(hostname)) throw new RekindleError('forbidden', `GET ${file}: no store of backups is there`);
       const late = new AbortController();
       const limit = setTimeout(() => late.abort(), limitMs);
       try {
-        // A signed address is answered by the store itself; a redirect would lead the worker wherever somebody wants it.
+        // A store serves a signed URL directly. A redirect could send the worker to any host.
         const request = { redirect: 'error', signal: AbortSignal.any([signal, late.signal]) } as const;
         const answer = await fetch(url, request).catch(async (error: unknown) => {
           const ca = isUntrusted(error) ? await listCaBundles?.() : undefined;

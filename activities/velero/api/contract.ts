@@ -1,9 +1,13 @@
+/**
+ * Talks to Velero: creates Backups and Restores, and checks the server's health. It also reads and parses a backup's
+ * files, from the bucket or through signed URLs.
+ */
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { inputsOf } from '../../runtime/checked-inputs.ts';
 import { identity, labels, objectName, seconds, sha256, veleroPlace } from '../../runtime/input-fields.ts';
 
-/** Where a Velero is: the cluster of the inventory, and the namespace that it is installed in. */
+/** A Velero installation: its inventory cluster and its namespace. */
 export interface VeleroPlace {
   readonly cluster: string;
   readonly veleroNamespace: string;
@@ -13,11 +17,14 @@ export interface VeleroPlace {
 export interface BackupStore {
   readonly region: string;
   readonly bucket: string;
-  /** Folder of the bucket that the storage location names; absent: none. */
+  /** The storage location's prefix, if any. */
   readonly prefix?: string;
 }
 
-/** In a kopia repository of Velero: `files` by a file-system backup, `moved` by the data mover from a CSI snapshot. */
+/**
+ * Data in a Velero kopia repository: `files` from a file-system backup, `moved` from a CSI snapshot through the data
+ * mover.
+ */
 export interface KopiaCopy {
   readonly kind: 'files' | 'moved';
   /** Each namespace has its own repository. */
@@ -28,7 +35,7 @@ export interface KopiaCopy {
   readonly sizeBytes: number;
 }
 
-/** `ended` alone is terminal; `unknown` is a phase that this version does not know, and is waited out like `running`. */
+/** Only `ended` is terminal. An `unknown` phase is treated as `running`. */
 export type RunStanding = 'running' | 'ended' | 'unknown';
 
 export interface BackupSummary {
@@ -45,7 +52,7 @@ export interface BackupSummary {
   readonly warnings: number;
   readonly hooksFailed: number;
   readonly failureReason: string | null;
-  /** A server that restarted gave it up: the same request may succeed under another name. */
+  /** A Velero restart interrupted it. The same request may succeed under another name. */
   readonly abandoned: boolean;
   readonly volumeSnapshots: { readonly attempted: number; readonly completed: number };
 }
@@ -60,7 +67,7 @@ export interface RestoreSummary {
   readonly warnings: number;
   readonly hooksFailed: number;
   readonly failureReason: string | null;
-  /** A server that restarted gave it up: the same request may succeed under another name. */
+  /** A Velero restart interrupted it. The same request may succeed under another name. */
   readonly abandoned: boolean;
 }
 
@@ -73,24 +80,24 @@ export interface StorageLocationSummary {
   readonly accessMode: string;
   readonly bucket: string;
   readonly prefix: string;
-  /** AWS region of the bucket; absent where the location names none. */
+  /** The bucket's AWS region, if the location names one. */
   readonly region?: string;
-  /** Seconds since Velero looked last; null when it never did. */
+  /** Null if Velero has never validated the location. */
   readonly validatedSecondsAgo: number | null;
-  /** Available, and looked at lately: `Available` alone stays when the server has died. */
+  /** Available and recently validated. The phase stays `Available` after the server dies. */
   readonly usable: boolean;
   readonly message: string | null;
 }
 
 export interface VeleroHealth {
-  /** What of an installation is not there at all: `it serves no ServerStatusRequest of velero.io/v1`; absent or null for nothing. */
+  /** Which part of the installation is missing, if any. */
   readonly absent?: string | null;
-  /** Null when no server answered within the limit. */
+  /** Null if the server did not respond in time. */
   readonly server: { readonly version: string; readonly plugins: readonly string[] } | null;
   readonly locations: readonly StorageLocationSummary[];
 }
 
-/** `apps/v1/Deployment` and the object's name, with its namespace where it has one. */
+/** `type` is, for example, `apps/v1/Deployment`. */
 export interface BackedUpItem {
   readonly type: string;
   readonly namespace: string | null;

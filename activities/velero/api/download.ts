@@ -14,10 +14,10 @@ import { poll } from '../../runtime/polling.ts';
 import type { DownloadRequestObject, SecretObject, StorageLocationObject } from './objects.ts';
 import { veleroKinds } from './objects.ts';
 
-/** Reads files by the addresses that Velero signs. */
+/** Downloads files from Velero's signed URLs. */
 export interface SignedFiles {
   /**
-   * The bytes as they come, or null when nothing is stored there. Throws RekindleError, or an AbortError of the signal.
+   * Returns a stream, or null if the file does not exist. Throws RekindleError, or the signal's AbortError.
    * `listCaBundles` returns PEM bundles, and is called only if the worker does not trust the store's certificate.
    */
   open(url: string, signal: AbortSignal, listCaBundles?: () => Promise<readonly string[]>): Promise<Readable | null>;
@@ -31,7 +31,7 @@ export type FileKind =
   | 'BackupVolumeSnapshots'
   | 'RestoreResults';
 
-/** Seconds in which a server that runs signs an address. */
+/** The time that a running server needs to sign a URL. */
 const signingSeconds = 20;
 
 const secretKind = kind('v1', 'Secret', 'secrets');
@@ -43,9 +43,9 @@ export interface DownloadSources {
 }
 
 /**
- * Opens one file of a backup or restore as it is stored, or null when the store holds none: `Processed` says that the address was signed,
- * not that anything is there. Each call asks under a name of its own, because an address lives for ten minutes, and takes its
- * request away again; what a killed worker leaves behind, Velero deletes when it expires.
+ * Opens a file of a backup or restore. Returns null if it does not exist: `Processed` means only that the URL was
+ * signed. URLs expire after ten minutes, so each call creates and deletes its own DownloadRequest. Velero deletes
+ * expired ones that a dead worker left.
  */
 export async function openFile(
   { cluster, files, pace }: DownloadSources,
@@ -121,10 +121,10 @@ export interface DownloadTarget {
   readonly holder: RecoveryIdentity;
 }
 
-/** Bytes of a list or of results as they are stored. */
+/** The size limit of a compressed list or results file, in bytes. */
 const longestPacked = 64 * 1024 * 1024;
 
-/** The text of a small file that is stored as gzip. @throws RekindleError `velero-file-damaged` */
+/** Decompresses a small gzip file. @throws RekindleError `velero-file-damaged` */
 export async function unpackedText(packed: Readable, file: string): Promise<string> {
   const damaged = (what: string, cause?: unknown) =>
     new RekindleError('velero-file-damaged', `${file} cannot be read: ${what}`, { cause, details: { file } });
@@ -137,7 +137,7 @@ export async function unpackedText(packed: Readable, file: string): Promise<stri
   }
 }
 
-/** The file as it is stored. @throws RekindleError `velero-file-missing` where nothing can be said without it */
+/** @throws RekindleError `velero-file-missing` */
 export async function openKnown(sources: DownloadSources, target: DownloadTarget): Promise<Readable> {
   const file = await openFile(sources, target);
   if (file !== null) return file;
@@ -146,12 +146,12 @@ export async function openKnown(sources: DownloadSources, target: DownloadTarget
   });
 }
 
-/** The text of a file that is stored as gzip. */
+/** Downloads and decompresses a gzip file. */
 export async function downloadKnown(sources: DownloadSources, target: DownloadTarget): Promise<string> {
   return unpackedText(await openKnown(sources, target), `${target.kind} of ${target.name}`);
 }
 
-/** As `downloadKnown`, for files that older servers do not write: null when there is none. */
+/** Returns null for a missing file, which older Velero versions may not write. */
 export async function downloadIfThere(sources: DownloadSources, target: DownloadTarget): Promise<string | null> {
   const file = await openFile(sources, target);
   return file === null ? null : unpackedText(file, `${target.kind} of ${target.name}`);
@@ -160,8 +160,8 @@ export async function downloadIfThere(sources: DownloadSources, target: Download
 const isForbidden = (error: unknown) => error instanceof RekindleError && error.code === 'forbidden';
 
 /**
- * What is missing of Velero, where that is why a call in its namespace was forbidden; else null. The API server judges rights first, and a worker
- * has none in a namespace that is gone, or in which Velero was never installed.
+ * Explains a Forbidden error by a missing Velero installation, or returns null. The API server authorizes first, and
+ * the worker has no permissions in a namespace without Velero.
  */
 export async function absenceBehind(
   cluster: KubernetesPort,

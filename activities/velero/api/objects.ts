@@ -1,7 +1,7 @@
 import { type Kind, kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 
-/** Velero's objects, in the fields that are read here. */
+/** The fields of Velero's objects that Rekindle reads. */
 export interface RunStatus {
   readonly phase?: string;
   readonly failureReason?: string;
@@ -71,12 +71,11 @@ export interface SecretObject extends KubernetesObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** One of Velero's API; all of them live in Velero's own namespace. */
+/** Velero's kinds are all namespaced, in its own namespace. */
 export function ofVelero(name: string, plural: string): Kind {
   return kind('velero.io/v1', name, plural);
 }
 
-/** The kinds of Velero's API that are read or made here. */
 export const veleroKinds = {
   backup: ofVelero('Backup', 'backups'),
   restore: ofVelero('Restore', 'restores'),

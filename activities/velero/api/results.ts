@@ -3,14 +3,14 @@ import { fieldsOf, textsOf } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { BackedUpItem } from './contract.ts';
 
-/** One error or warning of a backup or restore, with the namespace that it is about where it has one. */
+/** An error or warning of a backup or restore. */
 export interface RunMessage {
   readonly scope: 'velero' | 'cluster' | 'namespace';
   readonly namespace: string | null;
   readonly text: string;
-  /** The object that it is about, `Deployment production/web`: only where this recovery itself restored it. */
+  /** The affected object, such as `Deployment production/web`. Set only by the direct engine. */
   readonly object?: string;
-  /** Whether that object is there, and lacks what the text says. */
+  /** Whether the object exists but lacks what the text describes. */
   readonly incomplete?: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface RunResults {
   readonly warnings: readonly RunMessage[];
 }
 
-/** The file of results: `{"errors": {"velero": [], "cluster": [], "namespaces": {"a": []}}, "warnings": {...}}`. Pure. */
+/** Parses a results file: `{"errors": {"velero": [], "cluster": [], "namespaces": {"a": []}}, "warnings": {...}}`. */
 export function parseResults(text: string, file: string): RunResults {
   const parsed = parseRecord(text, file);
   return { errors: messages(parsed.errors), warnings: messages(parsed.warnings) };
@@ -36,7 +36,7 @@ function messages(group: unknown): RunMessage[] {
   ];
 }
 
-/** A backup's resource list: `{"apps/v1/Deployment": ["production/web"], "v1/Namespace": ["production"]}`. Pure. */
+/** A backup's resource list: `{"apps/v1/Deployment": ["production/web"], "v1/Namespace": ["production"]}`. */
 export function parseBackupList(text: string, file: string): BackedUpItem[] {
   return entriesOf(text, file).map(([type, entry]) => itemOf(type, entry));
 }

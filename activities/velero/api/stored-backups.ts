@@ -5,7 +5,7 @@ import type { BackupStore } from './contract.ts';
 import type { FileKind } from './download.ts';
 import type { BackupObject } from './objects.ts';
 
-/** Velero's layout of a bucket: `backups/<name>/velero-backup.json` below the prefix of the location, and the other files beside it. */
+/** Velero stores a backup's record at `<prefix>/backups/<name>/velero-backup.json`, next to its other files. */
 const record = 'velero-backup.json';
 const suffixes: Readonly<Record<Exclude<FileKind, 'RestoreResults'> | 'PodVolumeBackups', string>> = {
   BackupContents: '.tar.gz',
@@ -16,15 +16,15 @@ const suffixes: Readonly<Record<Exclude<FileKind, 'RestoreResults'> | 'PodVolume
   PodVolumeBackups: '-podvolumebackups.json.gz',
 };
 
-/** Records that are read at once. */
+/** The number of records read concurrently. */
 const atOnce = 8;
 
-/** Where the bucket really is, which a plan may not know. */
+/** The bucket's actual region, which can differ from the planned one. */
 export function findStoreRegion(stores: S3Regions, place: BackupStore, signal: AbortSignal): Promise<string> {
   return stores.region(place.region).findRegion(place.bucket, folderOf(place, 'backups'), signal);
 }
 
-/** The backups of a bucket as their records have them. A folder without a record is a backup under way, or one that never ended. */
+/** Lists the backups in a bucket. A folder without a record is a running or unfinished backup. */
 export async function storedBackups(
   stores: S3Regions,
   place: BackupStore,
@@ -45,7 +45,6 @@ export async function storedBackups(
   return backups;
 }
 
-/** The backup of that name, or null. */
 export async function storedBackup(
   stores: S3Regions,
   place: BackupStore,
@@ -57,14 +56,14 @@ export async function storedBackup(
   return text === null ? null : parsed(text, name, key);
 }
 
-/** A record that is damaged hides none of the others: it stands for a backup that is never taken, and is named with the reason. */
+/** A damaged record becomes an unusable backup with a failure reason, so that it does not hide the others. */
 function parsed(text: string, name: string, key: string): BackupObject {
   try {
     const { metadata, spec, status } = JSON.parse(text) as BackupObject;
     if (metadata.name === name && typeof spec === 'object')
       return { metadata, spec: spec ?? {}, ...(status && { status }) };
   } catch {
-    // No JSON, or no object.
+    // Invalid JSON, or not an object.
   }
   const status = { phase: 'Unreadable', failureReason: `${key} is no record of a backup` };
   return { metadata: { name }, spec: {}, status };
@@ -82,7 +81,7 @@ export function openStored(
   return stores.region(place.region).download(place.bucket, key, signal);
 }
 
-/** As people find it: `s3://acme-velero/prod`. */
+/** `s3://acme-velero/prod` */
 export function describeStore({ bucket, prefix = '' }: BackupStore): string {
   return `s3://${bucket}${prefix === '' ? '' : `/${prefix}`}`;
 }

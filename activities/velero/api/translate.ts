@@ -2,7 +2,7 @@ import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { BackupSummary, RestoreSummary, RunStanding, StorageLocationSummary } from './contract.ts';
 import type { BackupObject, RestoreObject, StorageLocationObject } from './objects.ts';
 
-/** `Deleting` is an end, too: what is being deleted is not waited for. */
+/** `Deleting` is terminal too, so nothing waits for it. */
 const ended = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation', 'Deleting']);
 const running = new Set([
   '',
@@ -16,13 +16,13 @@ const running = new Set([
   'FinalizingPartiallyFailed',
 ]);
 
-/** A phase that is not known is no end: a later Velero may have put it between two others. Pure. */
+/** An unknown phase is not terminal, because a later Velero may add intermediate phases. */
 export function standingOf(phase: string): RunStanding {
   if (ended.has(phase)) return 'ended';
   return running.has(phase) ? 'running' : 'unknown';
 }
 
-/** What a starting server writes on everything that the one before it left in progress. Pure. */
+/** On startup, Velero fails everything that was in progress with this reason. */
 export function isAbandoned(phase: string, failureReason: string | null): boolean {
   return phase === 'Failed' && failureReason !== null && failureReason.includes('during the server starting');
 }
@@ -79,12 +79,12 @@ function reasonOf({
   return reasons.length === 0 ? null : vendorMessage(reasons.join('; '));
 }
 
-/** Velero looks at every location this often unless the location says otherwise. */
+/** Velero's default validation frequency. */
 const usualValidationSeconds = 60;
-/** Validation runs beside other work of the server: a late one is no dead one. */
+/** Validation can be late on a busy server. */
 const slackSeconds = 30;
 
-/** Pure; `now` in milliseconds since the epoch. */
+/** `now` is in milliseconds since the epoch. */
 export function locationSummary({ metadata, spec, status = {} }: StorageLocationObject, now: number) {
   const validated = status.lastValidationTime === undefined ? null : Date.parse(status.lastValidationTime);
   const validatedSecondsAgo = validated === null ? null : Math.max(0, Math.round((now - validated) / 1000));
@@ -108,7 +108,7 @@ export function locationSummary({ metadata, spec, status = {} }: StorageLocation
 
 const unitSeconds: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
 
-/** `1m0s`, as Go writes durations, in seconds; 0 for none and for what cannot be read. Pure. */
+/** Converts a Go duration, such as `1m0s`, to seconds. Returns 0 if it is missing or invalid. */
 export function durationSeconds(text = ''): number {
   return [...text.matchAll(/(\d+(?:\.\d+)?)(ms|h|m|s)/g)].reduce(
     (sum, [, value, unit = 's']) => sum + Number(value) * (unitSeconds[unit] ?? 0),

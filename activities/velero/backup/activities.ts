@@ -40,7 +40,7 @@ export interface BackupDependencies {
   readonly pace?: ActivityRuntime;
 }
 
-/** Messages of each sort that go into the history; a broken backup of a large cluster has thousands. */
+/** Limits the errors and warnings stored in the workflow history. A broken backup can have thousands. */
 const longestMessages = 50;
 const longestText = 400;
 
@@ -79,7 +79,7 @@ export function createBackupActivities({
     },
 
     /**
-     * How each claim was saved by a backup, by the backup's own account. Safe to retry: each call asks for its own address.
+     * Reads how a backup saved each PVC. Safe to retry: each call requests its own URL.
      * @throws RekindleError `velero-silent`, `velero-file-damaged`
      */
     readSavedVolumes: ({ backup, ...place }) => savedVolumes({ ...place, name: backup }),
@@ -91,17 +91,17 @@ export function createBackupActivities({
     /** Safe to retry: reads only. */
     readRestoreTests: ({ cluster, veleroNamespace }) => readTests(storeOf(cluster), veleroNamespace, pace.signal()),
 
-    /** Safe to retry: replaces the entry of the claim. */
+    /** Safe to retry: replaces the PVC's entry. */
     recordRestoreTest: (input) => recordTest(storeOf(input.cluster), input),
 
-    /** Safe to retry: a ConfigMap that says what is wanted is left as it is. */
+    /** Safe to retry: an up-to-date ConfigMap is not changed. */
     ensureVolumePolicy: async ({ text, veleroNamespace: namespace, cluster, name, policy, ...holder }) => {
       const body = { data: { policy: text } };
       const wanted = { kind: kinds.configMap, namespace, name, policy, holder, body };
       return { outcome: await ensureObject(clusters.cluster(cluster), wanted, pace.signal()) };
     },
 
-    /** Safe to retry: a Schedule that says what is wanted is left as it is; one that is gone is removed no more. */
+    /** Safe to retry: an up-to-date or already deleted Schedule is not changed. */
     ensureBackupSchedule: async ({ spec, veleroNamespace: namespace, cluster, name, policy, ...holder }) => {
       const body = spec === null ? null : { spec };
       const wanted = { kind: backupKinds.schedule, namespace, name, policy, holder, body };
@@ -109,9 +109,10 @@ export function createBackupActivities({
     },
 
     /**
-     * What a backup that has ended holds, how its volumes were saved, and what Velero complains of.
-     * Safe to retry: each call asks for its own addresses.
-     * @throws RekindleError `velero-silent`, `velero-file-missing`, `velero-file-damaged`; `not-found` when the backup is gone
+     * Reads a finished backup's contents, volumes, errors and warnings. Safe to retry: each call requests its own
+     * URLs.
+     * @throws RekindleError `velero-silent`, `velero-file-missing`, `velero-file-damaged`, `not-found` if the Backup
+     * was deleted
      */
     async readBackupOutcome(input) {
       const { cluster, veleroNamespace: namespace, name } = input;
@@ -146,7 +147,7 @@ function texts(messages: readonly RunMessage[]): string[] {
     .map(({ namespace, text }) => `${namespace === null ? '' : `${namespace}: `}${text}`.slice(0, longestText));
 }
 
-/** Names that Velero's installer and its Helm chart give. */
+/** The names that Velero's installer and Helm chart use. */
 const server = 'velero';
 const nodeAgent = 'node-agent';
 

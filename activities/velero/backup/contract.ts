@@ -1,21 +1,25 @@
+/**
+ * Manages Velero Schedules and volume policies, and reports what the backups cover. It also extends the expiry of a
+ * PVC's last good backup and records restore tests.
+ */
 import type { NamespaceChoice } from '../../../contracts/backup-scope.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { BackupSummary, VeleroPlace } from '../api/contract.ts';
 
-/** What an installed Velero can save, beside its storage locations. */
+/** The backup capabilities of a Velero installation. */
 export interface VeleroInstallation {
   readonly volumeLocations: readonly { readonly name: string; readonly provider: string }[];
-  /** Null when there is no node agent: then no volume is saved by its files. */
+  /** Null without a node agent, which file-system backups need. */
   readonly nodeAgent: { readonly wanted: number; readonly ready: number } | null;
-  /** Repositories of file-system backups that are not ready, with Velero's own words. */
+  /** Backup repositories that are not ready, with Velero's message. */
   readonly brokenRepositories: readonly { readonly name: string; readonly phase: string; readonly message: string }[];
-  /** CSI drivers that have a VolumeSnapshotClass which Velero takes by itself. */
+  /** CSI drivers for which Velero selects a VolumeSnapshotClass automatically. */
   readonly snapshotDrivers: readonly string[];
   /** Whether the server was started with `--features=EnableCSI`. */
   readonly csiFeature: boolean;
 }
 
-/** What is behind a claim. */
+/** The storage behind a PVC. */
 export type BackedBy =
   | { readonly kind: 'csi'; readonly driver: string; readonly handle: string }
   | { readonly kind: 'in-tree-ebs'; readonly handle: string }
@@ -25,28 +29,28 @@ export interface ScopeClaim {
   readonly namespace: string;
   readonly name: string;
   readonly phase: string;
-  /** ISO 8601; absent in what older workers read. */
+  /** ISO 8601. Absent in results of older workers. */
   readonly createdAt?: string | null;
   /** Value of the label app.kubernetes.io/component. */
   readonly component: string | null;
-  /** Null while the claim is bound to nothing. */
+  /** Null while the PVC is unbound. */
   readonly volume: { readonly name: string; readonly backedBy: BackedBy } | null;
-  /** Whether a running pod mounts it: file-system backup reads it through such a pod. */
+  /** Whether a running pod mounts it, which file-system backup requires. */
   readonly mounted: boolean;
 }
 
 export interface ScheduleFacts {
   readonly name: string;
-  /** Cron expression as Velero takes it, or `@every 6h`. */
+  /** A cron expression in Velero's syntax, or `@every 6h`. */
   readonly cron: string;
   readonly paused: boolean;
   readonly phase: string;
   readonly namespaces: NamespaceChoice;
-  /** What its backups lack of every namespace, by kinds or labels; null for nothing. */
+  /** The kind or label filter of its backups, or null. */
   readonly narrowedTo: string | null;
-  /** Start of the newest completed backup that the schedule made; null for none. */
+  /** The start time of its newest completed backup, or null. */
   readonly lastCompletedAt: string | null;
-  /** Since when another backup should have been there; null when it is in time, paused, or its cron cannot be read. */
+  /** When the missing backup was due. Null if the schedule is on time, paused or invalid. */
   readonly overdueSince: string | null;
 }
 
@@ -56,11 +60,11 @@ export interface StandingBackup
     'name' | 'phase' | 'storageLocation' | 'startedAt' | 'completedAt' | 'expiresAt' | 'errors' | 'warnings'
   > {
   readonly namespaces: NamespaceChoice;
-  /** What it lacks of every namespace, by kinds or labels; null for nothing. Such a backup covers no namespace. */
+  /** Its kind or label filter, or null. A filtered backup covers no namespace. */
   readonly narrowedTo: string | null;
 }
 
-/** What there is to lose, and what is saved of it. */
+/** A cluster's namespaces and PVCs, and the schedules and backups that cover them. */
 export interface BackupStanding {
   readonly namespaces: readonly string[];
   readonly claims: readonly ScopeClaim[];
@@ -76,22 +80,22 @@ export interface StandingInput extends VeleroPlace {
 
 export type SavingMethod = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
 
-/** One volume by the backup's own account of volumes. */
+/** A volume as the backup's volume-info file records it. */
 export interface SavedVolume {
   readonly namespace: string;
   readonly claim: string;
   readonly volume: string;
   readonly method: SavingMethod;
-  /** Whether the data of the snapshot was moved to the storage location of the backup. Default: false. */
+  /** Whether the data mover copied the snapshot to the storage location. Default: false. */
   readonly moved?: boolean;
-  /** Snapshot id of EC2 or of a CSI driver, or id in the file repository. */
+  /** The EBS or CSI snapshot id, or the id in the file repository. */
   readonly handle: string | null;
   readonly succeeded: boolean;
   /** Why it was left out or failed. */
   readonly reason: string | null;
 }
 
-/** What Velero's node agent copied of a claim, file by file. */
+/** A file-system backup of one PVC. */
 export interface FileCopy {
   readonly namespace: string;
   readonly claim: string;
@@ -102,12 +106,12 @@ export interface FileCopy {
   readonly storageLocation: string;
   readonly startedAt: string | null;
   readonly sizeBytes: number | null;
-  /** Id in the repository of files; null while there is none. */
+  /** The snapshot id in the file repository, or null. */
   readonly handle: string | null;
 }
 
 export interface FileCopies {
-  /** The newest of each claim, and the newest that is whole; newest first. */
+  /** Each PVC's newest copies and its newest complete one, newest first. */
   readonly copies: readonly FileCopy[];
   readonly omitted: number;
 }
@@ -150,7 +154,7 @@ export interface KeepCopiesInput extends VeleroPlace, RecoveryIdentity {
   readonly until: string;
 }
 
-/** The last restore test of a claim. */
+/** The last restore test of a PVC. */
 export interface RestoreTest {
   /** `shop/data` */
   readonly claim: string;
@@ -164,7 +168,7 @@ export interface RestoreTest {
 export type StoredRestoreTest = RestoreTest | { readonly unreadable: string };
 
 export interface BackupActivities {
-  /** Returns the backups that now last until then at least. */
+  /** Returns the backups that are now kept at least until `until`. */
   keepLastCopies(input: KeepCopiesInput): Promise<readonly string[]>;
   readRestoreTests(input: VeleroPlace): Promise<readonly StoredRestoreTest[]>;
   recordRestoreTest(input: VeleroPlace & RecoveryIdentity & { readonly test: RestoreTest }): Promise<void>;

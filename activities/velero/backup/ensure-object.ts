@@ -12,14 +12,13 @@ export interface WantedObject {
   readonly name: string;
   readonly policy: string;
   readonly holder: RecoveryIdentity;
-  /** `{ spec }` or `{ data }`; null takes the object away. */
+  /** `{ spec }` or `{ data }`. Null deletes the object. */
   readonly body: Readonly<Record<string, unknown>> | null;
 }
 
 /**
- * Brings an object of a policy to what the inventory says. Looks first: what is as it should be is left alone, and an object
- * without the policy's label is somebody else's and never touched.
- * @throws RekindleError `already-exists`, or `conflict` when somebody changed it in between
+ * Reconciles an object of a backup policy with the inventory. Never changes an object without the policy's label.
+ * @throws RekindleError `already-exists`, or `conflict` after a concurrent change
  */
 export async function ensureObject(
   cluster: KubernetesPort,
@@ -48,7 +47,7 @@ export async function ensureObject(
   return 'changed';
 }
 
-/** Whether every field that is wanted is there as it is wanted. The server may have filled in others. */
+/** Whether all desired fields match. The API server may have defaulted others. */
 function holds(seen: unknown, wanted: unknown): boolean {
   if (Array.isArray(wanted)) {
     return (
@@ -61,7 +60,7 @@ function holds(seen: unknown, wanted: unknown): boolean {
   return Object.entries(wanted).every(([field, value]) => holds(there[field], value));
 }
 
-/** A merge patch that leaves nothing of the former body: a field that is wanted no more goes. */
+/** A merge patch that also removes the fields that are no longer desired. */
 function replacing(before: unknown, wanted: unknown): Record<string, unknown> {
   const former = (before ?? {}) as Readonly<Record<string, unknown>>;
   const patch: Record<string, unknown> = {};

@@ -2,7 +2,7 @@ import { type Kind, kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import { ofVelero } from '../api/objects.ts';
 
-/** Velero's objects around backups, in the fields that are read here. */
+/** The fields of Velero's backup-related objects that Rekindle reads. */
 export interface ScheduleObject extends KubernetesObject {
   readonly spec: {
     readonly schedule: string;
@@ -20,19 +20,19 @@ export interface RepositoryObject extends KubernetesObject {
   readonly status?: { readonly phase?: string; readonly message?: string };
 }
 
-/** The copy of one volume of one pod by the node agent. */
+/** The node agent's backup of one pod volume. */
 export interface PodVolumeBackupObject extends KubernetesObject {
   readonly spec?: {
     readonly pod?: { readonly namespace?: string };
     readonly backupStorageLocation?: string;
-    /** `backup`: the name of the Backup; the label of that has it shortened beyond 63 characters. */
+    /** `backup` is the Backup's full name. The label is truncated to 63 characters. */
     readonly tags?: { readonly backup?: string };
   };
   readonly status?: {
     readonly phase?: string;
     readonly message?: string;
     readonly startTimestamp?: string;
-    /** Of the snapshot in the repository of files. */
+    /** The snapshot's id in the file repository. */
     readonly snapshotID?: string;
     readonly progress?: { readonly totalBytes?: number };
   };
@@ -61,7 +61,6 @@ export interface SnapshotClassObject extends KubernetesObject {
   readonly driver: string;
 }
 
-/** The kinds around backups beside those of `velero/kinds.ts`. */
 export const backupKinds = {
   schedule: ofVelero('Schedule', 'schedules'),
   volumeLocation: ofVelero('VolumeSnapshotLocation', 'volumesnapshotlocations'),

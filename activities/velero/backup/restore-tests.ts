@@ -1,4 +1,4 @@
-/** The last restore test of each claim, in a ConfigMap beside Velero: it outlasts the retention of Temporal. */
+/** Stores each PVC's last restore test in a ConfigMap in Velero's namespace, which outlasts Temporal's retention. */
 
 import { z } from 'zod';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
@@ -39,7 +39,7 @@ interface StoredTests {
   readonly newerLines: string[];
 }
 
-/** One line of JSON each, newest first. With codec keys, a line that they did not sign is no test. */
+/** One JSON line per test, newest first. With codec keys, unsigned lines are ignored. */
 function parseTests(store: TestStore, namespace: string, record: KubernetesObject | null): StoredTests {
   const location = `ConfigMap ${namespace}/${name}`;
   const found: StoredTests = { tests: [], problems: new Set(), newerLines: [] };

@@ -28,7 +28,7 @@ const methods: Readonly<Record<string, SavingMethod>> = {
 };
 
 /**
- * How each claim's volume was saved, by the backup's own account. Volumes of pods that are no claim are left out. Pure.
+ * How each PVC's volume was saved. Omits pod volumes that are not PVCs.
  * @throws RekindleError `velero-file-damaged`
  */
 export function parseSavedVolumes(text: string, file: string): SavedVolume[] {
@@ -63,7 +63,7 @@ function savedVolume(info: VolumeInfo): SavedVolume {
 }
 
 function handleOf({ snapshotDataMoved, snapshotDataMovementInfo, ...info }: VolumeInfo) {
-  // Once its data has been moved, Velero deletes the snapshot itself, as a rule.
+  // Velero normally deletes a snapshot after moving its data.
   const kept = [info.nativeSnapshotInfo, info.csiSnapshotInfo, info.pvbInfo];
   const handles = (snapshotDataMoved === true ? [snapshotDataMovementInfo] : kept).map((one) => one?.snapshotHandle);
   return handles.find((handle) => handle !== undefined && handle !== '' && handle !== 'unknown') ?? null;
@@ -74,13 +74,12 @@ function whyNot({ skipped, skippedReason, result }: VolumeInfo): string {
   return result ? `Velero says: ${result}` : 'Velero does not say how it ended';
 }
 
-/** Of each claim. */
 const mostOfClaim = 5;
 
-/** Written by Velero on a copy of a claim; other volumes of a pod have none. */
+/** Velero sets this only on backups of PVCs, not of other pod volumes. */
 const claimAnnotation = 'velero.io/pvc-name';
 
-/** The copies of claims that Velero's node agent made file by file, the newest of each claim. Pure. */
+/** The newest file-system backups of each PVC. */
 export function fileCopies(objects: readonly PodVolumeBackupObject[]): FileCopies {
   const { kept, omitted } = newestOfEach(objects.flatMap(fileCopy), {
     groupOf: ({ namespace, claim }) => `${namespace}/${claim}`,

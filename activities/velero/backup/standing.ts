@@ -12,12 +12,14 @@ import { policyLabel, scheduleFacts, standingBackup } from './translate.ts';
 
 const componentLabel = 'app.kubernetes.io/component';
 
-/** So many of the newest backups are looked at: a namespace whose last one is older than all of these is not covered. */
+/**
+ * Only this many of the newest backups are considered. A namespace whose last backup is older counts as not covered.
+ */
 const longestList = 100;
 
 /**
- * Everything in a cluster that has data, and every backup and schedule that there is. `veleroNamespace`: null where there is no Velero, and so
- * neither of these; `now` in milliseconds since the epoch.
+ * Reads a cluster's namespaces, PVCs, schedules and backups. `veleroNamespace` is null without Velero. `now` is in
+ * milliseconds since the epoch.
  */
 export async function readStanding(
   cluster: KubernetesPort,
@@ -79,14 +81,16 @@ function byPath(one: ScopeClaim, other: ScopeClaim): number {
   return `${one.namespace}/${one.name}`.localeCompare(`${other.namespace}/${other.name}`);
 }
 
-// Velero expires a backup by `status.expiration` alone, whether or not a newer one has replaced it.
 
-/** The recovery that last postponed its expiry. */
+/** The recovery that last extended the backup's expiry. */
 const keptAnnotation = 'rekindle.io/kept-by';
-/** Each costs a download; a day of hourly backups. Those that were kept before are read whatever their age. */
+/** About a day of hourly backups, each of which costs a download. Previously extended backups are always read. */
 const mostRead = 25;
 
-/** Only backups of the policy are touched, and an expiry is only ever postponed. */
+/**
+ * Extends the expiry of the policy's backups that hold a PVC's last good copy. Velero deletes a backup at
+ * `status.expiration` even if no newer one replaces it.
+ */
 export async function keepLastCopies(
   cluster: KubernetesPort,
   { veleroNamespace: namespace, policy, whole, claims, newest, until, recoveryId }: KeepCopiesInput,

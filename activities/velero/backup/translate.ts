@@ -7,7 +7,7 @@ import { backupSummary, durationSeconds } from '../api/translate.ts';
 import type { ScheduleFacts, StandingBackup } from './contract.ts';
 import type { ScheduleObject, ServerDeployment, SnapshotClassObject } from './objects.ts';
 
-/** On a Backup that a Schedule made: the Schedule's name. */
+/** The name of the Schedule that created a Backup. */
 const scheduleLabel = 'velero.io/schedule-name';
 export const policyLabel = marks.backupPolicy;
 
@@ -69,7 +69,7 @@ export function hasCsiFeature(server: ServerDeployment | null): boolean {
 const veleroClassLabel = 'velero.io/csi-volumesnapshot-class';
 const defaultClassAnnotation = 'snapshot.storage.kubernetes.io/is-default-class';
 
-/** Velero's own choice: a class with its label, the driver's default class, or the only one of the driver. */
+/** Velero chooses a class with its label, the driver's default class, or the driver's only class. */
 export function driversWithClass(classes: readonly SnapshotClassObject[]): string[] {
   const drivers = [...new Set(classes.map(({ driver }) => driver))];
   return drivers
@@ -84,13 +84,13 @@ function isChosen({ metadata: { labels = {}, annotations = {} } }: KubernetesObj
   return Object.hasOwn(labels, veleroClassLabel) || annotations[defaultClassAnnotation] === 'true';
 }
 
-/** An hour: a backup takes its time, and Velero starts one after another. */
+/** Backups take time, and Velero runs them one after another. */
 const graceMs = 3_600_000;
 
 /**
- * Since when the schedule owes a backup after the one of `last`, or null when it owes none. Cron as Velero takes it: five fields in
- * UTC or the zone of `CRON_TZ=`, `@daily` and its like, `@every 6h`. An expression that cannot be read owes nothing; Velero refuses it by itself. Pure; times in
- * milliseconds since the epoch.
+ * When the backup after `last` was due, or null if it is not overdue. Accepts Velero's cron syntax: five fields in UTC
+ * or `CRON_TZ=`, `@daily` and similar, or `@every 6h`. An invalid expression is never overdue, because Velero rejects
+ * it. Times are milliseconds since the epoch.
  */
 export function overdueSince(cron: string, last: number, now: number): number | null {
   const due = nextRun(cron, last);
