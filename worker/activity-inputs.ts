@@ -16,15 +16,15 @@ import { nodeInputs } from '../activities/kubernetes/nodes/contract.ts';
 import { outcomeInputs } from '../activities/kubernetes/outcome/contract.ts';
 import { claimInputs } from '../activities/kubernetes/volumes/contract.ts';
 import { notificationInputs } from '../activities/notifications/contract.ts';
+import { restoreInputs } from '../activities/restore/core/contract.ts';
 import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
-import { restoreInputs } from '../activities/restore/input-schema.ts';
 import { type InputSchemas, withCheckedInputs } from '../activities/runtime/checked-inputs.ts';
 import { checkpointInputs } from '../activities/storage/checkpoints/contract.ts';
 import { configurationInputs } from '../activities/storage/config-archives/contract.ts';
 import { s3Inputs } from '../activities/storage/reports/contract.ts';
 import { runbookInputs } from '../activities/storage/runbooks/contract.ts';
 import { veleroInputs } from '../activities/velero/api/contract.ts';
-import { backupInputs } from '../activities/velero/backup/input-schema.ts';
+import { backupInputs } from '../activities/velero/backup/contract.ts';
 import { stagingInputs } from '../activities/volume-staging/contract.ts';
 
 /** The input schemas of all activities, by system. */

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { BackupTool } from '../../contracts/backup-tools.ts';
-import { inputsOf } from '../runtime/checked-inputs.ts';
+import type { Input } from '../runtime/checked-inputs.ts';
 import { ofCluster } from '../runtime/input-fields.ts';
 
 export interface InstalledTool {
@@ -31,11 +31,11 @@ export interface MirroredPool {
 }
 
 export interface BackupToolActivities {
-  findMirroredPools(input: { readonly cluster: string }): Promise<readonly MirroredPool[]>;
-  findBackupTools(input: { readonly cluster: string }): Promise<FoundTools>;
+  findMirroredPools(input: Input<typeof backupToolInputs.findMirroredPools>): Promise<readonly MirroredPool[]>;
+  findBackupTools(input: Input<typeof backupToolInputs.findBackupTools>): Promise<FoundTools>;
 }
 
-export const backupToolInputs = inputsOf<BackupToolActivities>()({
+export const backupToolInputs = {
   findMirroredPools: z.strictObject(ofCluster),
   findBackupTools: z.strictObject(ofCluster),
-});
+};

@@ -2,17 +2,13 @@
  * Lists Kasten K10 restore points, runs policies and restores through RestoreActions. K10's aggregated API supports
  * only get, list, create and delete, so nothing here watches or patches.
  */
-
-
 import { z } from 'zod';
 import { kastenTransforms } from '../../contracts/kasten-schemas.ts';
-import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
-import type { KastenTransform } from '../../contracts/restore-selection.ts';
 import type { RefusalCode } from '../../errors/codes.ts';
-import type { ListedObjectsInput, ListPlace, RestoreSurvey } from '../restore/core/contract.ts';
+import type { RestoreSurvey } from '../restore/core/contract.ts';
+import { storedList } from '../restore/core/contract.ts';
 import type { MismatchedClaim } from '../restore/core/volume-data-contract.ts';
-import { storedList } from '../restore/input-schema.ts';
-import { inputsOf } from '../runtime/checked-inputs.ts';
+import type { Input } from '../runtime/checked-inputs.ts';
 import {
   count,
   identity,
@@ -65,13 +61,6 @@ export interface KastenPolicyFacts {
   readonly overdueSince: string | null;
 }
 
-export interface KastenRunInput extends RecoveryIdentity, Omit<ActionInput, 'limitSeconds'> {
-  /** Name of the policy, which lies in the namespace of the action. */
-  readonly policy: string;
-  readonly digest: string;
-  readonly ttlHours: number;
-}
-
 export interface KastenPoints {
   /** The newest snapshots and exports of each namespace, newest first. Empty if K10 is not installed. */
   readonly points: readonly KastenPoint[];
@@ -83,23 +72,10 @@ export interface KastenPoints {
 }
 
 export interface KastenActivities {
-  listKastenPoints(input: { readonly cluster: string; readonly withClaims?: boolean }): Promise<KastenPoints>;
+  listKastenPoints(input: Input<typeof kastenInputs.listKastenPoints>): Promise<KastenPoints>;
   /** Returns the RunAction's creation time, by the cluster's clock. */
   startKastenRun(input: KastenRunInput): Promise<string>;
   watchKastenRun(input: ActionInput): Promise<ActionState>;
-}
-
-export interface KastenSurveyInput extends RecoveryIdentity {
-  readonly cluster: string;
-  /** `latest`, or the name of a RestorePoint or of its content. */
-  readonly backup: string;
-  readonly namespaces: readonly string[];
-  readonly resources: readonly string[] | null;
-  readonly selector: string | null;
-  readonly namespaceMapping: Readonly<Record<string, string>>;
-  /** `name` or `namespace/name`; null: the one that the export names. */
-  readonly profile: string | null;
-  readonly lists: ListPlace;
 }
 
 /** The restore point of one namespace, pinned by its content. */
@@ -143,20 +119,6 @@ export type KastenSurvey =
       readonly passedOver: readonly PassedPoint[];
     };
 
-export interface ActionInput {
-  readonly cluster: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly limitSeconds: number;
-}
-
-export interface StartKastenInput extends ListedObjectsInput {
-  /** Of the RestoreAction. */
-  readonly name: string;
-  readonly point: ChosenPoint;
-  readonly transforms: readonly KastenTransform[];
-}
-
 export interface ActionState {
   /** K10's state, or `Gone` if the action does not exist. */
   readonly state: string;
@@ -175,25 +137,26 @@ export interface KastenRestoreActivities {
   surveyKastenRestore(input: KastenSurveyInput): Promise<KastenSurvey>;
   startKastenRestore(input: StartKastenInput): Promise<void>;
   watchKastenRestore(input: ActionInput): Promise<ActionState>;
-  cancelKastenRestore(input: ActionInput & RecoveryIdentity): Promise<ActionState>;
-  findKastenRestored(input: ListedObjectsInput & { readonly namespace: string }): Promise<Presence>;
+  cancelKastenRestore(input: Input<typeof kastenRestoreInputs.cancelKastenRestore>): Promise<ActionState>;
+  findKastenRestored(input: Input<typeof kastenRestoreInputs.findKastenRestored>): Promise<Presence>;
 }
 
 const action = { ...ofCluster, namespace: name, name: objectName, limitSeconds: seconds } as const;
 
-export const kastenInputs = inputsOf<KastenActivities>()({
+export const kastenInputs = {
   listKastenPoints: z.strictObject({ ...ofCluster, withClaims: z.boolean().exactOptional() }),
   startKastenRun: z.strictObject({
     ...ofCluster,
     ...identity,
     namespace: name,
     name: objectName,
+    /** A policy in the action's namespace. */
     policy: objectName,
     digest: sha256,
     ttlHours: count.max(876_000),
   }),
   watchKastenRun: z.strictObject(action),
-});
+};
 
 const listed = { ...ofCluster, ...identity, lists: z.object(store), list: storedList } as const;
 const point = z.object({
@@ -201,13 +164,28 @@ const point = z.object({
   profile: z.object({ namespace: name, name: objectName }).nullable(),
 });
 
-export const kastenRestoreInputs = inputsOf<KastenRestoreActivities>()({
+export const kastenRestoreInputs = {
   surveyKastenRestore: z.strictObject({
-    ...{ ...ofCluster, ...identity, backup: text, namespaces: z.array(name), namespaceMapping: labels },
-    ...{ resources: texts.nullable(), selector: text.nullable(), profile: text.nullable(), lists: z.object(store) },
+    ...ofCluster,
+    ...identity,
+    /** `latest`, or the name of a RestorePoint or of its content. */
+    backup: text,
+    namespaces: z.array(name),
+    namespaceMapping: labels,
+    resources: texts.nullable(),
+    selector: text.nullable(),
+    /** `name` or `namespace/name`. Null uses the export's own profile. */
+    profile: text.nullable(),
+    lists: z.object(store),
   }),
   startKastenRestore: z.strictObject({ ...listed, name: objectName, point, transforms: kastenTransforms }),
   watchKastenRestore: z.strictObject(action),
   cancelKastenRestore: z.strictObject({ ...action, ...identity }),
   findKastenRestored: z.strictObject({ ...listed, namespace: name }),
-});
+};
+
+export type KastenRunInput = Input<typeof kastenInputs.startKastenRun>;
+export type ActionInput = Input<typeof kastenInputs.watchKastenRun>;
+
+export type KastenSurveyInput = Input<typeof kastenRestoreInputs.surveyKastenRestore>;
+export type StartKastenInput = Input<typeof kastenRestoreInputs.startKastenRestore>;

@@ -2,14 +2,10 @@
  * Restores the backup of one PVC into a scratch namespace where no application runs. The filled volume is then moved
  * to the real PVC or deleted.
  */
-
-
 import { z } from 'zod';
-import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { ChosenPoint } from '../kasten/contract.ts';
 import type { ClaimName } from '../kubernetes/volumes/contract.ts';
-import type { WorkloadRef } from '../kubernetes/workloads/contract.ts';
-import { inputsOf } from '../runtime/checked-inputs.ts';
+import type { Input } from '../runtime/checked-inputs.ts';
 import {
   claimName,
   count,
@@ -57,46 +53,11 @@ export interface ClaimCopies {
   readonly unread: readonly string[];
 }
 
-export interface FindCopiesInput extends ClaimName {
-  /** Only the backup or restore point of this name; null: any. */
-  readonly backup: string | null;
-}
-
-/** A recovery has one scratch namespace at a time. */
-export interface StagingPlace extends RecoveryIdentity {
-  readonly cluster: string;
-}
-
-export interface Staging {
-  readonly claim: string;
-  readonly from: KopiaCopy | KastenCopy | DriverCopy;
-  /** Null: files go into an emptyDir, only to be read. K10 creates the claim as it saved it. */
-  readonly volume: {
-    readonly storage: string;
-    readonly accessModes: readonly string[];
-    readonly storageClassName?: string;
-    readonly volumeAttributesClassName?: string;
-  } | null;
-  /** The volume is placed where the pods of this workload can run; null: anywhere. */
-  readonly like: WorkloadRef | null;
-  /** Empty: any. */
-  readonly zones: readonly string[];
-}
-
-export type StagingInput = StagingPlace & Staging;
-
 export interface StagingState {
   readonly outcome: 'running' | 'filled' | 'failed';
   readonly detail: string;
   /** Null while the PVC is unbound, and for an emptyDir. */
   readonly volumeName: string | null;
-}
-
-export interface MoveVolumeInput extends StagingPlace, ClaimName {
-  readonly volumeName: string;
-  readonly to: 'claim' | 'staging';
-  /** The old PersistentVolume, where its volume is proved lost: it is left out of Velero's backups, which would fail on it. */
-  readonly lostVolume: string | null;
 }
 
 export interface StagingActivities {
@@ -106,17 +67,15 @@ export interface StagingActivities {
    * volume for it.
    */
   readClaimShape(input: ClaimName): Promise<{ readonly driver: string; readonly volume: Staging['volume'] } | null>;
-  findMissingStagingRights(input: {
-    readonly cluster: string;
-    readonly kind: Staging['from']['kind'];
-  }): Promise<readonly string[]>;
+  findMissingStagingRights(input: Input<typeof stagingInputs.findMissingStagingRights>): Promise<readonly string[]>;
   startStaging(input: StagingInput): Promise<void>;
-  watchStaging(input: StagingInput & { readonly limitSeconds: number }): Promise<StagingState>;
+  watchStaging(input: Input<typeof stagingInputs.watchStaging>): Promise<StagingState>;
   moveStagedVolume(input: MoveVolumeInput): Promise<string>;
   /** Returns the PVs that still hold restored data, because they were not provisioned for the scratch PVC. */
   removeStaging(input: StagingPlace): Promise<readonly string[]>;
 }
 
+/** A recovery has one scratch namespace at a time. */
 const place = z.strictObject({ ...ofCluster, ...identity });
 const ofClaim = { namespace: name, claim: objectName } as const;
 const staging = place.extend({
@@ -132,6 +91,7 @@ const staging = place.extend({
     z.strictObject({ kind: z.literal('kasten'), content: objectName, digest: sha256, profile: claimName.nullable() }),
     z.strictObject({ kind: z.literal('snapshot'), driver: text, snapshotHandle: text }),
   ]),
+  /** Null restores files into an emptyDir, only to read them. K10 creates the PVC as it saved it. */
   volume: z
     .strictObject({
       storage: text,
@@ -140,12 +100,19 @@ const staging = place.extend({
       volumeAttributesClassName: z.exactOptional(text),
     })
     .nullable(),
+  /** The volume is placed where this workload's pods can run. Null means anywhere. */
   like: claimName.extend({ kind: objectName, uid: text }).nullable(),
+  /** Empty means any zone. */
   zones: texts,
 });
 
-export const stagingInputs = inputsOf<StagingActivities>()({
-  findClaimCopies: z.strictObject({ ...ofCluster, ...ofClaim, backup: objectName.nullable() }),
+export const stagingInputs = {
+  findClaimCopies: z.strictObject({
+    ...ofCluster,
+    ...ofClaim,
+    /** Restricts the search to this backup or restore point. */
+    backup: objectName.nullable(),
+  }),
   findMissingStagingRights: z.strictObject({ ...ofCluster, kind: z.enum(['files', 'moved', 'kasten', 'snapshot']) }),
   readClaimShape: z.strictObject({ ...ofCluster, ...ofClaim }),
   startStaging: staging,
@@ -153,8 +120,15 @@ export const stagingInputs = inputsOf<StagingActivities>()({
   moveStagedVolume: place.extend({
     ...ofClaim,
     volumeName: objectName,
+    /** The old PV if its volume is confirmed lost. It is excluded from Velero backups, which would fail on it. */
     lostVolume: objectName.nullable(),
     to: z.enum(['claim', 'staging']),
   }),
   removeStaging: place,
-});
+};
+
+export type FindCopiesInput = Input<typeof stagingInputs.findClaimCopies>;
+export type StagingPlace = Input<typeof stagingInputs.removeStaging>;
+export type StagingInput = Input<typeof stagingInputs.startStaging>;
+export type MoveVolumeInput = Input<typeof stagingInputs.moveStagedVolume>;
+export type Staging = Omit<StagingInput, keyof StagingPlace>;

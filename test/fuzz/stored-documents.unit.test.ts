@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { ZodError } from 'zod';
 import { parseSnapshotRecord } from '../../activities/etcd/cluster/snapshot-record.ts';
-import { parseNativeSnapshots, parseVolumeInfos } from '../../activities/restore/archive/volume-infos.ts';
 import { parseRecord } from '../../activities/storage/config-archives/stored-archives.ts';
 import { parseBackupList, parseResults } from '../../activities/velero/api/results.ts';
+import { parseNativeSnapshots, parseVolumeInfos } from '../../activities/velero/api/volume-infos.ts';
 import { parseSavedVolumes } from '../../activities/velero/backup/saved-volumes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { damaged, judgeEach } from './hostile-values.ts';

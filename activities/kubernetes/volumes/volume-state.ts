@@ -64,7 +64,7 @@ export function ebsVolumeOf(volume: PersistentVolume): string | null {
 }
 
 /** By node affinity, else by label, else by the in-tree handle, which begins with the zone. */
-function zoneOfVolume({ metadata, spec }: PersistentVolume): string | null {
+export function zoneOfVolume({ metadata, spec }: PersistentVolume): string | null {
   for (const term of spec.nodeAffinity?.required?.nodeSelectorTerms ?? []) {
     for (const { key, operator, values } of term.matchExpressions ?? []) {
       if (operator === 'In' && zoneLabels.some((label) => label === key) && values?.[0] !== undefined) return values[0];

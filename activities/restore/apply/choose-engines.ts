@@ -9,7 +9,7 @@ import { objectsOf } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort, ObjectMeta } from '../../kubernetes/api/port.ts';
 import { missingRights, type Right } from '../../kubernetes/api/rights.ts';
-import type { VolumeData } from '../archive/volume-infos.ts';
+import type { VolumeData } from '../../velero/api/volume-infos.ts';
 import type { EngineShare, ModifierRule, PlannedObject, SurveyInput } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { savedByPlan } from '../core/saved-objects.ts';

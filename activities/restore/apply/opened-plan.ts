@@ -1,8 +1,8 @@
 import type { BulkWrites, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { parseVolumeInfos } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openSaved } from '../archive/open-saved.ts';
-import { parseVolumeInfos } from '../archive/volume-infos.ts';
 import type { AppliedObject, DirectInput, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { type SavedOf, savedByPlan } from '../core/saved-objects.ts';

@@ -6,11 +6,11 @@ import { absenceBehind, unpackedText } from '../../velero/api/download.ts';
 import type { BackupObject, StorageLocationObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
 import { describeStore, knownStoredBackup, storedBackup } from '../../velero/api/stored-backups.ts';
+import { deriveVolumeInfos } from '../../velero/api/volume-infos.ts';
 import type { BackupFileKind, BackupFiles } from './backup-files.ts';
 import { bucketFiles, signedFiles } from './backup-files.ts';
 import type { RestoreDependencies } from './dependencies.ts';
 import type { TarballContents } from './read-tarball.ts';
-import { deriveVolumeInfos } from './volume-infos.ts';
 
 export interface OpenSavedInput extends WantedBackup {
   /** The digest of the approved tarball, which allows a cache hit. If absent, the current tarball is read. */

@@ -1,17 +1,30 @@
+import { z } from 'zod';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
-import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
-import type { ClaimDataOptions } from '../../../contracts/restore-selection.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { Reconciler } from '../../kubernetes/workloads/contract.ts';
-import type { BackupStore, BackupSummary, KopiaCopy, RestoreSummary, VeleroPlace } from '../../velero/api/contract.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
+import {
+  backupStore,
+  count,
+  identity,
+  labels,
+  objectKey,
+  objectName,
+  ofCluster,
+  seconds,
+  sha256,
+  store,
+  text,
+  texts,
+  veleroPlace,
+} from '../../runtime/input-fields.ts';
+import type { BackupSummary, KopiaCopy, RestoreSummary } from '../../velero/api/contract.ts';
 import type { ClaimData, ClaimDataCheck, ClaimDataSurvey } from './volume-data-contract.ts';
 
 export type { ClaimDataOptions } from '../../../contracts/restore-selection.ts';
 export type { ClaimDataCheck, ClaimDataSurvey, ClaimReplacement, MismatchedClaim } from './volume-data-contract.ts';
-
-import type { EngineChoice } from '../../../contracts/restore-selection.ts';
 
 /**
  * What a restore does with one object.
@@ -153,20 +166,6 @@ export interface ListPlace {
   readonly bucket: string;
 }
 
-export interface RestoreSelectionInput {
-  /** As the backup has them; null: all. */
-  readonly namespaces: readonly string[] | null;
-  readonly resources: readonly string[] | null;
-  readonly selector: string | null;
-  readonly namespaceMapping: Readonly<Record<string, string>>;
-  readonly existing: 'keep' | 'update' | 'recreate';
-  readonly modifiers: readonly ModifierRule[];
-  /** Kinds whose new objects get their status back, `*` for all; default none. */
-  readonly restoreStatus?: readonly string[];
-  /** Kinds whose failed Jobs and finished one-time objects are restored; default none. */
-  readonly includeFinished?: readonly string[];
-}
-
 /** A Velero resource modifier rule. Only the conditions are typed. */
 export interface ModifierRule {
   readonly conditions: {
@@ -178,29 +177,6 @@ export interface ModifierRule {
     readonly matches?: readonly { readonly path: string; readonly value?: string }[];
   };
   readonly [field: string]: unknown;
-}
-
-export interface SurveyInput extends VeleroPlace, RecoveryIdentity, RestoreSelectionInput, ClaimDataOptions {
-  readonly backup: string;
-  /** From the zone of a volume in the backup to that of its new volume; default none. */
-  readonly zones?: Readonly<Record<string, string>>;
-  readonly lists: ListPlace;
-  /** Absent: Velero. */
-  readonly engine?: EngineChoice;
-  /** What makes `auto` leave everything to Velero. */
-  readonly onlyVelero?: string;
-  /** Of the server that answers, `v1.18.3`; absent: none does, or it is not known. */
-  readonly veleroVersion?: string;
-  /** Whether this recovery makes volumes from their snapshots by itself; default no. */
-  readonly ownVolumes?: boolean;
-  /** The snapshots of the backup may belong to another AWS account, which does not share their tags. */
-  readonly isOtherAccount?: boolean;
-  /** Whether the answer names the file-system backups. */
-  readonly listFiles?: boolean;
-  /** `server`: each creation is tried as a dry run. */
-  readonly validate?: 'server';
-  /** Whether custom resources are held back unless they are known or allowed. Absent: only a namespace copy holds back, and only known kinds. */
-  readonly holdBack?: boolean;
 }
 
 /** The results of the server-side dry runs. */
@@ -353,20 +329,6 @@ export interface RestoreSurvey {
   readonly veleroExclusions?: readonly ModifierRule[];
 }
 
-export interface FindBackupInput extends VeleroPlace {
-  /** `latest` or a name. */
-  readonly backup: string;
-  readonly namespaces: readonly string[] | null;
-  /** Kinds that are wanted; default all. */
-  readonly resources?: readonly string[] | null;
-  /** Whether Velero is out of reach, so that the bucket of the inventory is asked; default no. */
-  readonly fromBucket?: boolean;
-  /** Backups that were looked into, and hold nothing of a namespace that is wanted: `latest` is another one. */
-  readonly empty?: readonly string[];
-  /** Likewise those that could not be read, each with the reason. */
-  readonly unreadable?: Readonly<Record<string, string>>;
-}
-
 export interface FoundBackup {
   readonly backup: BackupSummary | null;
   /** What the backup's spec excludes of the selection, or null. */
@@ -377,44 +339,14 @@ export interface FoundBackup {
   readonly others: readonly string[];
 }
 
-export interface WatchRestoreInput extends VeleroPlace {
-  readonly name: string;
-  /** Items that were seen restored; null at the first look. */
-  readonly seen: number | null;
-  readonly limitSeconds: number;
-}
-
 export interface RestoreProgress extends RestoreSummary {
   readonly itemsRestored: number;
-}
-
-export interface HoldWebhooksInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly webhooks: readonly DeadWebhook[];
-}
-
-export interface ListedObjectsInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly lists: ListPlace;
-  readonly list: StoredList;
 }
 
 /** The result of recreating deleted objects. `left` lists the failures. */
 export interface PutBack {
   readonly detail: string;
   readonly left: readonly string[];
-}
-
-export interface PutModifiersInput extends VeleroPlace, RecoveryIdentity {
-  readonly name: string;
-  readonly rules: readonly ModifierRule[];
-}
-
-export interface SettleRestoreInput extends VeleroPlace, RecoveryIdentity {
-  /** Restores of this recovery, in the order in which they were made. */
-  readonly names: readonly string[];
-  readonly lists: ListPlace;
-  readonly limitSeconds: number;
 }
 
 export interface SettledRestores {
@@ -427,50 +359,6 @@ export interface SettledRestores {
   /** At most ten kinds that could not be listed. Their objects are not counted. */
   readonly silences?: readonly string[];
   readonly list: StoredList | null;
-}
-
-export interface JudgeInput extends ListedObjectsInput, VeleroPlace {
-  readonly restores: readonly string[];
-  readonly backup: string;
-  /** The bucket of another cluster, whose backup it is; default: the cluster's own. */
-  readonly store?: BackupStore;
-  /** SHA-256 of the tarball that was approved. Absent in plans of earlier versions. */
-  readonly content?: string;
-  readonly modifiers: readonly ModifierRule[];
-  /** Whether Services are to have the node ports of the backup; default no. */
-  readonly nodePorts?: boolean;
-  /** What this recovery itself has done, by chunk; default nothing. */
-  readonly applied?: readonly StoredList[];
-}
-
-/** What the steps of the direct engine have in common. */
-export interface DirectInput extends ListedObjectsInput, VeleroPlace {
-  readonly backup: string;
-  /** The bucket of another cluster, whose backup it is; default: the cluster's own. */
-  readonly store?: BackupStore;
-  /** SHA-256 of the tarball that was approved. */
-  readonly content: string;
-  readonly namespaceMapping: Readonly<Record<string, string>>;
-  /** Namespaces as the backup has them, the most urgent first. */
-  readonly priorities: readonly (readonly string[])[];
-}
-
-export type ReserveVolumesInput = DirectInput & Pick<ApplyInput, 'restoreName' | 'modifiers'>;
-
-export interface ApplyInput extends DirectInput {
-  /** In a label of all that is created, as with a Velero Restore of that name. */
-  readonly restoreName: string;
-  readonly modifiers: readonly ModifierRule[];
-  readonly existing: 'keep' | 'update' | 'recreate';
-  /** Whether Services get the node ports that the old cluster gave out. */
-  readonly keepNodePorts: boolean;
-  /** Kinds that get their status back, by their full names, `*` for all; default none. */
-  readonly restoreStatus?: readonly string[];
-  /** By PersistentVolume the volume that was made for it: `vol-...`. */
-  readonly made?: Readonly<Record<string, string>>;
-  /** The part that is applied, by positions in the order of creation. */
-  readonly from: number;
-  readonly count: number;
 }
 
 /**
@@ -500,13 +388,6 @@ export interface AppliedChunk extends Readonly<Record<AppliedOutcome, number>> {
   /** Less than requested only after a cancellation or a worker shutdown. */
   readonly done: number;
   readonly list: StoredList | null;
-}
-
-export interface TakeBackInput extends ListedObjectsInput {
-  readonly restoreName: string;
-  readonly applied: readonly StoredList[];
-  /** Whether what was created is deleted again, or only listed. */
-  readonly way: 'take-back' | 'leave';
 }
 
 export interface TakenBack {
@@ -545,17 +426,6 @@ export interface Judgement {
   readonly list: StoredList | null;
 }
 
-export interface ReadinessInput {
-  readonly cluster: string;
-  readonly lists: ListPlace;
-  readonly list: StoredList;
-  /** Claims that are known to come back empty, as `namespace/name`. */
-  readonly withoutData?: readonly string[];
-  /** A list of `Expectation`; default none. */
-  readonly expectations?: StoredList;
-  readonly limitSeconds: number;
-}
-
 /** Each list has at most 20 entries, followed by the number of the rest. */
 export interface Readiness {
   readonly claims: { readonly bound: number; readonly missing: readonly string[] };
@@ -585,8 +455,8 @@ export interface RestoreActivities {
   holdWebhooks(input: HoldWebhooksInput): Promise<string>;
   releaseWebhooks(input: HoldWebhooksInput): Promise<string>;
   saveReplaced(input: ListedObjectsInput): Promise<StoredList>;
-  removeReplaced(input: ListedObjectsInput & { readonly saved: StoredList }): Promise<string>;
-  putBackReplaced(input: ListedObjectsInput & { readonly saved: StoredList | null }): Promise<PutBack>;
+  removeReplaced(input: Input<typeof restoreInputs.removeReplaced>): Promise<string>;
+  putBackReplaced(input: Input<typeof restoreInputs.putBackReplaced>): Promise<PutBack>;
   putResourceModifiers(input: PutModifiersInput): Promise<string>;
   removeResourceModifiers(input: PutModifiersInput): Promise<string>;
   watchRestore(input: WatchRestoreInput): Promise<RestoreProgress>;
@@ -598,3 +468,201 @@ export interface RestoreActivities {
   linkOwners(input: DirectInput): Promise<string>;
   takeBackCreated(input: TakeBackInput): Promise<TakenBack>;
 }
+
+/** Temporal accepts 2 MiB for each payload, and one activity input can hold several lists. */
+export const maxInlineLength = 384 * 1024;
+
+const names = texts.nullable();
+/** The bucket of another cluster's backup. Defaults to this cluster's own. */
+const from = z.exactOptional(z.object(backupStore));
+export const storedList = z.object({
+  bucket: store.bucket,
+  key: objectKey,
+  sha256,
+  objects: count,
+  inline: z.exactOptional(z.object({ gzipBase64: z.string().max(maxInlineLength), reason: text })),
+});
+/** Velero validates the rest of a rule. */
+const modifiers = z.array(
+  z.looseObject({ conditions: z.looseObject({ groupResource: text }) }) as unknown as z.ZodType<ModifierRule>,
+);
+
+/** What is restored from a backup, and how. */
+export const selection = {
+  backup: text,
+  /** Source namespaces. Null means all. */
+  namespaces: names,
+  resources: names,
+  selector: text.nullable(),
+  namespaceMapping: labels,
+  existing: z.enum(['keep', 'update', 'recreate']),
+  modifiers,
+  /** Kinds whose new objects get their saved status, or `*`. */
+  restoreStatus: z.exactOptional(texts),
+  /** Kinds whose failed Jobs and finished one-time objects are restored. */
+  includeFinished: z.exactOptional(texts),
+  /** Dry-runs each creation. */
+  validate: z.exactOptional(z.literal('server')),
+  volumeSource: z.exactOptional(z.enum(['newest', 'backup'])),
+  replaceVolumes: z.exactOptional(texts),
+  /** Source zone to target zone. */
+  zones: z.exactOptional(labels),
+  lists: z.object(store),
+  /** Defaults to Velero. */
+  engine: z.exactOptional(z.enum(['auto', 'direct', 'velero'])),
+  /** Why `auto` must leave everything to Velero. */
+  onlyVelero: z.exactOptional(text),
+  /** Whether Rekindle creates volumes from snapshots itself. */
+  ownVolumes: z.exactOptional(z.boolean()),
+  /** Whether the result lists the file-system backups. */
+  listFiles: z.exactOptional(z.boolean()),
+  /** The running server's version, such as `v1.18.3`, if known. */
+  veleroVersion: z.exactOptional(text),
+  /** Holds back custom resources that are not known or allowed. If absent, only a namespace copy holds back, and only known kinds. */
+  holdBack: z.exactOptional(z.boolean()),
+  /** The snapshots may belong to another AWS account, which does not share their tags. */
+  isOtherAccount: z.exactOptional(z.boolean()),
+} as const;
+
+export const wanted = {
+  /** `latest` or a name. */
+  backup: text,
+  namespaces: names,
+  resources: z.exactOptional(names),
+  /** Backups that could not be read, with the reason. `latest` skips them. */
+  unreadable: z.exactOptional(labels),
+  /** Backups that have no objects in a requested namespace. `latest` skips them. */
+  empty: z.exactOptional(texts),
+} as const;
+
+const webhooks = z.strictObject({
+  ...ofCluster,
+  ...identity,
+  webhooks: z.array(
+    z.object({
+      kind: z.enum(['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration']),
+      configuration: objectName,
+      webhook: text,
+      why: text,
+      blocksControllers: z.exactOptional(z.literal(true)),
+    }),
+  ),
+});
+const listed = { ...ofCluster, ...identity, lists: z.object(store), list: storedList } as const;
+/** The fields that the direct engine's activities share. */
+const direct = {
+  ...veleroPlace,
+  ...listed,
+  backup: text,
+  store: from,
+  /** SHA-256 of the approved tarball. */
+  content: sha256,
+  namespaceMapping: labels,
+  /** Groups of source namespaces, most urgent first. */
+  priorities: z.array(texts),
+} as const;
+const rules = z.strictObject({ ...veleroPlace, ...identity, name: objectName, rules: modifiers });
+
+export const restoreInputs = {
+  findBackup: z.strictObject({
+    ...veleroPlace,
+    ...wanted,
+    /** Reads the inventory's bucket, because Velero is unavailable. */
+    fromBucket: z.exactOptional(z.boolean()),
+  }),
+  surveyRestore: z.strictObject({ ...veleroPlace, ...identity, ...selection }),
+  holdWebhooks: webhooks,
+  releaseWebhooks: webhooks,
+  saveReplaced: z.strictObject(listed),
+  removeReplaced: z.strictObject({ ...listed, saved: storedList }),
+  putBackReplaced: z.strictObject({ ...listed, saved: storedList.nullable() }),
+  putResourceModifiers: rules,
+  removeResourceModifiers: rules,
+  watchRestore: z.strictObject({
+    ...veleroPlace,
+    name: objectName,
+    /** The item count of the previous result, or null. */
+    seen: count.nullable(),
+    limitSeconds: seconds,
+  }),
+  settleRestores: z.strictObject({
+    ...veleroPlace,
+    ...identity,
+    /** This recovery's Restores, in creation order. */
+    names: z.array(objectName),
+    lists: z.object(store),
+    limitSeconds: seconds,
+  }),
+  judgeRestored: z.strictObject({
+    ...veleroPlace,
+    ...listed,
+    restores: z.array(objectName),
+    backup: text,
+    store: from,
+    /** SHA-256 of the approved tarball. Absent in plans of earlier releases. */
+    content: z.exactOptional(sha256),
+    modifiers,
+    /** Whether Services must have their saved node ports. */
+    nodePorts: z.exactOptional(z.boolean()),
+    /** The direct engine's results, one list per chunk. */
+    applied: z.exactOptional(z.array(storedList)),
+  }),
+  waitRestoredReady: z.strictObject({
+    ...ofCluster,
+    lists: z.object(store),
+    list: storedList,
+    /** PVCs that are known to be empty, as `namespace/name`. */
+    withoutData: z.exactOptional(texts),
+    /** A list of `Expectation`. */
+    expectations: z.exactOptional(storedList),
+    limitSeconds: seconds,
+  }),
+  reserveVolumes: z.strictObject({ ...direct, restoreName: objectName, modifiers }),
+  applyObjects: z.strictObject({
+    ...direct,
+    /** The value of the label `velero.io/restore-name` on created objects. */
+    restoreName: objectName,
+    modifiers,
+    existing: selection.existing,
+    keepNodePorts: z.boolean(),
+    restoreStatus: z.exactOptional(texts),
+    /** The id of the EBS volume created for each PV. */
+    made: z.exactOptional(labels),
+    /** The start of the chunk in the creation order. */
+    from: count,
+    count,
+  }),
+  linkOwners: z.strictObject(direct),
+  takeBackCreated: z.strictObject({
+    ...listed,
+    restoreName: objectName,
+    applied: z.array(storedList),
+    /** Whether created objects are deleted or only listed. */
+    way: z.enum(['take-back', 'leave']),
+  }),
+};
+
+export type SurveyInput = Input<typeof restoreInputs.surveyRestore>;
+export type FindBackupInput = Input<typeof restoreInputs.findBackup>;
+export type WatchRestoreInput = Input<typeof restoreInputs.watchRestore>;
+export type HoldWebhooksInput = Input<typeof restoreInputs.holdWebhooks>;
+export type ListedObjectsInput = Input<typeof restoreInputs.saveReplaced>;
+export type PutModifiersInput = Input<typeof restoreInputs.putResourceModifiers>;
+export type SettleRestoreInput = Input<typeof restoreInputs.settleRestores>;
+export type JudgeInput = Input<typeof restoreInputs.judgeRestored>;
+export type DirectInput = Input<typeof restoreInputs.linkOwners>;
+export type ReserveVolumesInput = Input<typeof restoreInputs.reserveVolumes>;
+export type ApplyInput = Input<typeof restoreInputs.applyObjects>;
+export type TakeBackInput = Input<typeof restoreInputs.takeBackCreated>;
+export type ReadinessInput = Input<typeof restoreInputs.waitRestoredReady>;
+export type RestoreSelectionInput = Pick<
+  SurveyInput,
+  | 'namespaces'
+  | 'resources'
+  | 'selector'
+  | 'namespaceMapping'
+  | 'existing'
+  | 'modifiers'
+  | 'restoreStatus'
+  | 'includeFinished'
+>;

@@ -9,13 +9,11 @@ import { longestUnpacked, unpack } from '../../../lib/streams.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import { demandReadable } from '../../aws/s3/translate.ts';
-import type { ListPlace, StoredList } from './contract.ts';
+import { type ListPlace, maxInlineLength, type StoredList } from './contract.ts';
 
 /** Longer lists are streamed to S3. */
 const mostInMemory = 20_000;
 const linesOfPart = 500;
-/** Temporal accepts 2 MiB for each payload, and one activity input can hold several lists. */
-export const maxInlineLength = 384 * 1024;
 
 /** Next to the recovery's report. The key is content-addressed, so a retry finds its own object. */
 function keyOf({ workflowId, recoveryId }: RecoveryIdentity, what: string, sha256: string): string {

@@ -3,9 +3,8 @@
  * an operator promotes them.
  */
 import { z } from 'zod';
-import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { NeededSnapshots } from '../../aws/snapshot-sharing/contract.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   anyNamespace,
   backupStore,
@@ -19,47 +18,12 @@ import {
   texts,
   veleroPlace,
 } from '../../runtime/input-fields.ts';
-import type { BackupStore, VeleroPlace } from '../../velero/api/contract.ts';
-import type {
-  FindBackupInput,
-  FoundBackup,
-  ListPlace,
-  ModifierRule,
-  NamespaceOfClaims,
-  RestoreSurvey,
-  SnapshotVolume,
-  StoredList,
-  SurveyInput,
-} from '../core/contract.ts';
-import { selection, storedList, wanted } from '../input-schema.ts';
-
-export interface FindStoredInput extends Omit<FindBackupInput, keyof VeleroPlace | 'fromBucket'> {
-  readonly store: BackupStore;
-}
+import type { FoundBackup, ModifierRule, RestoreSurvey, SnapshotVolume } from '../core/contract.ts';
+import { selection, storedList, wanted } from '../core/contract.ts';
 
 export interface FoundStoredBackup extends FoundBackup {
   /** The source cluster's version, such as `v1.36.3`, if the backup records it. */
   readonly sourceVersion: string | null;
-}
-
-/** Changes that keep the target from duplicating the source's work while both run. */
-export interface Neutralising {
-  /** Suspends CronJobs, disables load balancers, Ingresses and DNS records, and holds back custom resources. */
-  readonly outward: boolean;
-  /** `zero` restores Deployments and StatefulSets with no replicas. */
-  readonly replicas: 'keep' | 'zero';
-  /** Source StorageClass to target StorageClass. */
-  readonly storageClasses: Readonly<Record<string, string>>;
-  /** Source zone to target zone. */
-  readonly zones: Readonly<Record<string, string>>;
-}
-
-export interface SurveyStoredInput extends Omit<SurveyInput, 'modifiers'> {
-  readonly store: BackupStore;
-  readonly neutralising: Neutralising;
-  readonly modifiers: readonly ModifierRule[];
-  /** Asks for `neededSnapshots`. */
-  readonly listSnapshots?: true;
 }
 
 export interface StoredSurvey extends RestoreSurvey {
@@ -90,31 +54,10 @@ export interface TargetFacts {
   readonly backupFrom: string | null;
 }
 
-export interface LocationInput extends VeleroPlace, RecoveryIdentity {
-  readonly name: string;
-  readonly store: BackupStore;
-  /** Secret in Velero's namespace of the target with rights to read the bucket; null: those of Velero itself. */
-  readonly credential: { readonly secret: string; readonly key: string } | null;
-}
-
 export interface NeutralisedObject {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
-}
-
-export interface RecordHeldBackInput extends VeleroPlace, RecoveryIdentity {
-  readonly fromCluster: string;
-  readonly lists: ListPlace;
-  /** The planned objects. */
-  readonly list: StoredList;
-  readonly restoreInput: PendingRestore['input'];
-}
-
-export interface ListHeldBackInput extends VeleroPlace {
-  readonly fromCluster: string;
-  /** By their names in the target; null: all, and cluster-scoped objects. */
-  readonly namespaces: readonly string[] | null;
 }
 
 /** Objects that one restore held back and that the target still lacks. */
@@ -129,26 +72,19 @@ export interface PendingRestore {
 }
 
 export interface BackupStoreActivities {
-  ensureIngressClass(input: RecoveryIdentity & { readonly cluster: string }): Promise<string>;
+  ensureIngressClass(input: Input<typeof backupStoreInputs.ensureIngressClass>): Promise<string>;
   recordHeldBack(input: RecordHeldBackInput): Promise<string>;
   listHeldBack(input: ListHeldBackInput): Promise<readonly PendingRestore[]>;
   findStoredBackup(input: FindStoredInput): Promise<FoundStoredBackup>;
   surveyStoredBackup(input: SurveyStoredInput): Promise<StoredSurvey>;
-  readTarget(input: VeleroPlace & { readonly backup: string }): Promise<TargetFacts>;
+  readTarget(input: Input<typeof backupStoreInputs.readTarget>): Promise<TargetFacts>;
   ensureReadOnlyLocation(input: LocationInput): Promise<'created' | 'as it was'>;
-  ensureNamespace(
-    input: RecoveryIdentity & { readonly cluster: string; readonly namespace: NamespaceOfClaims },
-  ): Promise<'created' | 'as it was'>;
+  ensureNamespace(input: Input<typeof backupStoreInputs.ensureNamespace>): Promise<'created' | 'as it was'>;
   removeReadOnlyLocation(input: LocationInput): Promise<string>;
-  waitBackupSynced(
-    input: VeleroPlace & { readonly name: string; readonly backup: string; readonly limitSeconds: number },
-  ): Promise<{ readonly uid: string }>;
-  listNeutralised(input: {
-    readonly cluster: string;
-    readonly namespaces: readonly string[] | null;
-  }): Promise<readonly NeutralisedObject[]>;
+  waitBackupSynced(input: Input<typeof backupStoreInputs.waitBackupSynced>): Promise<{ readonly uid: string }>;
+  listNeutralised(input: Input<typeof backupStoreInputs.listNeutralised>): Promise<readonly NeutralisedObject[]>;
   promoteNeutralised(
-    input: RecoveryIdentity & { readonly cluster: string; readonly objects: readonly NeutralisedObject[] },
+    input: Input<typeof backupStoreInputs.promoteNeutralised>,
   ): Promise<{ readonly promoted: number; readonly gone: readonly string[] }>;
 }
 
@@ -158,16 +94,22 @@ const location = z.strictObject({
   ...identity,
   name: objectName,
   store,
+  /** A Secret in the target's Velero namespace that can read the bucket. Null uses Velero's own credentials. */
   credential: z.object({ secret: objectName, key: text }).nullable(),
 });
+/** Changes that keep the target from duplicating the source's work while both run. */
 const neutralising = z.object({
+  /** Suspends CronJobs, disables load balancers, Ingresses and DNS records, and holds back custom resources. */
   outward: z.boolean(),
+  /** `zero` restores Deployments and StatefulSets with no replicas. */
   replicas: z.enum(['keep', 'zero']),
+  /** Source StorageClass to target StorageClass. */
   storageClasses: labels,
+  /** Source zone to target zone. */
   zones: labels,
 });
 
-export const backupStoreInputs = inputsOf<BackupStoreActivities>()({
+export const backupStoreInputs = {
   ensureIngressClass: z.strictObject({ ...ofCluster, ...identity }),
   recordHeldBack: z.strictObject({
     ...veleroPlace,
@@ -177,7 +119,12 @@ export const backupStoreInputs = inputsOf<BackupStoreActivities>()({
     list: storedList,
     restoreInput: z.record(z.string(), z.unknown()),
   }),
-  listHeldBack: z.strictObject({ ...veleroPlace, fromCluster: name, namespaces: texts.nullable() }),
+  listHeldBack: z.strictObject({
+    ...veleroPlace,
+    fromCluster: name,
+    /** Target namespaces. Null means all, including cluster-scoped objects. */
+    namespaces: texts.nullable(),
+  }),
   findStoredBackup: z.strictObject({ store, ...wanted }),
   surveyStoredBackup: z.strictObject({
     ...veleroPlace,
@@ -185,6 +132,7 @@ export const backupStoreInputs = inputsOf<BackupStoreActivities>()({
     ...selection,
     store,
     neutralising,
+    /** Requests `neededSnapshots`. */
     listSnapshots: z.exactOptional(z.literal(true)),
   }),
   readTarget: z.strictObject({ ...veleroPlace, backup: text }),
@@ -202,4 +150,11 @@ export const backupStoreInputs = inputsOf<BackupStoreActivities>()({
     ...identity,
     objects: z.array(z.object({ kind: objectName, namespace: anyNamespace, name: objectName })),
   }),
-});
+};
+
+export type FindStoredInput = Input<typeof backupStoreInputs.findStoredBackup>;
+export type SurveyStoredInput = Input<typeof backupStoreInputs.surveyStoredBackup>;
+export type LocationInput = Input<typeof backupStoreInputs.ensureReadOnlyLocation>;
+export type RecordHeldBackInput = Input<typeof backupStoreInputs.recordHeldBack>;
+export type ListHeldBackInput = Input<typeof backupStoreInputs.listHeldBack>;
+export type Neutralising = Input<typeof neutralising>;

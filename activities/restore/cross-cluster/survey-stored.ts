@@ -5,15 +5,15 @@ import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.t
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
 import { knownStoredBackup } from '../../velero/api/stored-backups.ts';
-import { bucketFiles } from '../archive/backup-files.ts';
-import type { RestoreDependencies } from '../archive/dependencies.ts';
-import { openFound } from '../archive/open-saved.ts';
 import {
   type NativeSnapshot,
   parseEbsSnapshots,
   parseNativeSnapshots,
   parseVolumeInfos,
-} from '../archive/volume-infos.ts';
+} from '../../velero/api/volume-infos.ts';
+import { bucketFiles } from '../archive/backup-files.ts';
+import type { RestoreDependencies } from '../archive/dependencies.ts';
+import { openFound } from '../archive/open-saved.ts';
 import type { RestoreSurvey, SnapshotVolume } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { findDependents } from '../plan/held-back.ts';

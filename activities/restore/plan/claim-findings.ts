@@ -1,10 +1,11 @@
-import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { volumeStanding } from '../../../contracts/finalizers.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { VolumeData } from '../archive/volume-infos.ts';
+import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
+import type { VolumeData } from '../../velero/api/volume-infos.ts';
 import type { ClaimFinding, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
@@ -94,17 +95,4 @@ export async function claimFindings(
 function dataOf(volume: PersistentVolume | undefined, data: VolumeData): VolumeData | 'kept' | null {
   if (data !== 'none') return data;
   return volume !== undefined && volume.spec.persistentVolumeReclaimPolicy !== 'Delete' ? 'kept' : null;
-}
-
-/** Where a PersistentVolume says that its volume lies. */
-export function zoneOfVolume({ metadata, spec }: PersistentVolume): string | null {
-  for (const label of zoneLabels) {
-    const named = metadata.labels?.[label];
-    if (named !== undefined) return named;
-  }
-  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  const zone = terms
-    .flatMap(({ matchExpressions = [] }) => matchExpressions)
-    .find(({ key, values }) => isZoneLabel(key) && values?.length === 1);
-  return zone?.values?.[0] ?? null;
 }

@@ -4,7 +4,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { createYielder, limitConcurrency } from '../../../lib/concurrency.ts';
 import { grouped, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { VolumeData } from '../archive/volume-infos.ts';
+import type { VolumeData } from '../../velero/api/volume-infos.ts';
 import type { PlannedObject, RestoreSelectionInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import { findVersion, keyOf, type SavedObject } from '../core/saved-objects.ts';

@@ -1,7 +1,7 @@
 import { fieldsOf, isObject, ownValue } from '../../../lib/objects.ts';
 import { withoutAnnotations } from '../../kubernetes/api/definitions.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import type { VolumeData } from '../archive/volume-infos.ts';
+import type { VolumeData } from '../../velero/api/volume-infos.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { changeAt, omit, removeAt } from './fields.ts';
 

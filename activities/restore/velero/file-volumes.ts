@@ -10,8 +10,8 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { KopiaCopy } from '../../velero/api/contract.ts';
 import { ofVelero } from '../../velero/api/objects.ts';
+import { volumeRecords } from '../../velero/api/volume-infos.ts';
 import { backupKinds } from '../../velero/backup/objects.ts';
-import { volumeRecords } from '../archive/volume-infos.ts';
 import type { FailedObject, JudgeInput, PlannedObject } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 

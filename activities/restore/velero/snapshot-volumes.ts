@@ -1,9 +1,9 @@
 import { ownValue } from '../../../lib/objects.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import type { NativeSnapshot } from '../archive/volume-infos.ts';
+import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
+import type { NativeSnapshot } from '../../velero/api/volume-infos.ts';
 import type { SnapshotVolume } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { zoneOfVolume } from '../plan/claim-findings.ts';
 
 /** The volumes of the selected PVCs that have EBS snapshots, each in its original zone. */
 export function snapshotVolumes(

@@ -5,7 +5,7 @@ import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import { workflowAnnotation } from '../../kubernetes/api/marks.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { ebsVolumeOf } from '../../kubernetes/volumes/volume-state.ts';
-import type { VolumeData } from '../archive/volume-infos.ts';
+import type { VolumeData } from '../../velero/api/volume-infos.ts';
 
 /** Velero sets it on a PV that it restores under another name, and so do we. */
 export const originalNameAnnotation = 'velero.io/original-pv-name';

@@ -1,7 +1,7 @@
 /** Finds the PV that outlived a PVC and still holds its data. */
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
-import { zoneOfVolume } from '../plan/claim-findings.ts';
+import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { descendsFrom, type EbsVolumes, getHandle, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
 
 /** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */

@@ -21,7 +21,7 @@ import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { indexParameters, listAttributesClasses } from '../../kubernetes/volumes/volume-state.ts';
-import type { NativeSnapshot } from '../archive/volume-infos.ts';
+import type { NativeSnapshot } from '../../velero/api/volume-infos.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { SavedClaim } from './lineage.ts';

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import { identity, labels, objectName, seconds, sha256, veleroPlace } from '../../runtime/input-fields.ts';
 
 /** A Velero installation: its inventory cluster and its namespace. */
@@ -104,34 +104,12 @@ export interface BackedUpItem {
   readonly name: string;
 }
 
-export interface CreateRunInput extends VeleroPlace, RecoveryIdentity {
-  /** Made from the recovery's id and the attempt, so that a repeat finds its own object. */
-  readonly name: string;
-  readonly spec: Readonly<Record<string, unknown>>;
-  readonly labels?: Readonly<Record<string, string>>;
-}
-
-export interface CreateRestoreInput extends CreateRunInput {
-  /** What the plan was made from; compared before Velero is asked to restore. Absent in plans of earlier versions. */
-  readonly approved?: {
-    readonly backup: string;
-    /** SHA-256 of the backup's tarball. */
-    readonly content: string;
-    readonly modifiers: readonly object[];
-  };
-}
-
-export interface WaitRunInput extends VeleroPlace {
-  readonly name: string;
-  readonly limitSeconds: number;
-}
-
 export interface ReadFilesInput extends VeleroPlace, RecoveryIdentity {
   readonly name: string;
 }
 
 export interface VeleroActivities {
-  readVeleroHealth(input: VeleroPlace & RecoveryIdentity & { readonly limitSeconds: number }): Promise<VeleroHealth>;
+  readVeleroHealth(input: Input<typeof veleroInputs.readVeleroHealth>): Promise<VeleroHealth>;
   createBackup(input: CreateRunInput): Promise<{ readonly uid: string; readonly alreadyThere: boolean }>;
   waitBackup(input: WaitRunInput): Promise<BackupSummary>;
   createRestore(input: CreateRestoreInput): Promise<{ readonly uid: string; readonly alreadyThere: boolean }>;
@@ -140,18 +118,24 @@ export interface VeleroActivities {
 const run = z.strictObject({
   ...veleroPlace,
   ...identity,
+  /** Derived from the recovery id and the attempt, so that a retry finds its own object. */
   name: objectName,
   spec: z.record(z.string(), z.unknown()),
   labels: z.exactOptional(labels),
 });
 
-export const veleroInputs = inputsOf<VeleroActivities>()({
+export const veleroInputs = {
   readVeleroHealth: z.strictObject({ ...veleroPlace, ...identity, limitSeconds: seconds }),
   createBackup: run,
   waitBackup: z.strictObject({ ...veleroPlace, name: objectName, limitSeconds: seconds }),
   createRestore: run.extend({
+    /** The planned tarball digest and rules, checked before the Restore is created. Absent in plans of earlier releases. */
     approved: z.exactOptional(
       z.object({ backup: objectName, content: sha256, modifiers: z.array(z.record(z.string(), z.unknown())) }),
     ),
   }),
-});
+};
+
+export type CreateRunInput = Input<typeof veleroInputs.createBackup>;
+export type CreateRestoreInput = Input<typeof veleroInputs.createRestore>;
+export type WaitRunInput = Input<typeof veleroInputs.waitBackup>;

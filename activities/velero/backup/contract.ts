@@ -2,9 +2,13 @@
  * Manages Velero Schedules and volume policies, and reports what the backups cover. It also extends the expiry of a
  * PVC's last good backup and records restore tests.
  */
+import { z } from 'zod';
 import type { NamespaceChoice } from '../../../contracts/backup-scope.ts';
-import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
+import { identity, name, objectName, text, texts, veleroPlace } from '../../runtime/input-fields.ts';
 import type { BackupSummary, VeleroPlace } from '../api/contract.ts';
+import type { VolumeData } from '../api/volume-infos.ts';
 
 /** The backup capabilities of a Velero installation. */
 export interface VeleroInstallation {
@@ -73,19 +77,12 @@ export interface BackupStanding {
   readonly backups: readonly StandingBackup[];
 }
 
-export interface StandingInput extends VeleroPlace {
-  /** Where it is known that there is none: claims and namespaces alone are read. Default: false. */
-  readonly withoutVelero?: boolean;
-}
-
-export type SavingMethod = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
-
 /** A volume as the backup's volume-info file records it. */
 export interface SavedVolume {
   readonly namespace: string;
   readonly claim: string;
   readonly volume: string;
-  readonly method: SavingMethod;
+  readonly method: VolumeData;
   /** Whether the data mover copied the snapshot to the storage location. Default: false. */
   readonly moved?: boolean;
   /** The EBS or CSI snapshot id, or the id in the file repository. */
@@ -126,43 +123,7 @@ export interface BackupOutcome {
   readonly volumes: readonly SavedVolume[];
 }
 
-export interface VolumePolicyInput extends VeleroPlace, RecoveryIdentity {
-  readonly name: string;
-  readonly policy: string;
-  /** The resource policy of Velero, YAML or JSON text. */
-  readonly text: string;
-}
-
-export interface ScheduleInput extends VeleroPlace, RecoveryIdentity {
-  readonly name: string;
-  readonly policy: string;
-  /** Spec of the Schedule; null takes the object away. */
-  readonly spec: Readonly<Record<string, unknown>> | null;
-}
-
 export type Ensured = 'created' | 'changed' | 'as it was' | 'removed';
-
-/** What the newest backup of a policy lacks. */
-export interface KeepCopiesInput extends VeleroPlace, RecoveryIdentity {
-  readonly policy: string;
-  /** Whether it failed as a whole. */
-  readonly whole: boolean;
-  /** `shop/data` */
-  readonly claims: readonly string[];
-  /** Its own name. */
-  readonly newest: string;
-  readonly until: string;
-}
-
-/** The last restore test of a PVC. */
-export interface RestoreTest {
-  /** `shop/data` */
-  readonly claim: string;
-  readonly backup: string;
-  readonly at: string;
-  readonly outcome: 'proved' | 'disproved' | 'unknown';
-  readonly detail: string;
-}
 
 /** A stored test result, or the reason why a line of the ConfigMap cannot be read. */
 export type StoredRestoreTest = RestoreTest | { readonly unreadable: string };
@@ -171,14 +132,66 @@ export interface BackupActivities {
   /** Returns the backups that are now kept at least until `until`. */
   keepLastCopies(input: KeepCopiesInput): Promise<readonly string[]>;
   readRestoreTests(input: VeleroPlace): Promise<readonly StoredRestoreTest[]>;
-  recordRestoreTest(input: VeleroPlace & RecoveryIdentity & { readonly test: RestoreTest }): Promise<void>;
+  recordRestoreTest(input: Input<typeof backupInputs.recordRestoreTest>): Promise<void>;
   readVeleroInstallation(input: VeleroPlace): Promise<VeleroInstallation>;
   readBackupStanding(input: StandingInput): Promise<BackupStanding>;
   listFileCopies(input: VeleroPlace): Promise<FileCopies>;
-  readSavedVolumes(
-    input: VeleroPlace & RecoveryIdentity & { readonly backup: string },
-  ): Promise<readonly SavedVolume[]>;
+  readSavedVolumes(input: Input<typeof backupInputs.readSavedVolumes>): Promise<readonly SavedVolume[]>;
   ensureVolumePolicy(input: VolumePolicyInput): Promise<{ readonly outcome: Ensured }>;
   ensureBackupSchedule(input: ScheduleInput): Promise<{ readonly outcome: Ensured }>;
-  readBackupOutcome(input: VeleroPlace & RecoveryIdentity & { readonly name: string }): Promise<BackupOutcome>;
+  readBackupOutcome(input: Input<typeof backupInputs.readBackupOutcome>): Promise<BackupOutcome>;
 }
+
+const words = z.string().transform((text) => vendorMessage(text, 320));
+/** The last restore test of a PVC. `claim` is `namespace/name`. */
+export const restoreTest = z.object({
+  claim: words,
+  backup: words,
+  at: z.iso.datetime(),
+  outcome: z.enum(['proved', 'disproved', 'unknown']),
+  detail: words,
+});
+
+const ofPolicy = { ...veleroPlace, ...identity, name: objectName, policy: text } as const;
+
+export const backupInputs = {
+  readVeleroInstallation: z.strictObject(veleroPlace),
+  readBackupStanding: z.strictObject({
+    ...veleroPlace,
+    /** Reads only PVCs and namespaces, because Velero is not installed. */
+    withoutVelero: z.exactOptional(z.boolean()),
+  }),
+  keepLastCopies: z.strictObject({
+    ...veleroPlace,
+    ...identity,
+    policy: name,
+    /** Whether the policy's newest backup failed completely. */
+    whole: z.boolean(),
+    /** The PVCs that it lacks, as `namespace/name`. */
+    claims: texts,
+    /** Its name. */
+    newest: objectName,
+    until: z.iso.datetime(),
+  }),
+  readRestoreTests: z.strictObject(veleroPlace),
+  recordRestoreTest: z.strictObject({ ...veleroPlace, ...identity, test: restoreTest }),
+  listFileCopies: z.strictObject(veleroPlace),
+  readSavedVolumes: z.strictObject({ ...veleroPlace, ...identity, backup: objectName }),
+  ensureVolumePolicy: z.strictObject({
+    ...ofPolicy,
+    /** Velero's resource policy, as YAML or JSON. */
+    text: z.string(),
+  }),
+  ensureBackupSchedule: z.strictObject({
+    ...ofPolicy,
+    /** Null deletes the Schedule. */
+    spec: z.record(z.string(), z.unknown()).nullable(),
+  }),
+  readBackupOutcome: z.strictObject({ ...veleroPlace, ...identity, name: objectName }),
+};
+
+export type StandingInput = Input<typeof backupInputs.readBackupStanding>;
+export type VolumePolicyInput = Input<typeof backupInputs.ensureVolumePolicy>;
+export type ScheduleInput = Input<typeof backupInputs.ensureBackupSchedule>;
+export type KeepCopiesInput = Input<typeof backupInputs.keepLastCopies>;
+export type RestoreTest = Input<typeof restoreTest>;

@@ -1,28 +1,17 @@
 /** Stores each PVC's last restore test in a ConfigMap in Velero's namespace, which outlasts Temporal's retention. */
 
-import { z } from 'zod';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { authenticityOf, signedRecord } from '../../../config/keys/signed-record.ts';
 import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
-import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { BackupActivities, RestoreTest, StoredRestoreTest } from './contract.ts';
+import { type BackupActivities, type RestoreTest, restoreTest, type StoredRestoreTest } from './contract.ts';
 
 const name = 'rekindle-restore-tests';
 /** A ConfigMap holds 1 MiB. */
 const mostTests = 800;
-
-const words = z.string().transform((text) => vendorMessage(text, 320));
-export const restoreTest = z.object({
-  claim: words,
-  backup: words,
-  at: z.iso.datetime(),
-  outcome: z.enum(['proved', 'disproved', 'unknown']),
-  detail: words,
-});
 
 export interface TestStore {
   readonly cluster: KubernetesPort;

@@ -1,53 +1,21 @@
-import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
-import { objectsOf, ownValue } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
-import type { FileCopies, FileCopy, SavedVolume, SavingMethod } from './contract.ts';
+import { getBackupMethod, type VolumeInfo, volumeRecords } from '../api/volume-infos.ts';
+import type { FileCopies, FileCopy, SavedVolume } from './contract.ts';
 import type { PodVolumeBackupObject } from './objects.ts';
-
-/** One entry of Velero's file of volume information (`BackupVolumeInfos`), in the fields that are read here. */
-interface VolumeInfo {
-  readonly pvcName?: string;
-  readonly pvcNamespace?: string;
-  readonly pvName?: string;
-  readonly backupMethod?: string;
-  readonly skipped?: boolean;
-  readonly skippedReason?: string;
-  readonly snapshotDataMoved?: boolean;
-  readonly result?: string;
-  readonly csiSnapshotInfo?: { readonly snapshotHandle?: string };
-  readonly snapshotDataMovementInfo?: { readonly snapshotHandle?: string };
-  readonly nativeSnapshotInfo?: { readonly snapshotHandle?: string };
-  readonly pvbInfo?: { readonly snapshotHandle?: string; readonly podNamespace?: string };
-}
-
-const methods: Readonly<Record<string, SavingMethod>> = {
-  NativeSnapshot: 'native-snapshot',
-  CSISnapshot: 'csi-snapshot',
-  PodVolumeBackup: 'file-system',
-};
 
 /**
  * How each PVC's volume was saved. Omits pod volumes that are not PVCs.
  * @throws RekindleError `velero-file-damaged`
  */
 export function parseSavedVolumes(text: string, file: string): SavedVolume[] {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch (cause) {
-    throw new RekindleError(
-      'velero-file-damaged',
-      `${file} cannot be read: ${vendorMessage((cause as Error).message)}`,
-    );
-  }
-  // Velero writes `null` where a backup has no volume.
-  if (parsed !== null && !Array.isArray(parsed)) throw new RekindleError('velero-file-damaged', `${file} is no list`);
-  return (objectsOf(parsed) as readonly VolumeInfo[]).filter(({ pvcName }) => pvcName).map(savedVolume);
+  return volumeRecords(text, file)
+    .filter(({ pvcName }) => pvcName)
+    .map(savedVolume);
 }
 
 function savedVolume(info: VolumeInfo): SavedVolume {
-  const method = info.skipped ? 'none' : (ownValue(methods, String(info.backupMethod ?? '')) ?? 'none');
+  const method = getBackupMethod(info);
   const handle = handleOf(info);
   const succeeded = method !== 'none' && info.result === 'succeeded' && handle !== null;
   return {

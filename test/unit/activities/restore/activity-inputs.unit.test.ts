@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { restoreInputs } from '../../../../activities/restore/input-schema.ts';
+import { restoreInputs } from '../../../../activities/restore/core/contract.ts';
 
 const identity = {
   cluster: 'prod',

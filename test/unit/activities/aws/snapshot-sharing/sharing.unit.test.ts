@@ -3,7 +3,7 @@ import type { Ec2Region, Ec2Snapshot, SnapshotQuery } from '../../../../../activ
 import { shareSnapshots, unshareSnapshots } from '../../../../../activities/aws/snapshot-sharing/activities.ts';
 import { planSharing } from '../../../../../activities/aws/snapshot-sharing/plan.ts';
 import type { SnapshotAccount } from '../../../../../activities/aws/snapshot-sharing/port.ts';
-import { parseEbsSnapshots } from '../../../../../activities/restore/archive/volume-infos.ts';
+import { parseEbsSnapshots } from '../../../../../activities/velero/api/volume-infos.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { realPace } from '../../../../adapters/test-pace.ts';
 

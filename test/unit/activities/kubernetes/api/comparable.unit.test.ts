@@ -4,9 +4,10 @@ import { comparable, differences } from '../../../../../activities/kubernetes/ap
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
+import { zoneOfVolume } from '../../../../../activities/kubernetes/volumes/volume-state.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
-import { claimFindings, zoneOfVolume } from '../../../../../activities/restore/plan/claim-findings.ts';
+import { claimFindings } from '../../../../../activities/restore/plan/claim-findings.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const object = (rest: object, metadata: object = {}) =>
@@ -114,11 +115,14 @@ describe('the zone of a saved PersistentVolume', () => {
       spec: { nodeAffinity: { required: { nodeSelectorTerms: [{}, { matchExpressions: expressions }] } } },
     }) as unknown as PersistentVolume;
   const key = 'topology.kubernetes.io/zone';
+  const inZones = (...values: string[]) => ({ key, operator: 'In', values });
 
   it.each<[string, PersistentVolume, string | null]>([
-    ['is that of its label', volume({ [key]: 'a' }, { key, values: ['b'] }), 'a'],
-    ['is that of its place', volume({}, { key: 'other', values: ['x'] }, { key, values: ['b'] }), 'b'],
-    ['is not known where it may be in two', volume({}, { key, values: ['a', 'b'] }), null],
+    ['follows node affinity if the label disagrees', volume({ [key]: 'a' }, inZones('b')), 'b'],
+    ['follows the label without a zone affinity', volume({ [key]: 'a' }), 'a'],
+    ['ignores other affinity keys', volume({}, { ...inZones('x'), key: 'other' }, inZones('b')), 'b'],
+    ['ignores an excluded zone', volume({}, { ...inZones('a'), operator: 'NotIn' }), null],
+    ['is the first of several allowed zones', volume({}, inZones('a', 'b')), 'a'],
     ['is not known where nothing names it', { metadata: { name: 'pv' }, spec: {} } as PersistentVolume, null],
   ])('%s', (_what, saved, zone) => {
     expect(zoneOfVolume(saved)).toBe(zone);

@@ -2,12 +2,12 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject, MergePatch } from '../../../../../activities/kubernetes/api/port.ts';
-import { parseNativeSnapshots, type VolumeData } from '../../../../../activities/restore/archive/volume-infos.ts';
 import type { RestoreSelectionInput } from '../../../../../activities/restore/core/contract.ts';
 import { LiveKinds, resourceOf } from '../../../../../activities/restore/core/live-kinds.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { summarize } from '../../../../../activities/restore/core/saved-objects.ts';
 import { planObjects } from '../../../../../activities/restore/plan/plan-objects.ts';
+import { parseNativeSnapshots, type VolumeData } from '../../../../../activities/velero/api/volume-infos.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import type { StoredList } from '../../../../../activities/restore/core/contract.ts';
+import { storedList } from '../../../../../activities/restore/core/contract.ts';
 import { readList, storeList } from '../../../../../activities/restore/core/stored-list.ts';
-import { storedList } from '../../../../../activities/restore/input-schema.ts';
 import { FakeS3Region } from '../../../../adapters/fake-s3.ts';
 
 type Named = { readonly name: string };

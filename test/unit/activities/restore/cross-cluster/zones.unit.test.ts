@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { parseNativeSnapshots } from '../../../../../activities/restore/archive/volume-infos.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { mergeRules } from '../../../../../activities/restore/cross-cluster/neutralise.ts';
 import { zoneChanges, zonesAskedFor } from '../../../../../activities/restore/cross-cluster/survey-stored.ts';
 import { inOtherZones, snapshotVolumes } from '../../../../../activities/restore/velero/snapshot-volumes.ts';
+import { parseNativeSnapshots } from '../../../../../activities/velero/api/volume-infos.ts';
 
 const zone = 'topology.kubernetes.io/zone';
 const mapping = { 'us-east-1a': 'us-west-2a', 'us-east-1b': 'us-west-2a' };

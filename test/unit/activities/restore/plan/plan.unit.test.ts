@@ -3,13 +3,13 @@ import { comparable, differences } from '../../../../../activities/kubernetes/ap
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { parseSelector } from '../../../../../activities/kubernetes/api/label-selector.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
-import { parseVolumeInfos } from '../../../../../activities/restore/archive/volume-infos.ts';
 import type { PlannedObject, RestoreSelectionInput } from '../../../../../activities/restore/core/contract.ts';
 import { LiveKinds } from '../../../../../activities/restore/core/live-kinds.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { failureOf } from '../../../../../activities/restore/plan/judge-objects.ts';
 import { planObjects } from '../../../../../activities/restore/plan/plan-objects.ts';
 import { selectObjects } from '../../../../../activities/restore/plan/select-objects.ts';
+import { parseVolumeInfos } from '../../../../../activities/velero/api/volume-infos.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
@@ -244,6 +244,6 @@ describe('volume infos', () => {
       'none',
       'file-system',
     ]);
-    expect(() => parseVolumeInfos('<', 'f')).toThrow('f is no JSON');
+    expect(() => parseVolumeInfos('<', 'f')).toThrow('f cannot be read');
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
-import type { VolumeData } from '../../../../../activities/restore/archive/volume-infos.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { claimFindings } from '../../../../../activities/restore/plan/claim-findings.ts';
+import type { VolumeData } from '../../../../../activities/velero/api/volume-infos.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const { signal } = new AbortController();

@@ -1,12 +1,12 @@
 /** What is taken out of an object of each kind before it is created, and what must stay in it. */
 
 import { describe, expect, it } from 'vitest';
-import type { VolumeData } from '../../../../../activities/restore/archive/volume-infos.ts';
 import { definitionResource } from '../../../../../activities/restore/plan/definitions.ts';
 import { actedOn } from '../../../../../activities/restore/transform/item-actions.ts';
 import { whySkipped } from '../../../../../activities/restore/transform/left-alone.ts';
 import { readOperation } from '../../../../../activities/restore/transform/modifiers.ts';
 import { noVolumes, preparedVolume, restoredVolumes } from '../../../../../activities/restore/transform/volumes.ts';
+import type { VolumeData } from '../../../../../activities/velero/api/volume-infos.ts';
 import { objectOf, savedAs } from '../apply/objects-of.ts';
 
 const context = { mapping: {}, keepNodePorts: false, volumes: noVolumes };

@@ -4,14 +4,14 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kind } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { httpSignedFiles } from '../../../../../activities/velero/api/client.ts';
+import { openFile, openKnown } from '../../../../../activities/velero/api/download.ts';
+import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
 import {
   deriveVolumeInfos,
   parseNativeSnapshots,
   parseVolumeInfos,
-} from '../../../../../activities/restore/archive/volume-infos.ts';
-import { httpSignedFiles } from '../../../../../activities/velero/api/client.ts';
-import { openFile, openKnown } from '../../../../../activities/velero/api/download.ts';
-import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
+} from '../../../../../activities/velero/api/volume-infos.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { makeAuthority, makeLeaf } from '../../../../../sandbox/cluster/certificates.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';

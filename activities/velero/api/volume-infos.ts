@@ -1,7 +1,8 @@
+/** Parses Velero's volume-info file (`BackupVolumeInfos`), which records how a backup saved each volume. */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, objectsOf, ownValue } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import type { SavedObject } from '../core/saved-objects.ts';
 
 /** How a backup saved a volume's data. With `none`, the PVC is restored empty. */
 export type VolumeData = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
@@ -23,22 +24,29 @@ export interface NativeSnapshot {
   readonly zone: string | null;
 }
 
-interface VolumeInfo {
-  readonly pvName?: unknown;
-  readonly pvcNamespace?: unknown;
-  readonly pvcName?: unknown;
-  readonly pvbInfo?: unknown;
-  readonly snapshotDataMoved?: unknown;
-  readonly backupMethod?: unknown;
-  readonly result?: unknown;
-  readonly skipped?: unknown;
-  readonly csiSnapshotInfo?: { readonly snapshotHandle?: unknown };
+/** One entry of the file. Its fields are not validated. */
+export interface VolumeInfo {
+  readonly pvName?: string;
+  readonly pvcNamespace?: string;
+  readonly pvcName?: string;
+  readonly backupMethod?: string;
+  readonly result?: string;
+  readonly skipped?: boolean;
+  readonly skippedReason?: string;
+  readonly snapshotDataMoved?: boolean;
+  readonly pvbInfo?: { readonly snapshotHandle?: string };
+  readonly snapshotDataMovementInfo?: { readonly snapshotHandle?: string };
+  readonly csiSnapshotInfo?: { readonly snapshotHandle?: string };
   readonly nativeSnapshotInfo?: {
     readonly snapshotHandle?: string;
     readonly volumeType?: string;
     readonly volumeAZ?: string;
     readonly iops?: string;
   };
+}
+
+export function getBackupMethod({ skipped, backupMethod }: VolumeInfo): VolumeData {
+  return skipped ? 'none' : (ownValue(methods, String(backupMethod ?? '')) ?? 'none');
 }
 
 /**
@@ -48,11 +56,9 @@ interface VolumeInfo {
  */
 export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap<string, VolumeData> {
   const known = new Map<string, VolumeData>();
-  for (const { pvName, backupMethod, result, skipped } of volumeRecords(text, file)) {
-    if (typeof pvName !== 'string') continue;
-    const lost = skipped === true || result === 'failed';
-    known.set(pvName, lost ? 'none' : (ownValue(methods, String(backupMethod ?? '')) ?? 'none'));
-  }
+  for (const info of volumeRecords(text, file))
+    if (typeof info.pvName === 'string')
+      known.set(info.pvName, info.result === 'failed' ? 'none' : getBackupMethod(info));
   return known;
 }
 
@@ -96,18 +102,24 @@ export function parseEbsSnapshots(text: string | null, file: string, volumeNames
   };
 }
 
-/** What Velero has noted of each volume. @throws RekindleError `velero-file-damaged` */
+/** The entries of the file, or none if there is no file. @throws RekindleError `velero-file-damaged` */
 export function volumeRecords(text: string | null, file: string): readonly VolumeInfo[] {
   if (text === null) return [];
   let infos: unknown;
   try {
     infos = JSON.parse(text);
   } catch (cause) {
-    throw new RekindleError('velero-file-damaged', `${file} is no JSON`, { cause, details: { file } });
+    throw new RekindleError(
+      'velero-file-damaged',
+      `${file} cannot be read: ${vendorMessage((cause as Error).message)}`,
+      { cause, details: { file } },
+    );
   }
+  // Velero writes `null` for a backup without volumes.
+  if (infos !== null && !Array.isArray(infos))
+    throw new RekindleError('velero-file-damaged', `${file} is no list`, { details: { file } });
   return objectsOf(infos) as readonly VolumeInfo[];
 }
-
 
 type VolumeFile = 'BackupVolumeSnapshots' | 'PodVolumeBackups';
 
@@ -117,7 +129,7 @@ type VolumeFile = 'BackupVolumeSnapshots' | 'PodVolumeBackups';
  * @throws RekindleError `velero-file-damaged`
  */
 export async function deriveVolumeInfos(
-  objects: readonly SavedObject[],
+  objects: readonly { resource: string; namespace: string | null; name: string; object: KubernetesObject }[],
   backup: string,
   read: (kind: VolumeFile) => Promise<string | null>,
 ): Promise<string | null> {
