@@ -2,13 +2,13 @@ import { RekindleError } from '../errors/rekindle-error.ts';
 import { grouped } from './objects.ts';
 
 export interface Keeping<T> {
-  /** What belongs together: the snapshots of one volume. */
+  /** For example, the volume of a snapshot. */
   groupOf(item: T): string;
   /** ISO 8601; null sorts last. */
   takenAt(item: T): string | null;
-  /** The newest of these is kept in any case: what can be used must not be hidden by what is newer. */
+  /** The newest good item is always kept, so that newer unusable ones cannot hide it. */
   isGood(item: T): boolean;
-  /** Of each group. */
+  /** Maximum per group. */
   readonly most: number;
 }
 
@@ -18,13 +18,13 @@ export interface Kept<T> {
   readonly omitted: number;
 }
 
-/** Of the 2 MiB of one message of Temporal, with room for what comes along. */
+/** Leaves a margin below Temporal's 2 MiB payload limit. */
 const mostBytes = 1_500_000;
 
 /**
- * The newest of each group, so that a volume with a thousand snapshots hides no other one. Where not all of them fit into one answer, each group has
- * its best at least. Pure.
- * @throws RekindleError `answer-too-large` where not even these fit: an answer that leaves groups out would say that they have nothing
+ * Keeps the newest items of each group, so that one large group cannot crowd out the others. Each group keeps at least
+ * its best item.
+ * @throws RekindleError `answer-too-large` if even those do not fit, because an omitted group would look empty
  */
 export function newestOfEach<T>(items: readonly T[], { groupOf, takenAt, isGood, most }: Keeping<T>): Kept<T> {
   const newestFirst = (left: T, right: T) => (takenAt(right) ?? '').localeCompare(takenAt(left) ?? '');

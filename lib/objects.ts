@@ -1,27 +1,24 @@
-/** The entries of a list that are objects. Null, texts and numbers among them are the writer's fault and must not hide the others. */
+/** The objects in a list. Other entries are ignored. */
 export function objectsOf(list: unknown): readonly Readonly<Record<string, unknown>>[] {
   return Array.isArray(list) ? list.filter(isObject) : [];
 }
 
-/** Whether a value of JSON is an object, and neither a list nor null. */
+/** Excludes arrays and null. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The fields of any object, a list included; of anything else none. */
+/** The fields of an object or array; empty for other values. */
 export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }
 
-/** The texts among the entries of a list. */
+/** The strings in a list. */
 export function textsOf(list: unknown): string[] {
   return Array.isArray(list) ? list.filter((entry): entry is string => typeof entry === 'string') : [];
 }
 
-/**
- * The value that `record` itself has under `key`. Names from outside are keys here and there, and `constructor` is a valid namespace: a plain
- * lookup would find what every object inherits.
- */
+/** Looks up an own property. Keys come from outside, and `constructor` is a valid namespace name. */
 export function ownValue<T>(record: Readonly<Record<string, T>> | null | undefined, key: string): T | undefined {
   return record !== null && record !== undefined && Object.hasOwn(record, key) ? record[key] : undefined;
 }

@@ -1,15 +1,14 @@
 /**
- * Addresses that Rekindle calls by itself, because an inventory, a secret or an object of a cluster names them. Whoever can write one of
- * those must not get what the worker's machine alone may ask for. Pure.
+ * Guards against SSRF. URLs from an inventory, a secret or a cluster object must not reach endpoints that trust the
+ * worker's machine.
  */
 
-/** What is expected, as an error says it. */
+/** The expected form, for error messages. */
 export const outgoing =
   'an https address (http on this machine) without a password in it, such as https://hooks.example.com/rekindle';
 
 const ownMachine = /^(localhost|127(?:\.\d{1,3}){3}|\[::1\])$/;
 
-/** Whether it may be called. */
 export function isOutgoing(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, hostname, username, password } = new URL(text);
@@ -17,7 +16,10 @@ export function isOutgoing(text: string): boolean {
   return safe && username === '' && password === '' && !isLinkLocal(hostname);
 }
 
-/** Where clouds answer with the machine's own credentials. `hostname` is that of a `URL`, which writes every form of an address in one. */
+/**
+ * Cloud metadata services, which hand out the machine's credentials. `hostname` must come from a `URL`, which
+ * normalizes addresses.
+ */
 export function isLinkLocal(hostname: string): boolean {
   const host = hostname.toLowerCase().replace(/\.$/, '');
   return (

@@ -1,17 +1,17 @@
 import { RE2JS } from 're2js';
 
-/** Longer than any name that Kubernetes allows, and than any pattern that a person writes for one. */
+/** Longer than any Kubernetes name or realistic pattern. */
 const longest = 1_000;
 
-/** A pattern that somebody wrote. Throws an Error with the reason for one that does not compile. */
+/** A compiled user-supplied pattern. Compiling an invalid one throws an Error. */
 export interface Pattern {
-  /** Whether it is found anywhere in the text. */
+  /** Whether the pattern matches anywhere in the string. */
   test(text: string): boolean;
 }
 
 /**
- * A regular expression as Velero (Go, RE2) takes it, `(?i)` included, found in time linear in the text: what somebody else wrote never keeps the
- * worker busy.
+ * Compiles RE2 syntax as Velero does, including `(?i)`. Matching takes linear time, so a pattern cannot stall the
+ * worker.
  */
 export function regularExpression(source: string): Pattern {
   if (source.length > longest) throw new Error(`a regular expression of more than ${longest} characters`);
@@ -20,8 +20,8 @@ export function regularExpression(source: string): Pattern {
 }
 
 /**
- * A glob as Velero takes it: `*` stands for any text, or for any but the characters of `except`, which `**` includes; `?` for one character,
- * `[a-c]` and `{a,b}` for one of these. The whole text must fit.
+ * Compiles a Velero glob, which must match the whole string. `*` matches any characters but those in `except`, `**`
+ * any characters, `?` one character, and `[a-c]` and `{a,b}` one alternative.
  */
 export function glob(pattern: string, except = ''): Pattern {
   const one = except === '' ? '(?s:.)' : `[^${RE2JS.quote(except)}]`;
@@ -30,7 +30,7 @@ export function glob(pattern: string, except = ''): Pattern {
     if (part.startsWith('**')) return '(?s:.)*';
     if (part === '*') return `${one}*`;
     if (part === '?') return one;
-    // A class; what is escaped has two characters.
+    // A character class. An escape sequence has only two characters.
     if (part.length > 2) return part.replace('[!', '[^');
     if (part === '{') {
       alternatives += 1;

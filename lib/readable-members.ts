@@ -1,15 +1,13 @@
-/** What a list holds, without the members that cannot be read. */
 export interface ReadableMembers<Value> {
   readonly values: readonly Value[];
-  /** Which members were left out, and why; one line each, for people. */
+  /** One line per skipped item, with the reason. */
   readonly skipped: readonly string[];
 }
 
-/** Longest reason, and the most members, that are reported. */
 const longestReason = 200;
 const mostTold = 10;
 
-/** Reads each member of a list by itself: a broken one is left out by name and hides none of the others. */
+/** Converts each item separately, so that a malformed one is reported and does not hide the others. */
 export function readableMembers<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Value,

@@ -1,15 +1,17 @@
 /**
- * Reads that many activities of one worker ask for at once, as when a zone is lost and a hundred recoveries poll the same list. What
- * must hold:
- * 1. Nobody gets an answer to a question that was put before their own: it may be older than what they have just done. Who asks
- *    while a read is under way gets the next one, together with everybody else who does.
- * 2. One read at a time for a key: a slow API is not asked more, the more recoveries there are.
- * 3. Who gives up, gives up alone.
+ * Coalesces concurrent reads in one worker, as when a hundred recoveries poll the same list after a zone failure.
+ * Invariants:
+ * 1. A caller never gets the result of a read that began before its call, which could predate its own write. It joins
+ * the next read.
+ * 2. At most one read per key is in flight, however many callers there are.
+ * 3. An abort affects only its own caller.
  */
 export class SharedReads {
   readonly #batches = new Map<string, BatchedReads<unknown>>();
 
-  /** `run` of the first who asks is used for all of them; it must be the same for the same key. Its answer is shared: change nothing in it. */
+  /**
+   * The first caller's `run` serves all, so it must be equivalent for the same key. Do not mutate the shared result.
+   */
   read<T>(key: string, run: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     let batches = this.#batches.get(key);
     if (batches === undefined) {
@@ -23,7 +25,7 @@ export class SharedReads {
   }
 }
 
-/** As `SharedReads`, for an API that answers for many keys in one call. `run` answers for each key that it is given. */
+/** Like `SharedReads`, for an API that reads many keys per call. `run` must return a value for each key. */
 export class BatchedReads<Answer> {
   readonly #run: (keys: readonly string[]) => Promise<ReadonlyMap<string, Answer>>;
   readonly #idle: () => void;
@@ -73,7 +75,7 @@ export class BatchedReads<Answer> {
   }
 }
 
-/** The promise, or the signal's reason as soon as it is aborted; the promise goes on for the others. */
+/** Rejects as soon as the signal aborts. The underlying promise keeps running. */
 export function untilAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return promise;
   return new Promise<T>((resolve, reject) => {

@@ -1,9 +1,9 @@
-/** What bash takes as it stands, wherever it is written. */
+/** Words that need no quoting in any position. */
 const plain = /^[A-Za-z0-9_%+:,./@-][A-Za-z0-9_%+=:,./@-]*$/;
-/** What would not show on paper, or break the line. */
+/** Invisible characters and line breaks. */
 const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}]/u;
 
-/** One word for bash, whatever the text holds: nothing in it is expanded, and it stays on one line. */
+/** Quotes any string as one bash word on one line, with no expansion. */
 export function quote(text: string): string {
   if (plain.test(text)) return text;
   if (!unseen.test(text)) return `'${text.replaceAll("'", `'\\''`)}'`;
@@ -15,7 +15,6 @@ export function quote(text: string): string {
   return `$'${escaped.join('')}'`;
 }
 
-/** Several words, each quoted. */
 export function quoted(texts: readonly string[]): string {
   return texts.map(quote).join(' ');
 }

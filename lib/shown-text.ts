@@ -1,21 +1,21 @@
 /**
- * How text from outside (names and messages of a cluster, comments and reasons of people) is shown. Whoever writes it must not move the
- * cursor, reorder or hide what stands beside it, add a line to a report or a plan, or bring Markdown or HTML of their own. Pure.
+ * Sanitizes untrusted text, such as cluster messages and user comments, for display. It must not move the cursor,
+ * reorder or hide other text, add lines, or inject Markdown or HTML.
  */
 
 /**
- * Controls, line and paragraph separators, private characters, and all that Unicode lets a renderer ignore: zero-width characters,
- * marks of direction, tags, fillers. Joiners and variation selectors stay: scripts and emoji need them.
+ * Control characters, line separators, private-use characters and Unicode default ignorables. Joiners and variation
+ * selectors are allowed, because scripts and emoji need them.
  */
 const unseen =
   /(?!\u200C|\u200D|[\uFE00-\uFE0F])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;
 
-/** Whether everything in the text shows, on one line. */
+/** Whether the string is a single line of visible characters. */
 export function showsWhole(text: string): boolean {
   return text.search(unseen) === -1;
 }
 
-/** The text with what does not show written as escapes of JSON; newlines stay. */
+/** Replaces invisible characters with JSON escapes. Keeps newlines. */
 export function escapedText(text: string): string {
   return text.replaceAll(unseen, (found) =>
     found === '\n'
@@ -26,21 +26,21 @@ export function escapedText(text: string): string {
   );
 }
 
-/** Most texts, and a hundred times quicker to check than `unseen`. */
+/** A fast path for most strings: a hundred times faster than the Unicode pattern. */
 const plain = /^[\n -~]*$/;
 
-/** A text that holds lines of its own, such as a report: newlines and tabs stay, whatever else does not show becomes `�`. */
+/** Replaces invisible characters with `�`. Keeps newlines and tabs. */
 export function shownText(text: string): string {
   if (plain.test(text)) return text;
   return text.replaceAll(unseen, (found) => (found === '\n' || found === '\t' ? found : '�'));
 }
 
-/** JSON that reads back as the same value, and shows nothing that is not seen: such characters are written as escapes. */
+/** Lossless JSON with invisible characters escaped. */
 export function shownJson(value: unknown): string {
   return escapedText(JSON.stringify(value, null, 2) ?? 'null');
 }
 
-/** One line, whatever it was before. */
+/** Sanitizes and joins into one line. */
 export function shownLine(text: string): string {
   const lines = text.split(/[\n\u0085\u2028\u2029]/);
   const line =
@@ -53,12 +53,12 @@ export function shownLine(text: string): string {
   return shownText(line.replaceAll('\t', ' '));
 }
 
-/** Nothing that Markdown or HTML acts on, at the beginning of a line either. */
+/** Strings without Markdown or HTML syntax, even at the start of a line. */
 const harmless = /^[A-Za-z][A-Za-z0-9 ,.:;/()-]*$/;
 
 /**
- * One line that is safe within a line of Markdown: code spans stay, anything else that Markdown or HTML would act on is escaped. Spans
- * are recognised as CommonMark does: a run of backticks ends at the next run of the same length.
+ * Escapes Markdown and HTML in one line, but keeps code spans. As in CommonMark, a run of backticks ends at the next
+ * run of the same length.
  */
 export function markdownLine(text: string): string {
   if (harmless.test(text)) return text.trim();
@@ -81,7 +81,7 @@ export function markdownLine(text: string): string {
   return line;
 }
 
-/** Markdown made of our own words, with each value that is put in made safe. */
+/** A template tag that escapes each interpolated value. */
 export function markdown(words: TemplateStringsArray, ...values: readonly (string | number)[]): string {
   return words.reduce((text, word, index) => text + markdownLine(String(values[index - 1] ?? '')) + word);
 }
@@ -90,7 +90,7 @@ function escaped(text: string, first: boolean): string {
   const inline = text
     .replaceAll(/[\\*<[\]]|~(?=~)|&(?=#|\w+;)/g, '\\$&')
     .replaceAll(/(?<![\p{L}\p{N}_])_|_(?![\p{L}\p{N}_])/gu, '\\_');
-  // What begins a heading, a quote, a list, a rule or a fence would do so within a list, too.
+  // Heading, quote, list, rule and fence markers also apply inside a list item.
   return first
     ? inline
         .replace(/^(?:#{1,6}(?=\s|$)|[-+](?=\s|$)|>|=+$|-{2,}|~{3,})/, '\\$&')

@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 
 const mebibyte = 1024 * 1024;
 
-/** The most bytes that a file from outside may unpack to: some hundred kilobytes of gzip can hold gigabytes of nothing. */
+/** Decompression limits in bytes. A few hundred kilobytes of gzip can expand to gigabytes. */
 export const longestUnpacked = {
   /** Lists and results of a backup of 100,000 objects. */
   list: 256 * mebibyte,
@@ -11,7 +11,7 @@ export const longestUnpacked = {
   saved: 64 * mebibyte,
 } as const;
 
-/** A gzip of at most `longest` bytes unpacked. @throws Error with what was wrong: no gzip, or too long */
+/** Gunzips up to `longest` bytes. @throws Error if the input is not gzip or is too large */
 export function unpack(packed: Uint8Array, longest: number): Buffer {
   try {
     return gunzipSync(packed, { maxOutputLength: longest });
@@ -22,8 +22,8 @@ export function unpack(packed: Uint8Array, longest: number): Buffer {
 }
 
 /**
- * The same bytes, with errors in our words: a reply breaks off long after the call that began it has returned. Whoever gives the result up
- * gives up the source as well.
+ * Translates stream errors, which can occur long after the request returned. Destroying the result also destroys the
+ * source.
  */
 export function receivedParts(source: Readable, translate: (error: unknown) => unknown): Readable {
   async function* parts() {
@@ -36,7 +36,7 @@ export function receivedParts(source: Readable, translate: (error: unknown) => u
   return Readable.from(parts(), { objectMode: false });
 }
 
-/** All of what comes in parts; null as soon as it is longer than `longest` bytes, so that no answer from outside fills the memory. */
+/** Reads a stream into memory. Returns null as soon as it exceeds `longest` bytes. */
 export async function boundedBytes(
   parts: AsyncIterable<Uint8Array> | null | undefined,
   longest: number,

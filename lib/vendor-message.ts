@@ -1,12 +1,11 @@
 /**
- * What an API server, AWS, Velero or a driver says goes into failures, timelines, reports and logs. Their messages quote what they were
- * given: a refused Secret with its values, a request with its signature. Everything that a vendor said passes through here. Pure.
+ * Redacts messages from API servers, AWS, Velero and drivers before they reach errors, timelines, reports and logs.
+ * Such messages can quote their input, such as a Secret's values or a request signature.
  */
 
 const hidden = '(hidden)';
-/** Long enough for every sentence of a vendor that helps. */
 const mostCharacters = 500;
-/** Looked at before it is cut, so that no value is cut in two and half of it shown. */
+/** Redaction comes before truncation, so that no value is cut in half and partly shown. */
 const mostRead = 20_000;
 
 const secretName =
@@ -14,14 +13,15 @@ const secretName =
 const quotedText = String.raw`"(?:[^"\\]|\\.)*(?:"|$)`;
 
 const rules: readonly (readonly [RegExp, string])[] = [
-  // `data.password: Invalid value: "hunter2": must be ...`; an object is quoted without quotation marks, to the end.
+  // `data.password: Invalid value: "hunter2": must be ...`. An object has no quotes, so the rest of the message is
+  // removed.
   [
     new RegExp(String.raw`\b(Invalid|Unsupported|Duplicate) value: (?:${quotedText}|[{[\`].*$|[^:,]*)`, 'gis'),
     '$1 value',
   ],
-  // The parser of the API server shows what stands around a mistake.
+  // The API server's parser prints the context of a syntax error.
   [/\b(found in #\d+ byte of|bigger context).*$/gis, '$1 (hidden)'],
-  // `Unexpected token 'h', "hunter2" is not valid JSON`, as Node.js says it.
+  // Node.js: `Unexpected token 'h', "hunter2" is not valid JSON`.
   [/Unexpected token .*? is not valid JSON/gs, 'not valid JSON'],
   [/-----BEGIN [A-Z ]+-----.*?(-----END [A-Z ]+-----|$)/gs, hidden],
   // `Value:"hunter2"`, `"password": "hunter2"`, `password=hunter2`, and `Data:map[string][]uint8{...}` of printed Go values.
@@ -36,7 +36,7 @@ const rules: readonly (readonly [RegExp, string])[] = [
   [/\beyJ[\w-]{10,}(?:\.[\w-]*){0,2}/g, hidden],
 ];
 
-/** A vendor's sentence without the values that it quotes, on one line, at most 500 characters. */
+/** Redacts a message and truncates it to one line of `most` characters. */
 export function vendorMessage(text: string, most = mostCharacters): string {
   const shown = withoutValues(text.slice(0, mostRead))
     .replace(/[\p{C}\s]+/gu, ' ')
@@ -44,7 +44,7 @@ export function vendorMessage(text: string, most = mostCharacters): string {
   return shown.length > most ? `${shown.slice(0, most - 1)}…` : shown;
 }
 
-/** The same at full length, for a text that is mostly our own. */
+/** Redacts without truncating. */
 export function withoutValues(text: string): string {
   return rules.reduce((shown, [pattern, instead]) => shown.replace(pattern, instead), text);
 }
@@ -53,7 +53,7 @@ const secretField =
   /(?:password|passwd|token|secret|api-?key|authorization|credentials?|private-?key|cookie)$|^(?:data|stringdata|body|value)$/i;
 const deepest = 8;
 
-/** A copy for logs and failures: fields with a secret's name are hidden at any depth, texts and errors keep what a person needs. */
+/** A copy for logs and errors. Hides fields with secret-like names at any depth, and redacts strings and errors. */
 export function withoutSecrets(value: unknown, depth = 0): unknown {
   if (typeof value === 'string') return vendorMessage(value, 2_000);
   if (typeof value !== 'object' || value === null) return typeof value === 'function' ? undefined : value;

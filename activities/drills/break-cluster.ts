@@ -115,7 +115,7 @@ async function loseVolume(ec2: Ec2Region, volumeId: string, pace: ActivityRuntim
     const seen = await ec2.volume(volumeId, pace.signal());
     if ('notFound' in seen || seen.state === 'deleted') return { done: true };
     const attached = seen.attachments.filter(({ state }) => state !== 'detached');
-    for (const { instanceId } of attached) await ec2.tearOffVolume(volumeId, instanceId);
+    for (const { instanceId } of attached) await ec2.forceDetachVolume(volumeId, instanceId);
     if (attached.length === 0 && seen.state === 'available') await ec2.deleteVolume(volumeId);
     return { missing: `${volumeId} is ${seen.state}` };
   });

@@ -1,3 +1,7 @@
+/**
+ * Infrastructure that every activity uses. This folder provides heartbeats, time, polling, input validation and the
+ * fence against stale attempts.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { Context } from '@temporalio/activity';
@@ -7,8 +11,8 @@ const latest = new WeakMap<Context, string>();
 const timed = new WeakSet<Context>();
 
 /**
- * One line on what the running activity does or waits for; shown to operators with its heartbeats. Never a secret. The first line is sent
- * at once, and later ones with the next heartbeat. Use this and not `Context.heartbeat`, whose details the next heartbeat replaces.
+ * Reports one line of progress to operators; never include a secret. The first line is sent at once, later ones with
+ * the next heartbeat. Use this instead of `Context.heartbeat`, whose details the next heartbeat overwrites.
  */
 export function reportDetail(detail: string): void {
   const context = Context.current();
@@ -29,32 +33,31 @@ export function startHeartbeats(context: Context, intervalMs: number): () => voi
   return () => clearInterval(timer);
 }
 
-/** What a waiting activity needs of its surroundings; a test gives one whose time it moves itself. */
+/** Time, cancellation and progress for an activity. Tests supply one with a fake clock. */
 export interface ActivityRuntime {
   /** Milliseconds since the epoch. */
   now(): number;
   /**
-   * When the activity began, milliseconds since the epoch: its first attempt, as nearly as Temporal reports it; of a first attempt, when it
-   * was first asked. A limit that counts from here is the same however often the worker dies meanwhile.
+   * When the first attempt began, in epoch milliseconds. A timeout counted from here is unaffected by worker crashes.
    */
   began(): number;
   /**
-   * The last moment at which the activity can still report the state itself: soon after it Temporal ends the attempt, and gives no
-   * reason. Milliseconds since the epoch; absent: never.
+   * The last moment to report a result before Temporal times out the attempt without a reason, in epoch milliseconds.
+   * Absent: no limit.
    */
   ends?(): number;
-  /** Rejects when the activity is cancelled, so that a loop of waits ends there. */
+  /** Rejects on cancellation. */
   sleep(milliseconds: number): Promise<void>;
-  /** Aborted on cancellation; for requests that may be given up at any time. */
+  /** Aborted on cancellation. Pass it to reads. */
   signal(): AbortSignal;
-  /** One line on what is waited for; shown to operators with the heartbeats. Never a secret. */
+  /** See `reportDetail`. */
   report(detail: string): void;
 }
 
-/** When each attempt was first heard of here, by this machine's clock: that of Temporal's server may differ. */
+/** Attempt start times by the local clock, which may differ from Temporal's. */
 const starts = new WeakMap<Context, number>();
 
-/** Time for the last word to reach Temporal, milliseconds. */
+/** Time for the result to reach Temporal. */
 const lastWordMs = 2_000;
 
 /** Called by the worker as an attempt begins. */
@@ -64,18 +67,18 @@ export function startOf(context: Context): number {
   return start;
 }
 
-/** When a wait that began then gives up by itself: at its own limit, and in any case before Temporal ends it. */
+/** The deadline of a wait: its own timeout, or just before Temporal's. */
 export function endOfWait(pace: ActivityRuntime, began: number, limitSeconds: number): number {
   return Math.min(began + limitSeconds * 1000, pace.ends?.() ?? Number.POSITIVE_INFINITY);
 }
 
-/** The pace of the activity that is running. */
+/** The runtime of the current activity. */
 export const activityRuntime: ActivityRuntime = {
   now: () => Date.now(),
   began: () => {
     const context = Context.current();
     const { attempt, scheduledTimestampMs } = context.info;
-    // A first attempt may have waited long for a worker: that is no part of any limit.
+    // Time that the first attempt spent waiting for a worker does not count.
     return attempt > 1 ? scheduledTimestampMs : startOf(context);
   },
   ends: () => {
@@ -90,22 +93,22 @@ export const activityRuntime: ActivityRuntime = {
   sleep: (milliseconds) => Context.current().sleep(milliseconds),
   signal: () => {
     const { cancellationSignal } = Context.current();
-    // An activity puts more than ten requests side by side, each of which listens: that is no leak to warn of.
+    // More than ten concurrent requests may listen to the signal, which is not a leak.
     setMaxListeners(0, cancellationSignal);
     return cancellationSignal;
   },
   report: reportDetail,
 };
 
-/** Names and attributes leave the process unencrypted: never a body, a query or the text of an error. */
+/** Span names and attributes are exported unencrypted. Never include a body, query or error message. */
 export type InSpan = <T>(
   name: string,
   attributes: Readonly<Record<string, string>>,
   call: () => Promise<T>,
 ) => Promise<T>;
 
-/** Set around each activity while traces are on (`worker/traces/`). */
+/** Set for each activity while tracing is enabled. */
 export const activitySpans = new AsyncLocalStorage<InSpan>();
 
-/** Makes a call to another system, as a span of the running activity where that is traced. */
+/** Runs an external call in a child span if the activity is traced. */
 export const inSpan: InSpan = (name, attributes, call) => activitySpans.getStore()?.(name, attributes, call) ?? call();

@@ -12,7 +12,7 @@ const renewAfterMs = 750;
 const renewalCheckMs = 100;
 /** A new request leaves itself this much of the validity to get a connection. */
 const connectMs = 500;
-/** Answers that may expire on their way before the attempt gives up. */
+/** How many confirmations may expire in transit before the attempt fails. */
 const maxLateAnswers = 5;
 
 /** Milliseconds on two clocks: the monotonic one stops while a machine is suspended, and the wall clock can be set back. */
@@ -99,7 +99,7 @@ export class AttemptFence {
   }
 
   #renew(): Promise<void> {
-    // The age counts from the question, because the process can freeze before it reads the answer.
+    // The age counts from the request, because the process can freeze before it reads the response.
     const askedAt = this.#clocks();
     this.#asking ??= this.#askTemporal()
       .then(() => {

@@ -1,6 +1,6 @@
 /**
- * The border of every activity. Its input comes from Temporal's store, not from our own workflow: whoever can write there can name any
- * activity with any argument. So an activity runs only on what its schema lets through, and one without a schema cannot be registered.
+ * Validates every activity input. Anyone with write access to Temporal can schedule any activity with any argument, so
+ * an activity cannot be registered without a schema.
  */
 import { z } from 'zod';
 import { RekindleError } from '../../errors/rekindle-error.ts';
@@ -31,12 +31,11 @@ export type Input<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
 /** For an activity that takes no input. */
 export const noInput = z.undefined('takes no input');
 
-/** Longest refusal; what is wrong is named, never quoted at length. */
 const longestReason = 300;
 
 /**
- * The same activities, each behind its schema. Throws at once where one has none, or a schema has no activity.
- * What a schema refuses is `invalid-input`, before anything was read or changed.
+ * Wraps each activity in its schema. Invalid input throws `invalid-input` before the activity runs. Throws immediately
+ * if activities and schemas do not match one to one.
  */
 export function withCheckedInputs<System extends object>(system: System, schemas: InputSchemas<System>): System {
   const known = new Map<string, z.ZodType>(Object.entries(schemas));
@@ -62,10 +61,10 @@ function accepted(name: string, schema: z.ZodType, given: readonly unknown[]): u
   throw new RekindleError('invalid-input', `${name}: ${reason}`);
 }
 
-// What must hold for every input before its schema looks at it: parts of many inputs are objects of Kubernetes and specifications of Velero, whose
-// fields no schema of ours lists.
+// Checks that apply before any schema, because inputs embed Kubernetes objects and Velero specs whose fields no schema
+// lists.
 
-/** Deeper than any object of Kubernetes. */
+/** Deeper than any Kubernetes object. */
 const deepest = 100;
 
 interface Problem {
@@ -82,7 +81,7 @@ function problemIn(value: unknown, path: readonly string[]): Problem | null {
   if (typeof value !== 'object' || value === null) return null;
   if (path.length > deepest) return { path: [], message: `is nested deeper than ${deepest} levels` };
   for (const [name, child] of Object.entries(value)) {
-    // Whoever copies the object would change what all objects inherit.
+    // Copying such an object would pollute the prototype.
     if (name === '__proto__') return { path: [...path, name], message: 'is no field of anything' };
     const found = problemIn(child, [...path, name]);
     if (found !== null) return found;

@@ -1,6 +1,6 @@
 /**
- * The fields of which inputs of activities are made. They become parts of request paths, keys of S3 and search expressions, so what could mean
- * something else there does not come in.
+ * Schemas for common input fields. Values end up in request paths, S3 keys and search filters, so characters with a
+ * special meaning there are rejected.
  */
 import { z } from 'zod';
 import {
@@ -15,14 +15,14 @@ import {
 export { anyAwsId as awsId, autoScalingGroup, objectKey, sha256 } from '../../contracts/name-schemas.ts';
 export { objectName, region };
 
-/** Longer than any name, handle or message that one activity hands to another. */
+/** Longer than any name, handle or message that activities exchange. */
 export const text = z.string().max(10_000);
-/** Whoever starts a workflow by hand names it as they like. */
+/** A manually started workflow can have any ID. */
 export const workflowId = z.string().max(1_000);
 export const name = label();
 export const recoveryId = uuid;
 
-/** Empty for objects of the whole cluster. */
+/** Empty for cluster-scoped objects. */
 export const anyNamespace = z.literal('').or(name);
 
 export const seconds = z
@@ -42,8 +42,8 @@ export const veleroPlace = { cluster: name, veleroNamespace: name } as const;
 export const claimName = z.object({ namespace: name, name: objectName });
 
 /**
- * An object of Kubernetes that is written as it is handed over, with whatever its kind has: only what makes its address is checked. The rest is for
- * the API server to judge.
+ * A Kubernetes object that is written as given. Only its name and namespace are checked; the API server validates the
+ * rest.
  */
 export function definition<Kind>(): z.ZodType<Kind> {
   const metadata = z.looseObject({ name: objectName, namespace: anyNamespace.optional() });

@@ -2,14 +2,13 @@ import type { Code } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type ActivityRuntime, endOfWait } from './activity-runtime.ts';
 
-/** What a look at an awaited state gives: the state, or what is still missing. */
+/** The result of one poll: the final value, or what is still missing. */
 export type Look<T> = { readonly done: T } | { readonly missing: string };
 
-/** How long to rest between two looks. */
 export interface Pauses {
   readonly firstMs: number;
   readonly longestMs: number;
-  /** After a costly look so many times as long as it took, so that a wait in a large cluster is no burden to it. */
+  /** Pause at least this multiple of the last poll's duration, to limit the load on large clusters. */
   readonly perLook: number;
 }
 
@@ -17,9 +16,8 @@ const ofCluster: Pauses = { firstMs: 200, longestMs: 1_000, perLook: 4 };
 const longestPauseAfterLookMs = 5_000;
 
 /**
- * Looks until the state is there. Reports what is missing, and throws it as `code` at the limit, in seconds since `began`, or before Temporal ends
- * the attempt. Looks once
- * at least, however late it is. An API server that does not answer for a while is waited out as well.
+ * Polls until done, at least once, and reports what is missing. Throws `code` after `limitSeconds` since `began`, or
+ * just before Temporal's timeout. Outages and throttling count as not done.
  */
 export async function poll<T>(
   pace: ActivityRuntime,

@@ -130,8 +130,8 @@ export function ec2Conformance(openStage: () => Promise<Ec2Stage>, run: string):
     it('may be free, elsewhere or gone already', async () => {
       const { volumeId } = await stage.region.createVolume(request('torn'));
       await stage.settled(volumeId);
-      await stage.region.tearOffVolume(volumeId, 'i-0ffffffffffffffff');
-      await stage.region.tearOffVolume('vol-0ffffffffffffffff', 'i-0ffffffffffffffff');
+      await stage.region.forceDetachVolume(volumeId, 'i-0ffffffffffffffff');
+      await stage.region.forceDetachVolume('vol-0ffffffffffffffff', 'i-0ffffffffffffffff');
       expect(await seen(volumeId)).toMatchObject({ state: 'available' });
     });
   });

@@ -160,7 +160,7 @@ export class FakeEc2Region implements Ec2Region {
     return 'accepted';
   }
 
-  async tearOffVolume(volumeId: string, instanceId: string): Promise<void> {
+  async forceDetachVolume(volumeId: string, instanceId: string): Promise<void> {
     const volume = this.volumes.get(volumeId);
     if (!volume?.attachments.some((one) => one.instanceId === instanceId)) return;
     const attachments = volume.attachments.filter((one) => one.instanceId !== instanceId);

@@ -22,7 +22,7 @@ import {
   StartInstancesCommand,
   StopInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { withMiddleware } from '../core/client.ts';
+import { abortOptions, withMiddleware } from '../core/client.ts';
 import { clientsByAccess, type RoleResolver } from '../core/cluster-scope.ts';
 import { roleConnection } from '../core/connection.ts';
 import type { AwsAccess } from '../core/port.ts';
@@ -31,12 +31,11 @@ import type { Machine } from './contract.ts';
 import type { AutoScalingRegion, AutoScalingRegions, Group, GroupSize } from './port.ts';
 import { activeRefreshOf, autoScalingErrorCodes, failuresOf, groupOf, machineOf } from './translate.ts';
 
-/** Most values that one call takes. */
+/** AWS limits on values per request. */
 const groupsPerCall = 50;
 const filterValues = 200;
 const statusesPerCall = 100;
 
-/** The real Auto Scaling and EC2. */
 export function awsAutoScalingRegions(getRole: RoleResolver = () => null): AutoScalingRegions & { close(): void } {
   return clientsByAccess(getRole, (access) => new AwsRegion(access));
 }
@@ -44,7 +43,7 @@ export function awsAutoScalingRegions(getRole: RoleResolver = () => null): AutoS
 class AwsRegion implements AutoScalingRegion {
   readonly region: string;
   readonly #scaling: AutoScalingClient;
-  /** For calls that count: each takes something off. */
+  /** For non-idempotent calls that decrement the desired capacity. */
   readonly #counting: AutoScalingClient;
   readonly #ec2: EC2Client;
 
@@ -68,7 +67,7 @@ class AwsRegion implements AutoScalingRegion {
         const pages = paginateDescribeAutoScalingGroups(
           { client: this.#scaling, pageSize: groupsPerCall },
           { AutoScalingGroupNames: [...chunk] },
-          during(signal),
+          abortOptions(signal),
         );
         for await (const page of pages) found.push(...(page.AutoScalingGroups ?? []).map(groupOf));
       }
@@ -79,12 +78,12 @@ class AwsRegion implements AutoScalingRegion {
   machines(instanceIds: readonly string[], signal?: AbortSignal): Promise<readonly Machine[]> {
     return this.#call('EC2 DescribeInstances', `${instanceIds.length} instances`, false, async () => {
       const instances: Instance[] = [];
-      // By filter: a list of ids fails as a whole when EC2 has forgotten one of them.
+      // Use a filter: a request by ID fails entirely if one ID no longer exists.
       for (const chunk of chunks(instanceIds, filterValues)) {
         const pages = paginateDescribeInstances(
           { client: this.#ec2 },
           { Filters: [{ Name: 'instance-id', Values: [...chunk] }], IncludeManagedResources: true },
-          during(signal),
+          abortOptions(signal),
         );
         for await (const page of pages)
           instances.push(...(page.Reservations ?? []).flatMap(({ Instances = [] }) => Instances));
@@ -108,7 +107,7 @@ class AwsRegion implements AutoScalingRegion {
             Filters: [{ Name: 'instance-state-name', Values: ['running'] }],
             InstanceIds: [...chunk],
           },
-          during(signal),
+          abortOptions(signal),
         );
         for await (const page of pages)
           for (const status of page.InstanceStatuses ?? []) statuses.set(status.InstanceId ?? '', status);
@@ -131,7 +130,7 @@ class AwsRegion implements AutoScalingRegion {
     if (ids.length === 0) return [];
     try {
       const command = new DescribeInstancesCommand({ InstanceIds: [...ids], IncludeManagedResources: true });
-      const { Reservations = [] } = await this.#ec2.send(command, during(signal));
+      const { Reservations = [] } = await this.#ec2.send(command, abortOptions(signal));
       return Reservations.flatMap(({ Instances = [] }) => Instances);
     } catch (error) {
       const name = awsErrorName(error);
@@ -154,7 +153,7 @@ class AwsRegion implements AutoScalingRegion {
     return this.#call('Auto Scaling DescribeScalingActivities', group, false, async () => {
       const answer = await this.#scaling.send(
         new DescribeScalingActivitiesCommand({ AutoScalingGroupName: group, MaxRecords: 20 }),
-        during(signal),
+        abortOptions(signal),
       );
       return failuresOf(answer.Activities ?? []);
     });
@@ -164,7 +163,7 @@ class AwsRegion implements AutoScalingRegion {
     return this.#call('Auto Scaling DescribeLifecycleHooks', group, false, async () => {
       const answer = await this.#scaling.send(
         new DescribeLifecycleHooksCommand({ AutoScalingGroupName: group }),
-        during(signal),
+        abortOptions(signal),
       );
       return (answer.LifecycleHooks ?? [])
         .filter(({ LifecycleTransition }) => LifecycleTransition === 'autoscaling:EC2_INSTANCE_LAUNCHING')
@@ -176,7 +175,7 @@ class AwsRegion implements AutoScalingRegion {
     return this.#call('Auto Scaling DescribeInstanceRefreshes', group, false, async () => {
       const answer = await this.#scaling.send(
         new DescribeInstanceRefreshesCommand({ AutoScalingGroupName: group, MaxRecords: 5 }),
-        during(signal),
+        abortOptions(signal),
       );
       return activeRefreshOf(answer.InstanceRefreshes ?? []);
     });
@@ -273,10 +272,6 @@ function tagOf(group: string, key: string) {
 
 function namesOf(groups: readonly { readonly name: string }[]): string {
   return groups.map(({ name }) => name).join(', ');
-}
-
-function during(signal: AbortSignal | undefined): { abortSignal?: AbortSignal } {
-  return signal === undefined ? {} : { abortSignal: signal };
 }
 
 function chunks<T>(all: readonly T[], size: number): readonly (readonly T[])[] {

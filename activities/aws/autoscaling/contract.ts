@@ -1,4 +1,7 @@
-/** EC2 instances as Auto Scaling activities report them. The adapter in this folder reads and changes Auto Scaling groups and their instances. */
+/**
+ * Reads and changes Auto Scaling groups and their EC2 instances. The activities that use this adapter are in
+ * `kubernetes/node-groups`.
+ */
 import type { instanceStates } from '../../../contracts/aws-states.ts';
 
 /**
@@ -7,15 +10,14 @@ import type { instanceStates } from '../../../contracts/aws-states.ts';
  */
 export type MachineState = keyof typeof instanceStates | 'missing' | 'unknown';
 
-/** An instance as EC2 reports it. */
 export interface Machine {
   readonly instanceId: string;
   readonly state: MachineState;
   readonly zone: string;
-  /** Auto Scaling group that launched it, also after it left the group. */
+  /** The Auto Scaling group that launched it, even after it left the group. */
   readonly group: string | null;
-  /** Both status checks together; `unknown` where EC2 has none, as for an instance that does not run. */
+  /** The system and instance status checks combined. `unknown` if EC2 has none, as for a stopped instance. */
   readonly checks: 'ok' | 'impaired' | 'initializing' | 'unknown';
-  /** Recovery that stopped it because nobody reached it; null: none. */
+  /** The recovery that stopped the instance because it was unreachable. */
   readonly fencedBy: string | null;
 }

@@ -1,13 +1,16 @@
 import { instanceStates, memberState } from '../../../contracts/aws-states.ts';
 import type { Machine } from './contract.ts';
 
-/** Tag of an instance that was stopped because nobody reached it; its value is the recovery, or empty afterwards. */
+/**
+ * Tags an instance that was stopped because it was unreachable. The value is the recovery ID, and is emptied
+ * afterwards.
+ */
 export const fenceTag = 'rekindle.io/fenced-by';
 
 export interface GroupMember {
   readonly instanceId: string;
   readonly zone: string;
-  /** Auto Scaling's own word: `InService`, `Pending:Wait`, `Terminating`, ... */
+  /** The lifecycle state: `InService`, `Pending:Wait`, `Terminating`, ... */
   readonly lifecycle: string;
 }
 
@@ -30,27 +33,26 @@ export interface GroupSize {
   readonly desired: number;
 }
 
-/** A scaling activity that failed, with AWS's words. */
 export interface ScalingFailure {
   readonly at: number;
   readonly message: string;
 }
 
 /**
- * Auto Scaling and the instances of EC2 in one region, as narrow as the recoveries need. Every method throws `RekindleError` alone
- * (or a cancellation). Reads take a signal and may be given up at any moment; effects do not.
+ * Auto Scaling and EC2 instances in one region. Methods throw only `RekindleError` or a cancellation. Reads can be
+ * aborted; writes cannot.
  */
 export interface AutoScalingRegion {
   readonly region: string;
-  /** All pages; groups that are not there are left out. */
+  /** Omits groups that do not exist. */
   groups(names: readonly string[], signal?: AbortSignal): Promise<readonly Group[]>;
-  /** One for each id, in that order; see `MachineState` for an instance that EC2 does not return. */
+  /** One result per ID, in order. See `MachineState` for an instance that EC2 does not return. */
   machines(instanceIds: readonly string[], signal?: AbortSignal): Promise<readonly Machine[]>;
-  /** The failed scaling activities of the latest page. */
+  /** Failed scaling activities among the most recent page. */
   failures(group: string, signal?: AbortSignal): Promise<readonly ScalingFailure[]>;
-  /** Names of the hooks that hold a launch. */
+  /** Names of the launch lifecycle hooks. */
   launchHooks(group: string, signal?: AbortSignal): Promise<readonly string[]>;
-  /** Id of an instance refresh that is under way, or null. */
+  /** The ID of an instance refresh in progress, or null. */
   refresh(group: string, signal?: AbortSignal): Promise<string | null>;
   tag(groups: readonly { readonly name: string; readonly tags: Readonly<Record<string, string>> }[]): Promise<void>;
   untag(groups: readonly { readonly name: string; readonly keys: readonly string[] }[]): Promise<void>;
@@ -58,10 +60,10 @@ export interface AutoScalingRegion {
   resume(group: string, processes: readonly string[]): Promise<void>;
   /** Sends only the given fields, so that concurrent changes to the others are kept. */
   resize(group: string, size: Partial<GroupSize>): Promise<void>;
-  /** Ends members and takes as many off the desired capacity. At most 100. */
+  /** Terminates at most 100 members and decrements the desired capacity. */
   terminateAndShrink(group: string, instanceIds: readonly string[]): Promise<void>;
   tagMachines(instanceIds: readonly string[], tags: Readonly<Record<string, string>>): Promise<void>;
-  /** `hard`: without waiting for the system that runs on it. */
+  /** `hard` forces the stop without waiting for the operating system. */
   stopMachines(instanceIds: readonly string[], hard: boolean): Promise<void>;
   startMachines(instanceIds: readonly string[]): Promise<void>;
 }
@@ -70,25 +72,25 @@ export interface AutoScalingRegions {
   region(name: string): AutoScalingRegion;
 }
 
-/** Most members that one termination takes. */
+/** Maximum instances per termination request. */
 export const terminationBatch = 100;
 
-/** Its group is ending it, or gave it up. */
+/** The group is terminating or detaching the instance. */
 export function isEnding({ lifecycle }: GroupMember): boolean {
   return memberState(lifecycle).handling === 'ending';
 }
 
-/** The desired capacity counts it: `Standby` and the warm pool, for example, do not count. */
+/** Whether it counts toward the desired capacity. `Standby` and warm pool instances do not. */
 export function isCounted({ lifecycle }: GroupMember): boolean {
   return memberState(lifecycle).counted;
 }
 
-/** Somebody or something else has it in hand; it is never ended here. */
+/** An operator or another process manages the instance, so it is never terminated here. */
 export function isLeftAlone({ lifecycle }: GroupMember): boolean {
   return memberState(lifecycle).handling === 'leave-alone';
 }
 
-/** Only this proves that nothing runs on the instance any more. */
+/** The only accepted evidence that nothing runs on the instance. */
 export function isProvedDead({ state }: Machine): boolean {
   return state !== 'missing' && state !== 'unknown' && instanceStates[state].provesDeath;
 }

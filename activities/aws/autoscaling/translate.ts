@@ -6,7 +6,6 @@ import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Machine, MachineState } from './contract.ts';
 import { fenceTag, type Group, type ScalingFailure } from './port.ts';
 
-/** Names of errors that only Auto Scaling knows. */
 export const autoScalingErrorCodes: Readonly<Record<string, Code>> = {
   ResourceContention: 'conflict',
   ResourceContentionFault: 'conflict',
@@ -64,7 +63,7 @@ export function failuresOf(activities: readonly Activity[]): readonly ScalingFai
     }));
 }
 
-/** A refresh that still may replace instances. */
+/** The ID of a refresh that may still replace instances. */
 export function activeRefreshOf(refreshes: readonly InstanceRefresh[]): string | null {
   const over: ReadonlySet<string> = new Set([
     'Successful',

@@ -1,3 +1,6 @@
+/**
+ * Shared plumbing for all AWS clients. It covers credentials, roles, retries, proxies, tracing and error translation.
+ */
 import { Agent, type AgentOptions } from 'node:https';
 import { AssumeRoleCommand, STSClient, type STSClientConfig } from '@aws-sdk/client-sts';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
@@ -11,9 +14,8 @@ import type { AwsCredentials, AwsRole } from './port.ts';
 import { translateAwsError } from './translate.ts';
 
 /**
- * What the SDK itself repeats. `what-failed` for calls whose repeat is harmless: reads, absolute values, client tokens. `throttled-only`
- * for a call that counts (one less each time): AWS refuses a throttled call before it has any effect, but of one without a reply
- * only the resulting state shows whether it was carried out, and that look is the activity's.
+ * What the SDK retries. `what-failed` is for idempotent calls. `throttled-only` is for the others: a throttled call
+ * had no effect, but after a lost reply the activity must check the resulting state.
  */
 export type Repeats = 'what-failed' | 'throttled-only';
 
@@ -29,10 +31,8 @@ class ThrottledOnly extends AdaptiveRetryStrategy {
 const limiters = new Map<string, DefaultRateLimiter>();
 
 /**
- * Retries of the clients of one service in one region. All of them, of whichever recovery, share one rate: AWS throttles by account
- * and region, so what AWS throttles in one recovery, the others must slow down for as well. The rate is not bounded before
- * AWS throttles for the first time. Several workers need no common counter: each is throttled, and slows down, by its own share,
- * as with TCP (docs/decisions).
+ * All clients of a service and region share one rate limiter, because AWS throttles by account and region. The rate is
+ * unlimited until AWS first throttles. Workers need no shared counter: each backs off on its own, as in TCP.
  */
 export function sharedRetryStrategy(
   service: string,
@@ -47,7 +47,7 @@ export function sharedRetryStrategy(
   return new Strategy(attempts, { rateLimiter });
 }
 
-/** Tunnels through the proxy, except to the hosts that it does not carry, such as VPC endpoints. */
+/** Tunnels through the proxy, except to excluded hosts such as VPC endpoints. */
 export function proxiedAgent(proxy: OutgoingProxy, sockets: AgentOptions): Agent {
   const agent = new HttpsProxyAgent({ ...sockets, proxy: proxy.url });
   const tunnel = agent.createConnection;
@@ -87,10 +87,10 @@ interface MiddlewareStack {
   add(middleware: Middleware, place: { step: 'deserialize'; priority: 'low' }): void;
 }
 
-/** Makes each command a span, with its retries, and fences each single request of a command that changes something. */
+/** Traces each command as one span, including retries, and fences each request of a mutating command. */
 export function withMiddleware<Client extends { readonly middlewareStack: MiddlewareStack }>(client: Client): Client {
   client.middlewareStack.add(asSpan);
-  // The innermost place: inside the SDK's retries and rate limit, and after the credentials.
+  // Innermost position: inside the SDK's retries and rate limit, and after credentials are resolved.
   client.middlewareStack.add(fenceChanges, { step: 'deserialize', priority: 'low' });
   return client;
 }
@@ -142,4 +142,8 @@ export async function assumeRole(
   } finally {
     sts.destroy();
   }
+}
+
+export function abortOptions(signal: AbortSignal | undefined): { abortSignal?: AbortSignal } {
+  return signal === undefined ? {} : { abortSignal: signal };
 }

@@ -17,7 +17,7 @@ export function getAwsCluster(): string | null {
   return scope.getStore() ?? null;
 }
 
-/** The role for a call that is made now. Null: the credentials of the process. */
+/** Returns the role for the current call. Null: the credentials of the process. */
 export type RoleResolver = () => AwsRole | null;
 
 export function formatRole(role: AwsRole | null): string {

@@ -7,8 +7,8 @@ import { assumeRole, defaultCredentials, proxiedAgent, type Repeats, sharedRetry
 import type { AwsAccess, AwsCredentials, AwsRole } from './port.ts';
 
 /**
- * Options of every AWS client. Addresses and credentials come by the SDK's own chain (environment, profile, web identity,
- * instance role), so that a worker on AWS needs no keys. Few attempts: Temporal does the patient retrying, visibly.
+ * Options for every AWS client. Endpoints and credentials come from the SDK's default chain, so a worker on AWS needs
+ * no keys. The SDK makes few attempts; longer retries are left to Temporal, where they are visible.
  */
 export function awsConnection(
   service: string,
@@ -20,7 +20,7 @@ export function awsConnection(
   const proxy = readProxy();
   return {
     region,
-    /** Lets CloudTrail distinguish what Rekindle did from what people and controllers did. */
+    /** Identifies Rekindle's calls in CloudTrail. */
     customUserAgent: 'rekindle',
     retryStrategy: sharedRetryStrategy(`${service}/${role === null ? '' : getRoleAccount(role)}`, region, 3, repeats),
     requestHandler: {

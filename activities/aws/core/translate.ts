@@ -2,18 +2,17 @@ import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 
-/** The call that failed, for the message and for judging a lost reply. */
 export interface AwsCall {
-  /** As people write it: `EC2 CreateVolume`. */
+  /** For example `EC2 CreateVolume`. */
   readonly operation: string;
-  /** What was acted on: `vol-...`, `s3://bucket/key`. */
+  /** For example `vol-...` or `s3://bucket/key`. */
   readonly target: string;
   readonly region: string;
-  /** Whether the call changes something: then a broken connection is a lost reply, not just an unreachable service. */
+  /** Whether the call mutates. If so, a broken connection is `reply-lost` instead of `unavailable`. */
   readonly effect: boolean;
 }
 
-/** What is read of an error of the SDK; everything is optional because anything can be thrown. */
+/** All optional, because anything can be thrown. */
 interface ErrorMarks {
   readonly name?: unknown;
   readonly Code?: unknown;
@@ -24,8 +23,8 @@ interface ErrorMarks {
 }
 
 /**
- * Turns whatever an AWS client threw into one of our errors. `own` are the names that only this service knows.
- * A cancellation or a defect is returned as it is: it is not a failure of AWS.
+ * Converts an AWS client error to a `RekindleError`. `own` maps service-specific error names. Cancellations and
+ * programming errors are returned unchanged.
  */
 export function translateAwsError(error: unknown, call: AwsCall, own: Readonly<Record<string, Code>> = {}): unknown {
   if (error instanceof RekindleError || isAbort(error) || isDefect(error)) return error;
@@ -33,9 +32,10 @@ export function translateAwsError(error: unknown, call: AwsCall, own: Readonly<R
   const name = nameOf(marks);
   const status = marks.$metadata?.httpStatusCode;
   const code = own[name] ?? awsErrorCodes[name] ?? codeOfConnection(marks, call) ?? codeOfStatus(status, call);
-  const said = typeof marks.message === 'string' && marks.message !== '' ? vendorMessage(marks.message) : 'no message';
-  return new RekindleError(code, `${call.operation} of ${call.target} in ${call.region}: ${name}: ${said}`, {
-    cause: bareCause(name, said),
+  const detail =
+    typeof marks.message === 'string' && marks.message !== '' ? vendorMessage(marks.message) : 'no message';
+  return new RekindleError(code, `${call.operation} of ${call.target} in ${call.region}: ${name}: ${detail}`, {
+    cause: bareCause(name, detail),
     details: {
       operation: call.operation,
       target: call.target,
@@ -46,12 +46,12 @@ export function translateAwsError(error: unknown, call: AwsCall, own: Readonly<R
   });
 }
 
-/** The name under which AWS documents an error: `InvalidVolume.NotFound`. */
+/** The documented error code, such as `InvalidVolume.NotFound`. */
 export function awsErrorName(error: unknown): string {
   return nameOf(marksOf(error));
 }
 
-/** The SDK's own error holds the request with its signature and session token: it must not reach a log or a history. */
+/** The SDK's error contains the signed request and session token, which must not reach a log or a history. */
 function bareCause(name: string, message: string): Error {
   return Object.assign(new Error(message), { name });
 }
@@ -60,7 +60,6 @@ function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
 
-/** Ours or the client's own defect: nothing that AWS said. */
 function isDefect(error: unknown): boolean {
   return error instanceof TypeError || error instanceof ReferenceError || error instanceof RangeError;
 }
@@ -69,7 +68,7 @@ function marksOf(error: unknown): ErrorMarks {
   return typeof error === 'object' && error !== null ? error : { message: String(error) };
 }
 
-/** S3 and some gateways answer with an unparsable body: the SDK then says `UnknownError` and keeps the word in `Code`. */
+/** For an unparsable response body, the SDK reports `UnknownError` and keeps the real name in `Code`. */
 function nameOf(marks: ErrorMarks): string {
   const name = typeof marks.name === 'string' && marks.name !== '' ? marks.name : 'UnknownError';
   const generic = name === 'Error' || name === 'UnknownError' || name === 'Unknown';
@@ -85,7 +84,7 @@ function codeOfConnection(marks: ErrorMarks, call: AwsCall): Code | null {
   return null;
 }
 
-/** Without a known name the HTTP status decides. No status at all: the reply never came. */
+/** Fallback for unknown error names. No status means that no response arrived. */
 function codeOfStatus(status: number | undefined, call: AwsCall): Code {
   if (status === undefined) return call.effect ? 'reply-lost' : 'unavailable';
   if (status === 429) return 'throttled';
@@ -93,14 +92,13 @@ function codeOfStatus(status: number | undefined, call: AwsCall): Code {
   if (status === 403) return 'forbidden';
   if (status === 404) return 'not-found';
   if (status === 409) return 'conflict';
-  // A success whose body could not be read: the effect happened.
+  // Below 400: the call succeeded, but its body was unreadable.
   if (status >= 500 || status < 400) return call.effect ? 'reply-lost' : 'unavailable';
   return 'rejected-by-api';
 }
 
-/** Names of errors that mean the same in every AWS service. A service's own table wins over this one. */
+/** Error names common to all AWS services. A service's own table takes precedence. */
 export const awsErrorCodes: Readonly<Record<string, Code>> = {
-  // Asked to slow down
   RequestLimitExceeded: 'throttled',
   Throttling: 'throttled',
   ThrottlingException: 'throttled',
@@ -111,13 +109,11 @@ export const awsErrorCodes: Readonly<Record<string, Code>> = {
   BandwidthLimitExceeded: 'throttled',
   SlowDown: 'throttled',
   ServiceQuotaExceededException: 'quota-exceeded',
-  // Known caller, not allowed
   UnauthorizedOperation: 'forbidden',
   AccessDenied: 'forbidden',
   AccessDeniedException: 'forbidden',
   OptInRequired: 'forbidden',
   Blocked: 'forbidden',
-  // Unknown caller
   AuthFailure: 'unauthenticated',
   ExpiredToken: 'unauthenticated',
   ExpiredTokenException: 'unauthenticated',
@@ -133,7 +129,6 @@ export const awsErrorCodes: Readonly<Record<string, Code>> = {
   RequestTimeTooSkewed: 'unauthenticated',
   CredentialsProviderError: 'unauthenticated',
   TokenProviderError: 'unauthenticated',
-  // The service is not well
   InternalError: 'unavailable',
   InternalFailure: 'unavailable',
   InternalServerError: 'unavailable',
@@ -142,7 +137,7 @@ export const awsErrorCodes: Readonly<Record<string, Code>> = {
   ServiceUnavailableException: 'unavailable',
 };
 
-/** Names and Node.js codes of a connection that was never made: the call had no effect. */
+/** The connection was never established, so the call had no effect. */
 const neverConnected: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'EHOSTUNREACH',
@@ -151,7 +146,7 @@ const neverConnected: ReadonlySet<string> = new Set([
   'EAI_AGAIN',
 ]);
 
-/** Names and Node.js codes of a connection that broke or stayed silent: the call may have had its effect. */
+/** The connection broke or timed out, so the call may have taken effect. */
 const silent: ReadonlySet<string> = new Set([
   'TimeoutError',
   'RequestTimeout',

@@ -32,21 +32,20 @@ export interface Ec2Dependencies {
   readonly pace?: ActivityRuntime;
 }
 
-/** First and longest pause between two looks at a volume. */
 const pauses = { firstMs: 250, longestMs: 3_000, perLook: 1 } as const;
 
-/** EC2 adds an encoded explanation of some thousand characters to a missing permission. */
+/** EC2 appends thousands of encoded characters to an authorization error. */
 const longestRefusal = 400;
 
-/** Of all accounts that share theirs: a person has to look at each. */
+/** Across all sharing accounts. An operator has to inspect each one. */
 const mostShared = 10;
-/** An account may share tens of thousands, in no order. */
+/** An account may share tens of thousands of snapshots, unordered. */
 const mostSharedPages = 10;
 
 const initializationUnknown: VolumeInitialization = { state: 'unknown', progressPercent: null };
 
 export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Dependencies): Ec2Activities {
-  /** The account behind the credentials; asked again each time, because it is part of a proof. */
+  /** Never cached, because the account is part of the evidence for a loss. */
   async function vantageOf(region: Ec2Region): Promise<AwsVantage> {
     return { accountId: await region.callerAccountId(pace.signal()), region: region.region };
   }
@@ -135,7 +134,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
       return { vantage, ...survey, restored };
     },
 
-    /** Safe to retry: asks EC2 for a dry run, which has no effect. */
+    /** Safe to retry: a dry run. */
     rehearseCreateVolume: (input) => rehearsed(regions.region(input.region).rehearseCreateVolume(volumeRequest(input))),
 
     /** Safe to retry: reads only. */
@@ -145,7 +144,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     rehearseSnapshotFetch: ({ region, fetch, recoveryId, pvName }) =>
       rehearsed(regions.region(region).fetchSnapshot(fetch, copyTags(recoveryId, pvName), true)),
 
-    /** Safe to retry: a copy is looked for by its tags, a restore from the archive by its status. */
+    /** Safe to retry: finds an existing copy by its tags, and an archive restore by its status. */
     startSnapshotFetch: (input) => startFetch(regions.region(input.region), input, pace),
 
     /** Safe to retry: reads only. @throws RekindleError `snapshot-fetch-failed`; `not-yet` at the limit */
@@ -156,8 +155,8 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     deleteSnapshotCopies: (input) => deleteCopies(regions.region(input.region), input, pace),
 
     /**
-     * Safe to retry: looks for the attempt's own tags first, and the client token makes EC2 answer a repeat with the same volume.
-     * @throws RekindleError `client-token-burned` when this attempt's creation failed before: take the next attempt
+     * Safe to retry: searches for this attempt's tags first, and the client token makes CreateVolume idempotent.
+     * @throws RekindleError `client-token-burned` if this attempt already failed; use the next attempt
      */
     async createVolumeFromSnapshot(input) {
       const region = regions.region(input.region);
@@ -183,9 +182,9 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     },
 
     /**
-     * Safe to retry: reads only. `available` says that the volume can be attached, not that its blocks are there: see
-     * `initialization` of the answer.
-     * @throws RekindleError `not-yet` at the limit
+     * Safe to retry: reads only. `available` means attachable, not fully initialized; see `initialization` in the
+     * result.
+     * @throws RekindleError `not-yet` on timeout
      */
     async waitVolumeAvailable(input) {
       const region = regions.region(input.region);
@@ -196,7 +195,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
         : { outcome: 'failed', state: settlement, volume };
     },
 
-    /** Safe to retry: deletes only what carries this recovery's tags; what is gone is done. */
+    /** Safe to retry: deletes only volumes with this recovery's tags, and ignores those already deleted. */
     deleteRecoveryVolume: (input) => deleteRecoveryVolume(regions.region(input.region), input, pace),
   };
 }

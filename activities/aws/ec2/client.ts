@@ -20,7 +20,7 @@ import {
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { unarchivedDays } from '../../../contracts/backup-tools.ts';
 import { BatchedReads, SharedReads } from '../../../lib/shared-reads.ts';
-import { withMiddleware } from '../core/client.ts';
+import { abortOptions, withMiddleware } from '../core/client.ts';
 import { clientsByAccess, type RoleResolver } from '../core/cluster-scope.ts';
 import { roleConnection } from '../core/connection.ts';
 import type { AwsAccess } from '../core/port.ts';
@@ -46,15 +46,13 @@ import {
 } from './translate.ts';
 
 const perPage = 500;
-/** Values that one filter of EC2 takes. */
 const valuesPerFilter = 200;
 
-/** What DetachVolume says of a volume that is gone, free, or attached elsewhere. */
+/** DetachVolume errors for a volume that is deleted, detached, or attached to another instance. */
 const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'];
 
 type SeenVolume = Ec2Volume | { readonly notFound: string };
 
-/** The real EC2 and STS. */
 export function awsEc2Regions(getRole: RoleResolver = () => null): Ec2Regions & { close(): void } {
   return clientsByAccess(getRole, (access) => new AwsEc2Region(access));
 }
@@ -86,7 +84,7 @@ class AwsEc2Region implements Ec2Region {
     return this.#shared.read('caller', ask, signal);
   }
 
-  /** Recoveries that look after their volumes at once share the calls, of which EC2 grants an account only so many a second. */
+  /** Concurrent recoveries share calls, because EC2 limits the request rate per account. */
   volume(volumeId: string, signal?: AbortSignal): Promise<SeenVolume> {
     return this.#volumes.read(volumeId, signal);
   }
@@ -98,7 +96,7 @@ class AwsEc2Region implements Ec2Region {
       for (const volume of await this.#volumesWhere(filters, `${ids.length} volumes`))
         seen.set(volume.volumeId, volume);
     }
-    // A filter says nothing of what it did not find; asked by its id, EC2 says in its own words that there is none.
+    // Absence from a filtered list proves nothing. A query by ID returns an explicit NotFound.
     const rest = ids.filter((id) => !seen.has(id));
     await Promise.all(rest.map(async (id) => seen.set(id, await this.#volumeAlone(id))));
     return seen;
@@ -137,7 +135,7 @@ class AwsEc2Region implements Ec2Region {
       const pages = paginateDescribeVolumes(
         { client: this.#ec2, pageSize: perPage },
         { Filters: filtersOf(filters), IncludeManagedResources: true },
-        during(signal),
+        abortOptions(signal),
       );
       const found: Ec2Volume[] = [];
       for await (const page of pages) found.push(...(page.Volumes ?? []).map(volumeOf));
@@ -148,7 +146,7 @@ class AwsEc2Region implements Ec2Region {
   volumeStatus(volumeId: string, signal?: AbortSignal): Promise<Pick<VolumeFacts, 'initialization' | 'health'>> {
     return this.#call('EC2 DescribeVolumeStatus', volumeId, false, async () => {
       const command = new DescribeVolumeStatusCommand({ VolumeIds: [volumeId], IncludeManagedResources: true });
-      const [item] = (await this.#ec2.send(command, during(signal))).VolumeStatuses ?? [];
+      const [item] = (await this.#ec2.send(command, abortOptions(signal))).VolumeStatuses ?? [];
       const health = findVolumeHealth(item);
       return { initialization: initializationOf(item), ...(health !== undefined && { health }) };
     });
@@ -178,7 +176,7 @@ class AwsEc2Region implements Ec2Region {
       const pages = paginateDescribeSnapshots(
         { client: this.#ec2, pageSize: perPage },
         { Filters: filtersOf(query.filters), ...ownersOf(query.owner) },
-        during(signal),
+        abortOptions(signal),
       );
       const found: Ec2Snapshot[] = [];
       let read = 0;
@@ -195,7 +193,11 @@ class AwsEc2Region implements Ec2Region {
     return this.#call('EC2 DescribeFastSnapshotRestores', snapshotId, false, async () => {
       const Filters = filtersOf({ 'snapshot-id': [snapshotId], state: ['enabled'] });
       const zones: string[] = [];
-      for await (const page of paginateDescribeFastSnapshotRestores({ client: this.#ec2 }, { Filters }, during(signal)))
+      for await (const page of paginateDescribeFastSnapshotRestores(
+        { client: this.#ec2 },
+        { Filters },
+        abortOptions(signal),
+      ))
         zones.push(...(page.FastSnapshotRestores ?? []).flatMap((one) => one.AvailabilityZone ?? []));
       return zones;
     });
@@ -204,7 +206,11 @@ class AwsEc2Region implements Ec2Region {
   tieringStatus(snapshotId: string, signal?: AbortSignal): Promise<string | null> {
     return this.#call('EC2 DescribeSnapshotTierStatus', snapshotId, false, async () => {
       const Filters = filtersOf({ 'snapshot-id': [snapshotId] });
-      for await (const page of paginateDescribeSnapshotTierStatus({ client: this.#ec2 }, { Filters }, during(signal))) {
+      for await (const page of paginateDescribeSnapshotTierStatus(
+        { client: this.#ec2 },
+        { Filters },
+        abortOptions(signal),
+      )) {
         const status = page.SnapshotTierStatuses?.[0]?.LastTieringOperationStatus;
         if (status !== undefined) return status;
       }
@@ -252,7 +258,7 @@ class AwsEc2Region implements Ec2Region {
   rehearseCreateVolume(request: VolumeRequest): Promise<void> {
     return this.#call('EC2 CreateVolume (dry run)', `a volume from ${request.snapshotId}`, false, async () => {
       try {
-        // Without the token: a rehearsal must not use up that of the creation.
+        // The dry run must not consume the client token of the real call.
         const { ClientToken: _token, ...rehearsed } = creationOf(request);
         await this.#ec2.send(new CreateVolumeCommand({ ...rehearsed, DryRun: true }));
       } catch (error) {
@@ -273,7 +279,7 @@ class AwsEc2Region implements Ec2Region {
     });
   }
 
-  tearOffVolume(volumeId: string, instanceId: string): Promise<void> {
+  forceDetachVolume(volumeId: string, instanceId: string): Promise<void> {
     return this.#call('EC2 DetachVolume', volumeId, true, async () => {
       try {
         await this.#ec2.send(new DetachVolumeCommand({ VolumeId: volumeId, InstanceId: instanceId, Force: true }));
@@ -290,10 +296,6 @@ class AwsEc2Region implements Ec2Region {
       throw translateAwsError(error, { operation, target, region: this.region, effect }, ec2ErrorCodes);
     }
   }
-}
-
-function during(signal: AbortSignal | undefined): { abortSignal?: AbortSignal } {
-  return signal === undefined ? {} : { abortSignal: signal };
 }
 
 function filtersOf(filters: Readonly<Record<string, readonly string[]>>): Filter[] {

@@ -1,8 +1,12 @@
+/**
+ * Finds, creates and deletes EBS volumes and snapshots. Results are plain JSON: times are ISO 8601 in UTC, sizes GiB,
+ * throughput MiB/s.
+ */
 import { z } from 'zod';
 import type { attachmentStates, snapshotStates, volumeStates } from '../../../contracts/aws-states.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
 import type { Code } from '../../../errors/codes.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   awsId,
   claimName,
@@ -17,18 +21,13 @@ import {
   texts,
 } from '../../runtime/input-fields.ts';
 
-/**
- * What the EC2 system returns and takes. Plain JSON: these shapes pass through Temporal's history.
- * Times are ISO 8601 in UTC, sizes GiB, throughput MiB/s.
- */
-
-/** Where an answer came from. "Not found" proves a loss only if account and region are those that the volume lived in. */
+/** The account and region that were queried. "Not found" proves a loss only if the volume belonged to both. */
 export interface AwsVantage {
   readonly accountId: string;
   readonly region: string;
 }
 
-/** EC2's volume states. `missing` is ours: EC2 answered InvalidVolume.NotFound. An unknown word of EC2 becomes `unknown`. */
+/** EC2's volume states, plus `missing` for InvalidVolume.NotFound and `unknown` for an unrecognized state. */
 export type VolumeState = keyof typeof volumeStates | 'missing' | 'unknown';
 
 export interface VolumeAttachment {
@@ -38,7 +37,7 @@ export interface VolumeAttachment {
   readonly attachedAt: string | null;
 }
 
-/** Type and performance, which a snapshot does not hold. Null where EC2 did not say. */
+/** Type and performance, which a snapshot does not record. Null if EC2 does not report a value. */
 export interface VolumeShape {
   readonly type: string;
   readonly iops: number | null;
@@ -46,7 +45,7 @@ export interface VolumeShape {
   readonly sizeGiB: number;
   readonly encrypted: boolean;
   readonly kmsKeyId: string | null;
-  /** Whether several instances may attach it at once; absent in what older workers read. */
+  /** Absent in results of older workers. */
   readonly multiAttach?: boolean;
 }
 
@@ -54,20 +53,16 @@ export interface VolumeFacts {
   readonly volumeId: string;
   readonly state: VolumeState;
   readonly vantage: AwsVantage;
-  /** EC2's own words when the state is `missing`, for the record of the proof. */
+  /** EC2's error message if the state is `missing`, kept as evidence. */
   readonly notFoundMessage: string | null;
   /** Null when the volume is missing. */
   readonly shape: VolumeShape | null;
   readonly zone: string | null;
   readonly createdAt: string | null;
-  /** Snapshot that the volume was made from, or null. */
   readonly sourceSnapshotId: string | null;
   readonly attachments: readonly VolumeAttachment[];
   readonly tags: Readonly<Record<string, string>>;
-  /**
-   * Whether every block was fetched from the snapshot. `available` is not `initialized`: until then first reads are slow.
-   * `unknown` where EC2 does not report it.
-   */
+  /** Whether all blocks were loaded from the snapshot. Until then, first reads are slow. */
   readonly initialization: VolumeInitialization;
   /** Absent if the status check found nothing, or does not apply. Only `readVolume` and `waitVolumeAvailable` report it. */
   readonly health?: VolumeHealth;
@@ -87,27 +82,15 @@ export interface VolumeInitialization {
   readonly progressPercent: number | null;
 }
 
-/** Which record connects a volume with the claim; several may. `named` = the operator named its id. */
+/** How a volume is linked to the PVC. `named`: the operator specified its ID. */
 export type VolumeMatch = 'named' | 'known-id' | 'created-for-pv' | 'created-for-claim';
 
-/** A volume that may be the claim's own. */
+/** A volume that may belong to the PVC. */
 export interface VolumeCandidate extends VolumeFacts {
-  /** Cluster names that its tags carry; empty = unknown. */
+  /** Cluster names in its tags. Empty if unknown. */
   readonly clusters: readonly string[];
   /** Never empty. */
   readonly matches: readonly VolumeMatch[];
-}
-
-/** Everything by which volumes of a claim can be known. */
-export interface VolumeSearch {
-  readonly region: string;
-  readonly claim: { readonly namespace: string; readonly name: string };
-  /** PersistentVolumes that the claim has or had. */
-  readonly pvNames: readonly string[];
-  /** Volumes that a PersistentVolume, a saved definition or a snapshot of the claim names; handles of CSI and in-tree alike. */
-  readonly volumeIds: readonly string[];
-  /** Volume that the operator named. */
-  readonly volumeId?: string | null;
 }
 
 export interface VolumeSearchResult {
@@ -116,11 +99,11 @@ export interface VolumeSearchResult {
   readonly candidates: readonly VolumeCandidate[];
 }
 
-/** Why a snapshot may belong to the claim; several may hold at once. `named` = the operator named its id. */
+/** How a snapshot is linked to the PVC. `named`: the operator specified its ID. */
 export type SnapshotMatch =
   | 'named'
   | 'volume-id'
-  /** AWS Backup names the volume as its source; copies in other regions keep that. */
+  /** AWS Backup tagged the volume as the source. Cross-region copies keep the tag. */
   | 'backed-up-volume'
   | 'csi-snapshot-handle'
   | 'created-for-claim'
@@ -129,7 +112,6 @@ export type SnapshotMatch =
 
 export type SnapshotState = keyof typeof snapshotStates | 'missing' | 'unknown';
 
-/** A snapshot as EC2 describes it. */
 export interface SnapshotFacts {
   readonly snapshotId: string;
   readonly state: SnapshotState;
@@ -137,63 +119,38 @@ export interface SnapshotFacts {
   readonly ownerAccountId: string;
   readonly startedAt: string | null;
   readonly completedAt: string | null;
-  /** Volume that it was taken of. CopySnapshot results carry an arbitrary id here. */
+  /** The source volume. Copies have an arbitrary ID here. */
   readonly volumeId: string | null;
   readonly sizeGiB: number;
   readonly encrypted: boolean;
   readonly kmsKeyId: string | null;
   readonly description: string;
   readonly tags: Readonly<Record<string, string>>;
-  /** `archive` needs a restore of hours before it can be used. */
+  /** An archived snapshot must be restored first, which takes hours. */
   readonly storageTier: 'standard' | 'archive' | 'unknown';
 }
 
 export interface SnapshotCandidate extends SnapshotFacts {
   readonly region: string;
-  /** Cluster names that its tags carry (`kubernetes.io/cluster/<name>`, `KubernetesCluster`, EKS's); empty = unknown. */
+  /** Cluster names in its tags (`kubernetes.io/cluster/<name>`, `KubernetesCluster`, EKS tags). Empty if unknown. */
   readonly clusters: readonly string[];
-  /** Backup of Velero that made it, or null. */
+  /** The Velero backup that created it. */
   readonly veleroBackup: string | null;
   /** Never empty. */
   readonly matches: readonly SnapshotMatch[];
 }
 
-/** What is known of the claim whose snapshots are sought. Every given field adds a search; none given is an error. */
-export interface SnapshotSearch {
-  readonly region: string;
-  /** Old handle, `vol-...`, from either CSI or in-tree (`aws://zone/vol-...` is accepted). */
-  readonly volumeId?: string | null;
-  readonly pvName?: string | null;
-  readonly claim?: { readonly namespace: string; readonly name: string } | null;
-  /** Handles of VolumeSnapshotContents that the cluster knows for this claim. */
-  readonly snapshotHandles?: readonly string[];
-  /** Snapshot that the operator named; may be owned by another account, which the candidate then shows. */
-  readonly snapshotId?: string | null;
-  /** Accounts whose shared snapshots are named. They may have many: ask for them alone, so that nothing else waits. */
-  readonly sharedBy?: readonly string[];
-}
-
 export interface SnapshotSearchResult {
   readonly vantage: AwsVantage;
-  /** Newest first (by `startedAt`); in every state, so that the reason for refusing one can be given. */
+  /** Newest first by `startedAt`. Includes unusable states, so that a refusal can give its reason. */
   readonly candidates: readonly SnapshotCandidate[];
-  /** Named or known ids that EC2 does not know here. */
+  /** Requested IDs that EC2 did not find. */
   readonly missing: readonly string[];
   /**
-   * What other accounts share, the newest ten of the 5,000 that EC2 lists first: whose volumes they are of is not told, because tags are not shared.
-   * Absent where nobody asked.
+   * Only with `sharedBy`: the newest ten of the first 5,000 shared snapshots. Tags are not shared, so their PVCs are
+   * unknown.
    */
   readonly shared?: readonly SnapshotFacts[];
-}
-
-export interface SnapshotSurveyInput {
-  readonly region: string;
-  /** At most 400 in one call: the answer must fit into one message of Temporal. */
-  readonly volumeIds: readonly string[];
-  /** That other records name: their volume may be gone, and a CSI driver writes no claim on them. */
-  readonly snapshotIds: readonly string[];
-  /** At most 1,000, whose claims are looked for by tags, whether or not their volumes are still known. */
-  readonly namespaces: readonly string[];
 }
 
 export interface SurveyedSnapshot
@@ -202,55 +159,26 @@ export interface SurveyedSnapshot
     'snapshotId' | 'state' | 'progressPercent' | 'ownerAccountId' | 'startedAt' | 'volumeId' | 'sizeGiB' | 'storageTier'
   > {
   readonly maker: SnapshotMaker;
-  /** Whether `startedAt` says when it was copied: its data is older. */
+  /** If true, `startedAt` is the time of the copy, and the data is older. */
   readonly isCopy: boolean;
-  /** That its tags name. */
+  /** From its tags. */
   readonly claim: { readonly namespace: string; readonly name: string } | null;
-  /** Cluster names that its tags carry; empty = unknown. */
+  /** Cluster names in its tags. Empty if unknown. */
   readonly clusters: readonly string[];
 }
 
 export interface SnapshotSurvey {
   readonly vantage: AwsVantage;
-  /** The newest of each volume, and the newest that can be used; newest first. */
+  /** The newest snapshots of each volume, and its newest usable one; newest first. */
   readonly snapshots: readonly SurveyedSnapshot[];
   readonly omitted: number;
-  /** Of the ids that were asked for, those that EC2 does not know here. */
+  /** Requested IDs that EC2 did not find. */
   readonly missing: readonly string[];
-  /** Volumes that are there and that a recovery made of one of the snapshots. */
+  /** Existing volumes that a recovery created from one of the snapshots. */
   readonly restored: readonly { readonly snapshotId: string; readonly recoveryId: string }[];
 }
 
-export interface CreateVolumeInput {
-  readonly region: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  /** Counts up from 1 whenever a volume ended in `error`: a failed creation burns its client token for about 12 hours. */
-  readonly attempt: number;
-  readonly pvName: string;
-  readonly snapshotId: string;
-  readonly zone: string;
-  readonly sizeGiB: number;
-  readonly type: string;
-  /** Left to EC2's default of the type when null. */
-  readonly iops?: number | null;
-  readonly throughputMiBps?: number | null;
-  readonly encrypted: boolean;
-  /** Null: the key of the snapshot, or the account's default. */
-  readonly kmsKeyId?: string | null;
-  /** Several instances may attach the volume at once; EC2 allows it for io1 and io2. */
-  readonly multiAttach?: boolean;
-  /** 100-300; null = no paid initialization rate. */
-  readonly initializationRateMiBps?: number | null;
-  /** EC2 Name tag. */
-  readonly name: string;
-  /** Tags of the old volume or snapshot worth keeping; those that would confuse the CSI driver or EC2 are dropped. */
-  readonly tags?: Readonly<Record<string, string>>;
-  /** Which data earlier rollbacks gave up. Never dropped in favour of `tags`. */
-  readonly lineageTags?: Readonly<Record<string, string>>;
-}
-
-/** `refused` holds what a person must fix first; what passes by itself (throttling, an outage) is thrown and tried again. */
+/** `refused` needs an operator. Transient errors are thrown and retried. */
 export type CreationRehearsal =
   | { readonly outcome: 'accepted' }
   | { readonly outcome: 'refused'; readonly code: Code; readonly message: string };
@@ -260,18 +188,11 @@ export interface CreatedVolume {
   readonly state: VolumeState;
   readonly zone: string;
   readonly attempt: number;
-  /** True when an earlier try of this very step had made it already. */
+  /** True if an earlier attempt of this step created it. */
   readonly alreadyThere: boolean;
 }
 
-export interface WaitVolumeInput {
-  readonly region: string;
-  readonly volumeId: string;
-  /** Seconds until `not-yet` is thrown. */
-  readonly limitSeconds: number;
-}
-
-/** How a creation ended. `failed` is a result, because the next attempt is the workflow's decision. */
+/** `failed` is a result instead of an error, because the workflow decides whether to try again. */
 export type VolumeSettled =
   | { readonly outcome: 'available'; readonly volume: VolumeFacts }
   | {
@@ -280,60 +201,28 @@ export type VolumeSettled =
       readonly volume: VolumeFacts;
     };
 
-export interface DeleteRecoveryVolumeInput {
-  readonly region: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  /** Volume to delete; or null to delete all that this recovery made for the PV (and attempt, if given). */
-  readonly volumeId: string | null;
-  readonly pvName: string;
-  readonly attempt?: number;
-}
-
 export interface DeletedVolumes {
   readonly deleted: readonly string[];
   readonly alreadyGone: readonly string[];
 }
 
-/** What must happen to a snapshot before a volume can be made of it. */
-export type SnapshotFetch =
-  | { readonly kind: 'unarchive'; readonly snapshotId: string }
-  | {
-      readonly kind: 'copy';
-      readonly snapshotId: string;
-      readonly fromRegion: string;
-      readonly encrypted: boolean;
-      /** Null: the default key of the account. */
-      readonly kmsKeyId: string | null;
-    };
-
-export interface FetchInput extends Pick<CreateVolumeInput, 'region' | 'recoveryId' | 'workflowId' | 'pvName'> {
-  readonly fetch: SnapshotFetch;
-}
-
-export interface SnapshotName {
-  readonly region: string;
-  readonly snapshotId: string;
-}
-
-/** Names here are Temporal activity types. */
 export interface Ec2Activities {
-  /** A missing volume is an answer (`state: 'missing'`), not an error. Also used to verify a recovered volume. */
-  readVolume(input: { readonly region: string; readonly volumeId: string }): Promise<VolumeFacts>;
-  /** Volumes that any record connects with the claim: those that are there, whatever the cluster still knows of them. */
+  /** A missing volume is a result (`state: 'missing'`), not an error. */
+  readVolume(input: Input<typeof ec2Inputs.readVolume>): Promise<VolumeFacts>;
+  /** Existing volumes linked to the PVC by any record, even if the cluster no longer references them. */
   findVolumes(input: VolumeSearch): Promise<VolumeSearchResult>;
   findSnapshots(input: SnapshotSearch): Promise<SnapshotSearchResult>;
-  /** The snapshots of many volumes at once, whoever made them. */
+  /** Lists the snapshots of many volumes, from any backup tool. */
   surveySnapshots(input: SnapshotSurveyInput): Promise<SnapshotSurvey>;
-  /** What EC2 would answer to the creation (permission, zone, type, snapshot), without making anything. */
+  /** A dry run of CreateVolume, which checks the permission, zone, type and snapshot. */
   rehearseCreateVolume(input: CreateVolumeInput): Promise<CreationRehearsal>;
-  /** Zones in which Fast Snapshot Restore is enabled for it. */
+  /** Zones in which Fast Snapshot Restore is enabled for the snapshot. */
   findFastRestores(input: SnapshotName): Promise<readonly string[]>;
   rehearseSnapshotFetch(input: FetchInput): Promise<CreationRehearsal>;
-  /** Returns the snapshot to wait for: the copy, or the same one. */
+  /** Returns the ID to wait for: that of the copy, or of the archived snapshot. */
   startSnapshotFetch(input: FetchInput): Promise<string>;
-  waitSnapshotFetched(input: SnapshotName & { readonly limitSeconds: number }): Promise<void>;
-  /** Returns those that were deleted. */
+  waitSnapshotFetched(input: Input<typeof ec2Inputs.waitSnapshotFetched>): Promise<void>;
+  /** Returns the deleted IDs. */
   deleteSnapshotCopies(input: Omit<FetchInput, 'fetch'>): Promise<readonly string[]>;
   createVolumeFromSnapshot(input: CreateVolumeInput): Promise<CreatedVolume>;
   waitVolumeAvailable(input: WaitVolumeInput): Promise<VolumeSettled>;
@@ -346,25 +235,34 @@ const number = z.exactOptional(count.nullable());
 const createVolume = z.strictObject({
   region,
   ...identity,
+  /** Starts at 1 and increases after each failed creation, whose client token is unusable for about 12 hours. */
   attempt: count,
   pvName: objectName,
   snapshotId: awsId,
   zone: text,
   sizeGiB: count,
   type: text,
+  /** Null: the default of the volume type. */
   iops: number,
   throughputMiBps: number,
   encrypted: z.boolean(),
+  /** Null: the snapshot's key, or the account's default key. */
   kmsKeyId: z.exactOptional(text.nullable()),
+  /** Multi-Attach; io1 and io2 only. */
   multiAttach: z.exactOptional(z.boolean()),
+  /** 100-300. Null: no provisioned initialization rate. */
   initializationRateMiBps: number,
+  /** The Name tag. */
   name: text,
+  /** Tags of the old volume or snapshot. Those that would mislead EC2 or the CSI driver are dropped. */
   tags: z.exactOptional(labels),
+  /** Records the data that earlier rollbacks discarded. Takes precedence over `tags`. */
   lineageTags: z.exactOptional(labels),
 });
 
 const madeFor = z.strictObject({ region, ...identity, pvName: objectName });
 const fetchSnapshot = madeFor.extend({
+  /** What must happen to a snapshot before a volume can be created from it. */
   fetch: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('unarchive'), snapshotId: awsId }),
     z.strictObject({
@@ -372,27 +270,45 @@ const fetchSnapshot = madeFor.extend({
       snapshotId: awsId,
       fromRegion: region,
       encrypted: z.boolean(),
+      /** Null: the account's default key. */
       kmsKeyId: text.nullable(),
     }),
   ]),
 });
 
-export const ec2Inputs = inputsOf<Ec2Activities>()({
+export const ec2Inputs = {
   readVolume: z.strictObject({ region, volumeId: awsId }),
-  findVolumes: z.strictObject({ region, claim: claimName, pvNames: texts, volumeIds: texts, volumeId: id }),
+  findVolumes: z.strictObject({
+    region,
+    claim: claimName,
+    /** Current and former PVs of the PVC. */
+    pvNames: texts,
+    /** CSI or in-tree handles from a PV, a saved definition or a snapshot of the PVC. */
+    volumeIds: texts,
+    /** Specified by the operator. */
+    volumeId: id,
+  }),
+  /** Each field adds a search. At least one is required. */
   findSnapshots: z.strictObject({
     region,
+    /** The old handle: `vol-...` or `aws://zone/vol-...`. */
     volumeId: id,
     pvName: z.exactOptional(objectName.nullable()),
     claim: z.exactOptional(claimName.nullable()),
+    /** From the PVC's VolumeSnapshotContents. */
     snapshotHandles: z.exactOptional(texts),
+    /** Specified by the operator. May belong to another account. */
     snapshotId: id,
+    /** Accounts whose shared snapshots to list. This can be slow, so request it in a separate call. */
     sharedBy: z.exactOptional(texts),
   }),
   surveySnapshots: z.strictObject({
     region,
+    /** Limited so that the result fits into one Temporal payload. */
     volumeIds: z.array(awsId).max(400),
+    /** Known from other records: their volume may be deleted, and CSI drivers do not tag them with the PVC. */
     snapshotIds: texts,
+    /** Searched by PVC tags, which also finds snapshots of volumes that are no longer known. */
     namespaces: z.array(name).max(1_000),
   }),
   findFastRestores: z.strictObject({ region, snapshotId: awsId }),
@@ -406,8 +322,19 @@ export const ec2Inputs = inputsOf<Ec2Activities>()({
   deleteRecoveryVolume: z.strictObject({
     region,
     ...identity,
+    /** Null: all volumes that this recovery created for the PV (and attempt, if given). */
     volumeId: awsId.nullable(),
     pvName: objectName,
     attempt: z.exactOptional(count),
   }),
-});
+};
+
+export type VolumeSearch = Input<typeof ec2Inputs.findVolumes>;
+export type SnapshotSearch = Input<typeof ec2Inputs.findSnapshots>;
+export type SnapshotSurveyInput = Input<typeof ec2Inputs.surveySnapshots>;
+export type CreateVolumeInput = Input<typeof createVolume>;
+export type WaitVolumeInput = Input<typeof ec2Inputs.waitVolumeAvailable>;
+export type DeleteRecoveryVolumeInput = Input<typeof ec2Inputs.deleteRecoveryVolume>;
+export type FetchInput = Input<typeof fetchSnapshot>;
+export type SnapshotName = Input<typeof ec2Inputs.findFastRestores>;
+export type SnapshotFetch = FetchInput['fetch'];

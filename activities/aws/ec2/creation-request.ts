@@ -5,8 +5,8 @@ import type { VolumeRequest } from './port.ts';
 import { volumeTags } from './tags.ts';
 
 /**
- * The request of one attempt. A pure function of the input: each repeat sends the same bytes under the same token. Performance is
- * asked for only where the type takes it; EC2 refuses it for every other.
+ * Deterministic, so that each retry sends the same request with the same token. IOPS and throughput are set only for
+ * types that support them; EC2 rejects them otherwise.
  */
 export function volumeRequest(input: CreateVolumeInput): VolumeRequest {
   return {
@@ -18,7 +18,7 @@ export function volumeRequest(input: CreateVolumeInput): VolumeRequest {
     iops: takesIops(input.type) ? (input.iops ?? null) : null,
     throughputMiBps: takesThroughput(input.type) ? (input.throughputMiBps ?? null) : null,
     encrypted: input.encrypted,
-    // A key without encryption is refused; the snapshot's own key is EC2's default.
+    // EC2 rejects a key without encryption, and defaults to the snapshot's key.
     kmsKeyId: input.encrypted ? (input.kmsKeyId ?? null) : null,
     multiAttach: input.multiAttach ?? false,
     initializationRateMiBps: input.initializationRateMiBps ?? null,
@@ -27,8 +27,8 @@ export function volumeRequest(input: CreateVolumeInput): VolumeRequest {
 }
 
 /**
- * Token that makes CreateVolume repeatable: the same for every try of one attempt, another for the next attempt, because a
- * creation that failed asynchronously burns its token for about twelve hours. EC2 takes at most 64 ASCII characters.
+ * Makes CreateVolume idempotent within one attempt. Each attempt needs a new token, because an asynchronous failure
+ * makes the token unusable for about 12 hours. EC2 allows 64 ASCII characters.
  */
 export function volumeClientToken(recoveryId: string, pvName: string, attempt: number): string {
   const digest = createHash('sha256')
@@ -37,22 +37,22 @@ export function volumeClientToken(recoveryId: string, pvName: string, attempt: n
   return `rekindle-${digest.slice(0, 48)}`;
 }
 
-/** What one look at a volume that is being made has shown. */
+/** One poll of a volume that is being created. */
 export interface Look {
   readonly state: VolumeState;
-  /** Whether an earlier look has seen the volume. */
+  /** Whether an earlier poll found the volume. */
   readonly seenBefore: boolean;
-  /** Milliseconds since the first of an unbroken run of looks that missed it. */
+  /** How long the volume has been continuously missing. */
   readonly missingForMs: number;
 }
 
 export type Settlement = 'wait' | 'available' | 'error' | 'missing' | 'deleting' | 'deleted';
 
-/** EC2's lists lag behind its effects; a new volume may be unknown to them for some seconds. */
+/** EC2 is eventually consistent: a new volume may be missing for several seconds. */
 const listLagMs = 20_000;
 const seenListLagMs = 3_000;
 
-/** Whether the waiting is over. A volume with an unusable key is never in `error` on EC2: it simply disappears. */
+/** A volume with an unusable KMS key never reaches `error`; it disappears. */
 export function settle(look: Look): Settlement {
   switch (look.state) {
     case 'available':

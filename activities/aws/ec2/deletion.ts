@@ -6,16 +6,16 @@ import type { Ec2Region, Ec2Volume } from './port.ts';
 import { madeForTags, recoveryTags } from './tags.ts';
 
 /**
- * EC2's lists lag behind its effects: a volume whose creation was answered a moment ago, or whose answer was lost, may not be
- * listed yet. An undo that knows no id looks this often before it says that there is nothing.
+ * EC2 may not list a new volume yet. A rollback without a volume ID searches this many times before it concludes that
+ * none exists.
  */
 const looks = 3;
 const pauseBetweenLooksMs = 1_000;
 
 /**
- * Deletes volumes that this recovery made, and no other: the recovery's tag is read from EC2 right before each call.
- *
- * @throws RekindleError `volume-not-ours` when a named volume carries another tag or none, `volume-attached` while it is attached
+ * Deletes only volumes that this recovery created. The recovery tag is read from EC2 just before each deletion.
+ * @throws RekindleError `volume-not-ours` if the tag differs or is missing, `volume-attached` while the volume is
+ * attached
  */
 export async function deleteRecoveryVolume(
   region: Ec2Region,

@@ -1,6 +1,5 @@
 import type { SnapshotFacts, SnapshotFetch, VolumeFacts, VolumeHealth, VolumeShape } from './contract.ts';
 
-/** A volume as EC2 describes it. */
 export interface Ec2Volume
   extends Pick<VolumeFacts, 'volumeId' | 'state' | 'createdAt' | 'sourceSnapshotId' | 'attachments' | 'tags'> {
   readonly shape: VolumeShape;
@@ -9,19 +8,19 @@ export interface Ec2Volume
 
 export type Ec2Snapshot = SnapshotFacts;
 
-/** Conditions that must all hold; the values of one are alternatives and are taken literally. */
+/** Filters are ANDed. The values of one filter are ORed and matched literally. */
 export interface SnapshotQuery {
-  /** Account ids: those of them that the caller may use. */
+  /** With account IDs: only their snapshots that the caller may restore. */
   readonly owner: 'self' | 'anyone' | readonly string[];
   readonly filters: Readonly<Record<string, readonly string[]>>;
-  /** Of 500 snapshots each; default: all. */
+  /** Pages have 500 snapshots. Default: all. */
   readonly mostPages?: number;
 }
 
-/** As `SnapshotQuery.filters`, for volumes: all must hold, the values of one are alternatives and taken literally. */
+/** Like `SnapshotQuery.filters`. */
 export type VolumeQuery = Readonly<Record<string, readonly string[]>>;
 
-/** What CreateVolume is asked for, already valid for the type: no IOPS where the type takes none. */
+/** CreateVolume parameters, already valid for the volume type. */
 export interface VolumeRequest {
   readonly clientToken: string;
   readonly snapshotId: string;
@@ -38,37 +37,36 @@ export interface VolumeRequest {
 }
 
 /**
- * EC2 and STS in one region, as narrow as the recoveries need. Every method throws `RekindleError` alone (or a cancellation).
- * Reads take a signal and may be given up at any moment; effects do not, so that their outcome is always learnt.
+ * EC2 and STS in one region. Methods throw only `RekindleError` or a cancellation. Reads can be aborted; writes
+ * cannot, so that their outcome is always known.
  */
 export interface Ec2Region {
   readonly region: string;
   callerAccountId(signal?: AbortSignal): Promise<string>;
-  /** `notFound` holds EC2's own words. */
+  /** `notFound` is EC2's error message. */
   volume(volumeId: string, signal?: AbortSignal): Promise<Ec2Volume | { readonly notFound: string }>;
   /** All pages, in no particular order. */
   volumesLike(query: VolumeQuery, signal?: AbortSignal): Promise<readonly Ec2Volume[]>;
   volumesTagged(tags: Readonly<Record<string, string>>, signal?: AbortSignal): Promise<readonly Ec2Volume[]>;
-  /** A refusal of the call is thrown as any other. */
   volumeStatus(volumeId: string, signal?: AbortSignal): Promise<Pick<VolumeFacts, 'initialization' | 'health'>>;
   /** Every volume of the region whose status is `impaired`, by id. */
   impairedVolumes(signal?: AbortSignal): Promise<ReadonlyMap<string, VolumeHealth>>;
   /** In no particular order. */
   snapshots(query: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]>;
   fastRestoreZones(snapshotId: string, signal?: AbortSignal): Promise<readonly string[]>;
-  /** EC2's word on the last move between tiers, such as `temporary-restore-in-progress`; null where there was none. */
+  /** The last tiering status, such as `temporary-restore-in-progress`; null if there is none. */
   tieringStatus(snapshotId: string, signal?: AbortSignal): Promise<string | null>;
-  /** Returns the snapshot to wait for. Not repeatable: EC2 takes no client token here. `tags` are for a copy. */
+  /** Returns the snapshot to wait for. Not idempotent: EC2 accepts no client token here. `tags` apply to a copy. */
   fetchSnapshot(fetch: SnapshotFetch, tags: Readonly<Record<string, string>>, dryRun: boolean): Promise<string>;
-  /** One that is gone is done. */
+  /** Succeeds if the snapshot is already deleted. */
   deleteSnapshot(snapshotId: string): Promise<void>;
-  /** Repeatable under one client token. */
+  /** Idempotent per client token. */
   createVolume(request: VolumeRequest): Promise<Ec2Volume>;
-  /** What EC2 would say to the same call, without its effect. Throws what the call would throw. */
+  /** A dry run. Throws what the real call would throw. */
   rehearseCreateVolume(request: VolumeRequest): Promise<void>;
   deleteVolume(volumeId: string): Promise<'accepted' | 'already-gone'>;
-  /** Without the consent of the system that uses it: what was not written yet is lost. One that is not attached there stays as it is. */
-  tearOffVolume(volumeId: string, instanceId: string): Promise<void>;
+  /** Force-detaches the volume, which loses unflushed writes. Does nothing if it is not attached to that instance. */
+  forceDetachVolume(volumeId: string, instanceId: string): Promise<void>;
 }
 
 export interface Ec2Regions {

@@ -20,14 +20,14 @@ import { claimTags, copyTags } from './tags.ts';
 /** EC2 takes at most 200 values in one filter. */
 const valuesPerFilter = 200;
 
-/** Tags whose value is the name of the PersistentVolume: the CSI driver's, the provisioner's and, for Velero, its own. */
+/** Tags whose value is the PV name, set by the provisioner, the CSI driver and Velero. */
 const pvTags: readonly { readonly key: string; readonly match: SnapshotMatch }[] = [
   { key: 'kubernetes.io/created-for/pv/name', match: 'created-for-pv' },
   { key: 'CSIVolumeName', match: 'created-for-pv' },
   { key: 'velero.io/pv', match: 'velero-pv' },
 ];
 
-/** The requests whose answers together hold every snapshot that may belong to the claim. Empty when nothing is known. */
+/** Queries that together find every snapshot that may belong to the PVC. Empty if there is nothing to search by. */
 export function snapshotQueries(search: SnapshotSearch): readonly SnapshotQuery[] {
   const queries: SnapshotQuery[] = [];
   queries.push(...queriesById(knownIds(search)));
@@ -40,17 +40,17 @@ export function snapshotQueries(search: SnapshotSearch): readonly SnapshotQuery[
       filters: { [`tag:${claimTags.namespace}`]: [namespace], [`tag:${claimTags.name}`]: [name] },
     });
   }
-  // One request for all three tags: the value is looked for under any key, and the key is checked afterwards.
+  // One request covers all three tags: search by value, and check the key afterwards.
   if (search.pvName) queries.push({ owner: 'self', filters: { 'tag-value': [search.pvName] } });
   return queries;
 }
 
-/** Also those of other accounts, whose snapshots a person may have shared and named. */
+/** Includes snapshots shared by other accounts. */
 export function queriesById(snapshotIds: readonly string[]): readonly SnapshotQuery[] {
   return chunks(snapshotIds).map((ids) => ({ owner: 'anyone', filters: { 'snapshot-id': ids } }));
 }
 
-/** Every reason why a snapshot may belong to the claim, the surest first. */
+/** Every link between the snapshot and the PVC, strongest first. */
 function snapshotMatches(snapshot: Ec2Snapshot, search: SnapshotSearch): readonly SnapshotMatch[] {
   const matches = new Set<SnapshotMatch>();
   if (snapshot.snapshotId === search.snapshotId) matches.add('named');
@@ -66,7 +66,7 @@ function snapshotMatches(snapshot: Ec2Snapshot, search: SnapshotSearch): readonl
   return [...matches];
 }
 
-/** Candidates once each, newest first; those that match for no reason are left out. */
+/** Matching snapshots without duplicates, newest first. */
 export function snapshotCandidates(
   found: readonly Ec2Snapshot[],
   search: SnapshotSearch,
@@ -99,7 +99,7 @@ function volumeIdOf(search: SnapshotSearch): string | null {
   return search.volumeId ? (parseVolumeHandle(search.volumeId)?.volumeId ?? null) : null;
 }
 
-/** As many as one filter of EC2 takes at once. */
+/** Splits IDs to fit EC2's limit per filter. */
 export function chunks(ids: readonly string[]): readonly (readonly string[])[] {
   const found: (readonly string[])[] = [];
   for (let start = 0; start < ids.length; start += valuesPerFilter)
@@ -107,10 +107,9 @@ export function chunks(ids: readonly string[]): readonly (readonly string[])[] {
   return found;
 }
 
-/** Of each volume. */
 const mostOfVolume = 5;
 
-/** The requests whose answers together hold the snapshots of all these volumes, those that are named, and those of claims that are gone. */
+/** Queries for the given snapshots, those of the given volumes, and those of deleted PVCs. */
 export function surveyQueries({ volumeIds, snapshotIds, namespaces }: SnapshotSurveyInput): readonly SnapshotQuery[] {
   return [
     ...queriesById(snapshotIds),
@@ -121,7 +120,7 @@ export function surveyQueries({ volumeIds, snapshotIds, namespaces }: SnapshotSu
   ];
 }
 
-/** Each once, the newest of each volume. */
+/** The newest snapshots of each volume, without duplicates. */
 export function surveyed(found: readonly Ec2Snapshot[], { snapshotIds }: Pick<SnapshotSurveyInput, 'snapshotIds'>) {
   const byId = new Map(found.map((snapshot) => [snapshot.snapshotId, snapshot]));
   const { kept, omitted } = newestOfEach([...byId.values()].map(surveyedSnapshot), {
@@ -147,9 +146,7 @@ function surveyedSnapshot(snapshot: Ec2Snapshot): SurveyedSnapshot {
   };
 }
 
-// Makes a snapshot usable where the cluster is: out of the archive tier, or by a copy from another region or account.
-
-/** It takes minutes to days. */
+/** A copy or an archive restore takes minutes to days. */
 const pauses = { firstMs: 500, longestMs: 30_000, perLook: 1 } as const;
 /** EC2 may not list a new copy at once. */
 const unlistedMs = 300_000;
@@ -161,7 +158,7 @@ export async function startFetch(region: Ec2Region, input: FetchInput, pace: Act
     const earliest = (await copiesOf(region, input, pace)).findLast(({ state }) => state !== 'error');
     if (earliest !== undefined) return earliest.snapshotId;
   } else {
-    // In this order: a restore that ends between the two looks is seen by the second.
+    // Order matters: the second check catches a restore that finishes between the two.
     if ((await region.tieringStatus(snapshotId, pace.signal()))?.endsWith('restore-in-progress')) return snapshotId;
     if ((await ownSnapshot(region, snapshotId, pace))?.storageTier === 'standard') return snapshotId;
   }
@@ -175,7 +172,7 @@ export function waitFetched(
   pace: ActivityRuntime,
 ): Promise<void> {
   const began = pace.now();
-  const look = async () => {
+  const check = async () => {
     const { state = 'missing', storageTier, progressPercent } = (await ownSnapshot(region, snapshotId, pace)) ?? {};
     if (state === 'completed' && storageTier === 'standard') return { done: undefined };
     const tiering = storageTier === 'archive' ? await region.tieringStatus(snapshotId, pace.signal()) : null;
@@ -184,7 +181,7 @@ export function waitFetched(
       throw new RekindleError('snapshot-fetch-failed', `EC2 reports ${snapshotId} as ${tiering ?? state}`);
     return { missing: `${snapshotId}: ${tiering ?? `${state}, ${progressPercent ?? 0} % copied`}` };
   };
-  return poll(pace, limitSeconds, 'not-yet', look, began, pauses);
+  return poll(pace, limitSeconds, 'not-yet', check, began, pauses);
 }
 
 export async function deleteCopies(

@@ -5,7 +5,7 @@ import { marks } from '../../../contracts/marks.ts';
 import type { VolumeMatch, VolumeSearch } from './contract.ts';
 import type { Ec2Volume, VolumeQuery } from './port.ts';
 
-/** Tags by which a repeat, an undo and an audit find what a recovery made. */
+/** Retries, rollbacks and audits find a recovery's resources by these tags. */
 export const recoveryTags = {
   recovery: marks.recovery,
   workflowId: marks.workflow,
@@ -13,7 +13,7 @@ export const recoveryTags = {
   pv: marks.persistentVolume,
 } as const;
 
-/** Tags by which the provisioner says for which claim it made a volume or a snapshot. */
+/** The provisioner tags volumes and snapshots with their PVC. */
 export const claimTags = {
   namespace: 'kubernetes.io/created-for/pvc/namespace',
   name: 'kubernetes.io/created-for/pvc/name',
@@ -22,11 +22,11 @@ export const claimTags = {
 /** Without it AmazonEBSCSIDriverPolicy does not let the driver manage the volume. */
 const csiClusterTag = 'ebs.csi.aws.com/cluster';
 
-/** Limits of EC2: tags a resource, characters of a value. */
+/** EC2 limits: tags per resource, characters per value. */
 const mostTags = 50;
 const longestValue = 256;
 
-/** The tags that name what a recovery made for one PersistentVolume, or one attempt at it; also the filter that finds it again. */
+/** Identifies the resources that a recovery created for one PV or attempt. Also used as a search filter. */
 export function madeForTags(recoveryId: string, pvName: string, attempt?: number): Record<string, string> {
   return {
     [recoveryTags.recovery]: recoveryId,
@@ -35,14 +35,14 @@ export function madeForTags(recoveryId: string, pvName: string, attempt?: number
   };
 }
 
-/** Of a copied snapshot. The tag that allows its deletion is on no volume, so that no backup of a recovered volume inherits it. */
+/** Tags of a snapshot copy. The tag that permits deletion is never set on a volume, so no later backup inherits it. */
 export function copyTags(recoveryId: string, pvName: string): Record<string, string> {
   return { ...madeForTags(recoveryId, pvName), 'rekindle.io/copy': 'true' };
 }
 
 /**
- * Old tags that a new volume may carry. Left out: EC2's reserved ones, marks of a recovery or backup that are true only for the
- * resource they were on, and the CSI driver's own volume name, by which it would take the volume for one that it is creating.
+ * Old tags that a new volume may inherit. Drops reserved tags, tags of a specific recovery or backup, and the CSI
+ * volume name, by which the driver would mistake the volume for one that it is provisioning.
  */
 function keptTags(tags: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(tags).filter(([key]) => !misleading(key)));
@@ -54,7 +54,10 @@ function misleading(key: string): boolean {
   return names.includes(key) || prefixes.some((prefix) => key.toLowerCase().startsWith(prefix));
 }
 
-/** All tags of a new volume: ours and those that IAM policies require first, then as many of the kept ones as EC2 allows, in the order of their names. */
+/**
+ * Rekindle's tags and those that IAM policies require come first, then as many inherited tags as EC2 allows, sorted by
+ * key.
+ */
 export function volumeTags(input: {
   readonly recoveryId: string;
   readonly workflowId: string;
@@ -80,7 +83,7 @@ export function volumeTags(input: {
   return { ...Object.fromEntries(kept.slice(0, mostTags - Object.keys(ours).length)), ...ours };
 }
 
-/** A value that EC2 takes; a longer one keeps its start and ends in a digest, so that two long ones stay different. */
+/** Truncates a value to EC2's limit. A digest suffix keeps long values distinct. */
 function fitted(value: string): string {
   if (value.length <= longestValue) return value;
   const digest = createHash('sha256').update(value).digest('hex').slice(0, 16);
@@ -90,16 +93,16 @@ function fitted(value: string): string {
 /** EC2 takes at most 200 values in one filter. */
 const valuesPerFilter = 200;
 
-/** Among so many a person must choose in any case; more would only swell the history. */
+/** An operator must choose among this many anyway, and more would only enlarge the history. */
 const mostCandidates = 50;
 
-/** Tags whose value is the name of a PersistentVolume, by who writes them: the EBS driver, its provisioner, Velero, ourselves. */
+/** Tags whose value is the PV name, set by the EBS CSI driver, its provisioner, Velero and Rekindle. */
 const pvTags = ['CSIVolumeName', 'kubernetes.io/created-for/pv/name', 'velero.io/pv', recoveryTags.pv] as const;
 
-/** The in-tree plugin names the PersistentVolume only here, behind a prefix. */
+/** The in-tree plugin records the PV name only in the Name tag. */
 const inTreeName = (pvName: string) => `kubernetes-dynamic-${pvName}`;
 
-/** The requests whose answers together hold every volume that any record connects with the claim. */
+/** Queries that together find every volume linked to the PVC. */
 export function volumeQueries(search: VolumeSearch): readonly VolumeQuery[] {
   const queries: VolumeQuery[] = [
     { [`tag:${claimTags.namespace}`]: [search.claim.namespace], [`tag:${claimTags.name}`]: [search.claim.name] },
@@ -114,7 +117,6 @@ export function volumeQueries(search: VolumeSearch): readonly VolumeQuery[] {
   return queries;
 }
 
-/** Every record that connects a volume with the claim. */
 function volumeMatches(volume: Pick<Ec2Volume, 'volumeId' | 'tags'>, search: VolumeSearch) {
   const { tags, volumeId } = volume;
   const matches = new Set<VolumeMatch>();
@@ -129,7 +131,7 @@ function volumeMatches(volume: Pick<Ec2Volume, 'volumeId' | 'tags'>, search: Vol
   return [...matches];
 }
 
-/** Once each, newest first. */
+/** Without duplicates, newest first. */
 export function volumeCandidates(found: readonly Ec2Volume[], search: VolumeSearch) {
   const byId = new Map(found.map((volume) => [volume.volumeId, volume]));
   return [...byId.values()]

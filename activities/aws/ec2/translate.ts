@@ -11,7 +11,6 @@ import type {
 } from './contract.ts';
 import type { Ec2Snapshot, Ec2Volume } from './port.ts';
 
-/** Names of errors that only EC2 knows, beside `activities/aws/core/translate.ts`. */
 export const ec2ErrorCodes: Readonly<Record<string, Code>> = {
   IdempotentParameterMismatch: 'client-token-burned',
   IdempotentInstanceTerminated: 'client-token-burned',
@@ -77,7 +76,7 @@ export function snapshotOf(snapshot: Snapshot): Ec2Snapshot {
     kmsKeyId: snapshot.KmsKeyId || null,
     description: snapshot.Description ?? '',
     tags: tagsOf(snapshot.Tags),
-    // A snapshot that was never archived may come without a tier.
+    // A snapshot that was never archived may have no tier.
     storageTier: snapshot.StorageTier === undefined ? 'standard' : tierOf(snapshot.StorageTier),
   };
 }
@@ -97,7 +96,7 @@ export function copyOf(
   };
 }
 
-/** EC2 reports progress only for volumes made from a snapshot, some minutes late. */
+/** EC2 reports progress only for volumes created from a snapshot, with a delay of minutes. */
 export function initializationOf(item: VolumeStatusItem | undefined): VolumeInitialization {
   const state = item?.VolumeStatus?.Details?.find((detail) => detail.Name === 'initialization-state')?.Status;
   const progress = item?.InitializationStatusDetails?.Progress ?? null;
@@ -130,12 +129,12 @@ function tagsOf(tags: readonly Tag[] | undefined): Record<string, string> {
   return Object.fromEntries((tags ?? []).flatMap((tag) => (tag.Key === undefined ? [] : [[tag.Key, tag.Value ?? '']])));
 }
 
-/** A filter value that EC2 takes literally: `*` and `?` are its wildcards, `\` escapes them. */
+/** Escapes EC2's filter wildcards `*` and `?`. */
 export function literalFilterValue(value: string): string {
   return value.replace(/[\\*?]/g, '\\$&');
 }
 
-/** Null for a time that is none: it must not keep the others of its page from being read. */
+/** Null for an invalid time, which must not fail the whole page. */
 function isoTime(time: Date | undefined): string | null {
   return time === undefined || Number.isNaN(time.getTime()) ? null : time.toISOString();
 }
@@ -149,7 +148,7 @@ function tierOf(tier: string): Ec2Snapshot['storageTier'] {
   return tier === 'standard' || tier === 'archive' ? tier : 'unknown';
 }
 
-/** A word of EC2 that we do not know is `unknown`, never mistaken for a known one. */
+/** An unrecognized state becomes `unknown`. */
 function known<State extends string>(
   word: string | undefined,
   states: Readonly<Record<string, unknown>>,

@@ -1,3 +1,7 @@
+/**
+ * The EKS API: endpoints, managed node groups and access entries. This folder also signs the tokens that log in to an
+ * EKS API server.
+ */
 import type { AwsAccess, AwsCredentials } from '../core/port.ts';
 
 export interface EksCluster {
@@ -38,7 +42,7 @@ export interface EksApi {
 
 export interface TokenRequest extends AwsAccess {
   readonly clusterName: string;
-  /** Those of `role`, if there is one. */
+  /** The credentials of `role`, if there is one. */
   readonly credentials: () => Promise<AwsCredentials>;
   /** The profile whose endpoint settings apply. Default: AWS_PROFILE. */
   readonly profile?: string;
@@ -49,6 +53,6 @@ export interface EksToken {
   readonly token: string;
   readonly signedAt: number;
   readonly credentialsExpireAt: number | null;
-  /** Asks STS whose credentials signed the token. */
+  /** Queries STS for the identity that signed the token. */
   getCallerArn(): Promise<string>;
 }

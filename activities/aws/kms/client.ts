@@ -1,3 +1,4 @@
+/** Reads the state of KMS keys. A disabled or deleted key makes the data that it encrypts unusable. */
 import { DescribeKeyCommand, KMSClient } from '@aws-sdk/client-kms';
 import { withMiddleware } from '../core/client.ts';
 import { awsConnection, credentialsFor } from '../core/connection.ts';

@@ -14,8 +14,8 @@ export interface QuotaDependencies {
 export function createQuotaActivities({ regions, pace = activityRuntime }: QuotaDependencies): QuotaActivities {
   return {
     /**
-     * Safe to retry: reads only. What cannot be read (a right that is missing, a partition without Service Quotas) is reported and stops
-     * nothing: a launch beyond the quota says so itself.
+     * Safe to retry: reads only. A read failure (a missing permission, a partition without Service Quotas) is reported
+     * and does not block: a launch over the quota fails with its own error.
      */
     async readVcpuQuota({ region: name, groups }) {
       const region = regions.region(name);

@@ -2,17 +2,16 @@ import type { Instance } from '@aws-sdk/client-ec2';
 import { EC2Client, paginateDescribeInstances } from '@aws-sdk/client-ec2';
 import { GetServiceQuotaCommand, ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { withMiddleware } from '../core/client.ts';
+import { abortOptions, withMiddleware } from '../core/client.ts';
 import { clientsByAccess, type RoleResolver } from '../core/cluster-scope.ts';
 import { roleConnection } from '../core/connection.ts';
 import type { AwsAccess } from '../core/port.ts';
 import { translateAwsError } from '../core/translate.ts';
 import { type CountedMachine, type QuotaRegion, type QuotaRegions, standardVcpus } from './port.ts';
 
-/** Most that DescribeInstances gives at once. */
+/** The maximum for DescribeInstances. */
 const pageSize = 1_000;
 
-/** The real Service Quotas and EC2. */
 export function awsQuotaRegions(getRole: RoleResolver = () => null): QuotaRegions & { close(): void } {
   return clientsByAccess(getRole, awsRegion);
 }
@@ -36,7 +35,7 @@ function awsRegion(access: AwsAccess): QuotaRegion & { close(): void } {
     standardVcpus: (signal) =>
       call('Service Quotas GetServiceQuota', standardVcpus, async () => {
         const command = new GetServiceQuotaCommand({ ServiceCode: 'ec2', QuotaCode: standardVcpus });
-        const { Quota } = await quotas.send(command, during(signal));
+        const { Quota } = await quotas.send(command, abortOptions(signal));
         if (Quota?.Value === undefined) throw new RekindleError('not-found', `no value of quota ${standardVcpus}`);
         return Quota.Value;
       }),
@@ -46,17 +45,13 @@ function awsRegion(access: AwsAccess): QuotaRegion & { close(): void } {
         for await (const page of paginateDescribeInstances(
           { client: ec2, pageSize },
           { IncludeManagedResources: true },
-          during(signal),
+          abortOptions(signal),
         )) {
           for (const { Instances = [] } of page.Reservations ?? []) machines.push(...Instances.map(countedMachine));
         }
         return machines;
       }),
   };
-}
-
-function during(signal: AbortSignal | undefined): { abortSignal?: AbortSignal } {
-  return signal === undefined ? {} : { abortSignal: signal };
 }
 
 /**

@@ -2,12 +2,12 @@
 import { z } from 'zod';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import { autoScalingGroup, region } from '../../runtime/input-fields.ts';
-/** The quota of on-demand vCPUs of the standard families and what counts against it now, or why it could not be read. */
+/** The On-Demand vCPU quota for standard instance families and its current usage, or why it could not be read. */
 export type VcpuQuota =
   | {
       readonly limit: number;
       readonly used: number;
-      /** vCPUs that one more instance of a group takes, by the largest that it launched; null where none of its instances is known. */
+      /** vCPUs per additional instance, based on the group's largest instance. Null if none is known. */
       readonly each: readonly { readonly group: string; readonly vcpus: number | null }[];
     }
   | { readonly unread: string };

@@ -1,18 +1,16 @@
-/** An instance as the quota of on-demand vCPUs sees it. */
 export interface CountedMachine {
-  /** Auto Scaling group that launched it; null: none. */
+  /** The Auto Scaling group that launched the instance. */
   readonly group: string | null;
-  /** vCPUs that it takes from the quota while it runs: 0 for a spot instance, and for one of a family with a quota of its own. */
+  /** Quota usage while running: 0 for Spot Instances and for families with a separate quota. */
   readonly vcpus: number;
-  /** Whether it takes them now. */
   readonly runs: boolean;
 }
 
-/** What a region allows, as narrow as the recoveries need. Every method throws `RekindleError` alone (or a cancellation). */
+/** Methods throw only `RekindleError` or a cancellation. */
 export interface QuotaRegion {
-  /** On-demand vCPUs of the standard families that may run at once: quota `standardVcpus` of EC2. */
+  /** The On-Demand vCPU limit for standard instance families. */
   standardVcpus(signal?: AbortSignal): Promise<number>;
-  /** All instances of the account in the region, by pages; also those that ended within the last hour. */
+  /** All instances of the account in the region, including those terminated within the last hour. */
   machines(signal?: AbortSignal): Promise<readonly CountedMachine[]>;
 }
 

@@ -15,7 +15,7 @@ import {
 import { Upload } from '@aws-sdk/lib-storage';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { receivedParts } from '../../../lib/streams.ts';
-import { withMiddleware } from '../core/client.ts';
+import { abortOptions, withMiddleware } from '../core/client.ts';
 import { formatRole } from '../core/cluster-scope.ts';
 import { roleConnection, roleOrOwnCredentials } from '../core/connection.ts';
 import { awsErrorName, translateAwsError } from '../core/translate.ts';
@@ -48,19 +48,19 @@ export interface S3Options {
   readonly userAgent?: 'rekindle-agent';
 }
 
-/** A part's size and how many are under way: together what an upload holds in memory. */
+/** Their product is the memory that one upload uses. */
 const partBytes = 8 * 1024 * 1024;
 const partsAtOnce = 3;
 
 /**
- * S3 takes up to minutes to join the parts of a large object. A client that gives up before asks again, and is told that there is no
- * such upload, although all of it is stored.
+ * S3 can take minutes to complete a multipart upload. After an earlier timeout, the retry would get NoSuchUpload
+ * although the object is stored.
  */
 const whileJoining = { requestTimeout: 5 * 60_000 } as const;
 
 /**
- * Has S3 refuse a bucket that is not of the account that the inventory names: names of buckets are free again once they are deleted, and
- * whoever takes one gets what we write, and has us read what they wrote.
+ * Makes S3 reject a bucket that belongs to another account than the inventory says. Anyone can reuse the name of a
+ * deleted bucket, and could then read Rekindle's writes and supply its reads.
  */
 export function demandOwners(client: S3Client, owners: ReadonlyMap<string, string> = new Map()): S3Client {
   client.middlewareStack.add(
@@ -81,18 +81,18 @@ interface ReadObject {
 }
 
 /**
- * Whether an error of reading an object means that there is none. To whoever may list only below some prefixes, S3 answers `AccessDenied`
- * for an object that is not there; then a listing of its prefix shows it.
+ * Whether a read error means that the object does not exist. If the caller may list only some prefixes, S3 returns
+ * `AccessDenied` for a missing object, so a listing decides.
  */
 async function isMissing(client: S3Client, error: unknown, { bucket, key, signal }: ReadObject): Promise<boolean> {
   const name = awsErrorName(error);
   if (name !== 'AccessDenied') return isNoSuchObject(name);
   try {
     const listing = new ListObjectsV2Command({ Bucket: bucket, Prefix: key, MaxKeys: 1 });
-    const { Contents = [] } = await client.send(listing, during(signal));
+    const { Contents = [] } = await client.send(listing, abortOptions(signal));
     return Contents[0]?.Key !== key;
   } catch {
-    // The refusal of the read says more than that of the listing.
+    // The original error is more useful than that of the listing.
     return false;
   }
 }
@@ -176,7 +176,7 @@ class AwsS3Region implements S3Region {
   get(bucket: string, key: string, signal?: AbortSignal): Promise<StoredObject | null> {
     const command = new GetObjectCommand({ Bucket: bucket, Key: key, ChecksumMode: 'ENABLED' });
     return this.#read({ bucket, key, signal }, async (client) => {
-      const answer = await client.send(command, during(signal));
+      const answer = await client.send(command, abortOptions(signal));
       return {
         body: await textOf(answer, s3Uri(bucket, key)),
         storedAt: answer.LastModified?.toISOString() ?? '',
@@ -213,7 +213,7 @@ class AwsS3Region implements S3Region {
       signal?.addEventListener('abort', abort, { once: true });
       try {
         const { VersionId } = await upload.done();
-        // Not every store carries the lock of the first request over to an object that came in parts.
+        // Some stores do not apply the lock of the initial request to a multipart object.
         if (object.lockedUntil) await this.#keep(client, object, VersionId, object.lockedUntil);
       } finally {
         signal?.removeEventListener('abort', abort);
@@ -246,7 +246,7 @@ class AwsS3Region implements S3Region {
       effect: false,
     };
     return this.#read({ bucket, key, signal }, async (client) => {
-      const answer = await client.send(new GetObjectCommand({ Bucket: bucket, Key: key }), during(signal));
+      const answer = await client.send(new GetObjectCommand({ Bucket: bucket, Key: key }), abortOptions(signal));
       const translate = (error: unknown) => (signal?.aborted ? error : translateAwsError(error, about, s3ErrorCodes));
       return {
         body: receivedParts(answer.Body as Readable, translate),
@@ -266,7 +266,7 @@ class AwsS3Region implements S3Region {
   list(bucket: string, prefix: string, signal?: AbortSignal): Promise<readonly ObjectInfo[]> {
     return this.#call('S3 ListObjectsV2', { bucket, key: prefix }, false, async (client) => {
       const found: ObjectInfo[] = [];
-      const pages = paginateListObjectsV2({ client }, { Bucket: bucket, Prefix: prefix }, during(signal));
+      const pages = paginateListObjectsV2({ client }, { Bucket: bucket, Prefix: prefix }, abortOptions(signal));
       for await (const page of pages) {
         for (const { Key, Size, LastModified } of page.Contents ?? []) {
           if (Key !== undefined)
@@ -279,7 +279,7 @@ class AwsS3Region implements S3Region {
 
   protection(bucket: string, signal?: AbortSignal): Promise<BucketProtection> {
     return this.#call('S3 GetBucketVersioning', { bucket, key: '' }, false, async (client) => {
-      const { Status } = await client.send(new GetBucketVersioningCommand({ Bucket: bucket }), during(signal));
+      const { Status } = await client.send(new GetBucketVersioningCommand({ Bucket: bucket }), abortOptions(signal));
       return { versioning: Status === 'Enabled', ...(await this.#objectLock(client, bucket, signal)) };
     });
   }
@@ -297,7 +297,7 @@ class AwsS3Region implements S3Region {
     return this.#call('S3 GetBucketEncryption', { bucket, key: '' }, false, async (client) => {
       try {
         const command = new GetBucketEncryptionCommand({ Bucket: bucket });
-        const answer = await client.send(command, during(signal));
+        const answer = await client.send(command, abortOptions(signal));
         const [rule] = answer.ServerSideEncryptionConfiguration?.Rules ?? [];
         const { SSEAlgorithm, KMSMasterKeyID } = rule?.ApplyServerSideEncryptionByDefault ?? {};
         return SSEAlgorithm?.startsWith('aws:kms') ? { key: KMSMasterKeyID || null } : null;
@@ -315,7 +315,7 @@ class AwsS3Region implements S3Region {
   ): Promise<Omit<BucketProtection, 'versioning'>> {
     try {
       const command = new GetObjectLockConfigurationCommand({ Bucket: bucket });
-      const answer = await client.send(command, during(signal));
+      const answer = await client.send(command, abortOptions(signal));
       const { ObjectLockEnabled, Rule } = answer.ObjectLockConfiguration ?? {};
       const { Days, Years } = Rule?.DefaultRetention ?? {};
       const retentionDays = Days || (Years ?? 0) * 365;
@@ -328,7 +328,7 @@ class AwsS3Region implements S3Region {
 
   findRegion(bucket: string, prefix: string, signal?: AbortSignal): Promise<string> {
     return this.#call('S3 ListObjectsV2', { bucket, key: prefix }, false, async (client) => {
-      await client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix, MaxKeys: 1 }), during(signal));
+      await client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix, MaxKeys: 1 }), abortOptions(signal));
       return this.#getRegion(bucket);
     });
   }
@@ -358,10 +358,6 @@ class AwsS3Region implements S3Region {
       throw new RekindleError('unavailable', `${operation} of ${target}: the bucket is in ${redirect}, not ${region}`);
     }
   }
-}
-
-function during(signal: AbortSignal | undefined): { abortSignal?: AbortSignal } {
-  return signal === undefined ? {} : { abortSignal: signal };
 }
 
 function putOf(object: Omit<NewObject, 'body'>): Omit<PutObjectCommandInput, 'Body'> {

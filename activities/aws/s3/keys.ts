@@ -1,24 +1,23 @@
 import type { ObjectInfo } from './port.ts';
 
 /**
- * Layout of the artefact bucket. The claim is part of the key, so that listing a prefix is the index: what was ever saved for a
- * claim is found without its name in any database, even when the claim itself is long gone.
- *
- *   definitions/<cluster>/<namespace>/<claim>/<recovery>/<digest>.yaml
- *   <prefix>/report.json, <prefix>/report.md
+ * Identifies a PVC in the artefact bucket. The PVC is part of the key, so a prefix listing finds everything saved for
+ * it, even after its deletion.
+ * Keys: `definitions/<cluster>/<namespace>/<claim>/<recovery>/<digest>.yaml`, `<prefix>/report.json`,
+ * `<prefix>/report.md`.
  */
 export interface ClaimOfCluster {
   readonly cluster: string;
   readonly claim: { readonly namespace: string; readonly name: string };
 }
 
-/** Prefix of all that was saved for a claim, or of what one recovery saved. Ends in a slash, so that `a` never finds `ab`. */
+/** The prefix for a PVC, or for one recovery of it. Ends in a slash, so that `a` does not match `ab`. */
 export function definitionsPrefix(of: ClaimOfCluster, recoveryId?: string | null): string {
   const parts = ['definitions', of.cluster, of.claim.namespace, of.claim.name, ...(recoveryId ? [recoveryId] : [])];
   return `${parts.map(encodeURIComponent).join('/')}/`;
 }
 
-/** The content decides the name: saving the same again meets its own object, saving something else never overwrites. */
+/** Content-addressed: a retry writes the same key, and different content never overwrites. */
 export function definitionsKey(of: ClaimOfCluster, recoveryId: string, sha256: string): string {
   return `${definitionsPrefix(of, recoveryId)}${sha256.slice(0, 16)}.yaml`;
 }
@@ -32,13 +31,13 @@ export function s3Uri(bucket: string, key: string): string {
   return `s3://${bucket}/${key}`;
 }
 
-/** S3 reports times in whole seconds; the key breaks a tie, so that the order is the same each time. */
+/** S3 times have a resolution of one second. The key breaks ties, so that the order is stable. */
 export function newestFirst(left: ObjectInfo, right: ObjectInfo): number {
   if (left.storedAt !== right.storedAt) return left.storedAt < right.storedAt ? 1 : -1;
   return left.key < right.key ? 1 : -1;
 }
 
-/** Where Velero keeps what it knows of backups or restores; it trims the slashes of a prefix, too. */
+/** Velero's folder for backups or restores. Trims the prefix's slashes as Velero does. */
 export function folderOf(
   { prefix = '' }: { readonly prefix?: string | undefined },
   what: 'backups' | 'restores',

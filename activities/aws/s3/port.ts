@@ -1,9 +1,13 @@
+/**
+ * Reads and writes S3 objects for all other activities. This folder also selects each bucket's region and IAM role,
+ * and defines the key layout.
+ */
 import type { Readable } from 'node:stream';
 
 export interface ObjectInfo {
   readonly key: string;
   readonly bytes: number;
-  /** ISO 8601; when the bucket took the object. */
+  /** ISO 8601. */
   readonly storedAt: string;
 }
 
@@ -20,7 +24,7 @@ export interface NewObject {
   readonly body: string;
   readonly contentType: string;
   readonly metadata: Readonly<Record<string, string>>;
-  /** Until then nobody can delete or overwrite this version. */
+  /** Object Lock: the version cannot be deleted or overwritten until then. */
   readonly lockedUntil?: Date | null;
 }
 
@@ -32,42 +36,40 @@ export interface LargeObject extends Omit<NewObject, 'body'> {
 export interface LargeStoredObject {
   readonly body: Readable;
   readonly bytes: number;
-  /** Another one as soon as other bytes lie under the key. */
+  /** Changes whenever the content changes. */
   readonly version: string;
   readonly metadata?: Readonly<Record<string, string>>;
 }
 
-/** What keeps an object of a bucket from being lost by a deletion or an overwriting. */
 export interface BucketProtection {
   readonly versioning: boolean;
-  /** Versions can be locked against deletion; it implies versioning, and can be had only when a bucket is made or by request. */
+  /** Implies versioning. */
   readonly objectLock: boolean;
-  /** For how long a new version is locked without its writer asking for it; absent: not at all. */
+  /** The default retention of new versions. Absent if there is none. */
   readonly retentionDays?: number;
 }
 
-/** S3 in one region, as narrow as the recoveries need. Every method throws `RekindleError` alone (or a cancellation). */
+/** Methods throw only `RekindleError` or a cancellation. */
 export interface S3Region {
-  /** Writes, replacing what was there. S3 checks the body against its SHA-256 on arrival. */
+  /** Overwrites. S3 verifies the body's SHA-256. */
   put(object: NewObject): Promise<void>;
-  /** Writes only where nothing is; `already-there` leaves the other object untouched. */
+  /** Leaves an existing object unchanged and returns `already-there`. */
   putIfAbsent(object: NewObject): Promise<'stored' | 'already-there'>;
   /** Null when there is no such object. A missing bucket is an error. @throws RekindleError `object-too-large` */
   get(bucket: string, key: string, signal?: AbortSignal): Promise<StoredObject | null>;
-  /** The text alone. */
   getText(bucket: string, key: string, signal?: AbortSignal): Promise<string | null>;
-  /** Streams in parts; nothing is there before all of it is. */
+  /** A multipart upload. The object appears only when it is complete. */
   upload(object: LargeObject, signal?: AbortSignal): Promise<void>;
   /** Null when there is no such object. The stream must be read to its end or destroyed. */
   download(bucket: string, key: string, signal?: AbortSignal): Promise<LargeStoredObject | null>;
-  /** Puts a delete marker where versions are kept; locked versions stay. */
+  /** In a versioned bucket this adds a delete marker; locked versions remain. */
   remove(bucket: string, key: string): Promise<void>;
-  /** All pages, in the order of their keys. */
+  /** All pages, sorted by key. */
   list(bucket: string, prefix: string, signal?: AbortSignal): Promise<readonly ObjectInfo[]>;
-  /** The region in which the bucket answers. It lists `prefix`, so it needs no further permission. */
+  /** The bucket's region. Lists `prefix`, so it needs no further permission. */
   findRegion(bucket: string, prefix: string, signal?: AbortSignal): Promise<string>;
   protection(bucket: string, signal?: AbortSignal): Promise<BucketProtection>;
-  /** Whether S3 encrypts what is stored there with a KMS key, so that reading the bucket alone gives nothing away. */
+  /** Whether the bucket defaults to SSE-KMS, so that read access to the bucket alone reveals nothing. */
   encryptsWithKms(bucket: string, signal?: AbortSignal): Promise<boolean>;
   /** The bucket's default KMS key. Null without KMS encryption, or with the AWS managed key. */
   findKmsKey(bucket: string, signal?: AbortSignal): Promise<string | null>;

@@ -2,7 +2,6 @@ import { region } from '../../../contracts/name-schemas.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 
-/** Names of errors that only S3 knows, beside `activities/aws/core/translate.ts`. */
 export const s3ErrorCodes: Readonly<Record<string, Code>> = {
   NoSuchBucket: 'bucket-missing',
   NoSuchKey: 'not-found',
@@ -11,10 +10,10 @@ export const s3ErrorCodes: Readonly<Record<string, Code>> = {
   PermanentRedirect: 'rejected-by-api',
   AuthorizationHeaderMalformed: 'rejected-by-api',
   IllegalLocationConstraintException: 'rejected-by-api',
-  // Two conditional writes at once; nothing was written by ours.
+  // Concurrent conditional writes. This one had no effect.
   ConditionalRequestConflict: 'conflict',
   OperationAborted: 'conflict',
-  // The body arrived damaged and was not stored.
+  // The body was corrupted in transit and not stored.
   BadDigest: 'unavailable',
   IncompleteBody: 'unavailable',
   XAmzContentChecksumMismatch: 'unavailable',
@@ -32,7 +31,7 @@ export function findRedirectRegion(error: unknown, calledRegion: string): string
   return named.success && named.data !== calledRegion ? named.data : null;
 }
 
-/** What S3 answers to a conditional write whose condition does not hold. */
+/** The error of a conditional write whose key exists. */
 export function isAlreadyThere(errorName: string): boolean {
   return errorName === 'PreconditionFailed';
 }
@@ -41,7 +40,7 @@ export function isNoSuchObject(errorName: string): boolean {
   return errorName === 'NoSuchKey' || errorName === 'NotFound';
 }
 
-/** What Rekindle reads whole are records, lists and archives of configuration: the largest have some megabytes. */
+/** Limit for objects that are read into memory. The largest records and configuration archives have a few MB. */
 const longest = 64 * 1024 * 1024;
 
 interface Answer {
@@ -50,7 +49,7 @@ interface Answer {
 }
 
 /**
- * The text of an object. Others may write to the bucket: its length is judged before a byte is kept.
+ * Checks the size before reading, because others may write to the bucket.
  * @throws RekindleError `object-too-large`
  */
 export async function textOf({ Body, ContentLength = 0 }: Answer, uri: string): Promise<string> {

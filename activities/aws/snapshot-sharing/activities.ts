@@ -46,10 +46,11 @@ export function createSnapshotSharingActivities({
   };
 }
 
-// Shares snapshots for the duration of a recovery. Each recovery tags a snapshot before it shares it, and the last one revokes the
-// permission. A permission without such a tag was granted by an operator, and is never revoked.
-
-/** The key ends in the recovery ID. The value is `<snapshot>/<account>`, because Velero copies tags to volumes and their snapshots. */
+/**
+ * Each recovery tags a snapshot before sharing it, and the last one revokes the permission. A permission without such
+ * a tag was granted by an operator and is never revoked. The key ends in the recovery ID. The value is
+ * `<snapshot>/<account>`, because Velero copies tags to volumes and their snapshots.
+ */
 const tagPrefix = 'rekindle.io/shared/';
 const releasing = '/releasing';
 const waitSeconds = 60;

@@ -14,7 +14,7 @@ type Obstacle = SharingPlan['obstacles'][number];
 const maxNamed = 5;
 export const snapshotsAtOnce = 8;
 
-/** Those that the account owns or may use. */
+/** The snapshots that the account owns or may use. */
 export async function findSnapshots(ec2: Ec2Region, ids: readonly string[], signal: AbortSignal) {
   const found = await Promise.all(queriesById(ids).map((query) => ec2.snapshots(query, signal)));
   return new Map(found.flat().map((snapshot) => [snapshot.snapshotId, snapshot]));

@@ -1,12 +1,12 @@
 import { type Kind, kind } from './kinds.ts';
 import type { KubernetesObject } from './port.ts';
 
-/** By which a tool is known to be there. */
+/** Kinds that show that a backup tool is installed. */
 export const toolKinds = {
   snapshotSchedule: kind('snapscheduler.backube/v1', 'SnapshotSchedule', 'snapshotschedules'),
   cephCluster: kind('ceph.rook.io/v1', 'CephCluster', 'cephclusters'),
   cephBlockPool: kind('ceph.rook.io/v1', 'CephBlockPool', 'cephblockpools'),
-  /** A definition of its own, which stays when K10 is away. */
+  /** A CRD, so it is served even while K10 is down. */
   kastenPolicy: kind('config.kio.kasten.io/v1alpha1', 'Policy', 'policies'),
 } as const satisfies Record<string, Kind>;
 

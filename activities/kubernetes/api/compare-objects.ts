@@ -3,12 +3,12 @@ import { isObject, objectsOf, ownValue } from '../../../lib/objects.ts';
 import { deepest } from './nesting.ts';
 import type { KubernetesObject } from './port.ts';
 
-/** Annotations that controllers, tools and recoveries write, and that say nothing of what a person wanted. */
+/** Annotations that controllers, tools and recoveries set, not users. */
 const ownAnnotations =
   /^(deployment\.kubernetes\.io\/revision|deprecated\.daemonset\.template\.generation$|control-plane\.alpha\.kubernetes\.io\/leader$|kubectl\.kubernetes\.io\/last-applied-configuration|(pv|volume|volume\.beta)\.kubernetes\.io\/|([a-z-]+\.)?velero\.io\/|rekindle\.io\/|kubernetes\.io\/service-account\.uid$)/;
 const ownLabels = /^(velero\.io\/|kubernetes\.io\/metadata\.name$)/;
 
-/** Kinds whose content another system makes again: there is only whether they are there. */
+/** Kinds that a controller regenerates. Only their existence is compared. */
 export const byPresence: ReadonlySet<string> = new Set([
   'persistentvolumes',
   'pods',
@@ -21,8 +21,8 @@ export const byPresence: ReadonlySet<string> = new Set([
 type Tree = Readonly<Record<string, unknown>>;
 
 /**
- * What of an object must be equal before and after a restore: without what servers, controllers and Velero's own actions write. `to`
- * is the namespace that it is called by in the cluster, where another one than in the object. Pure.
+ * The fields that must be equal before and after a restore. Omits those that the API server, controllers and Velero
+ * set. `mapping` renames namespaces.
  */
 export function comparable(
   resource: string,
@@ -35,7 +35,7 @@ export function comparable(
     annotations: without(metadata.annotations ?? {}, ownAnnotations),
   };
   if (byPresence.has(resource)) return {};
-  // Security levels and injected sidecars hang on them; annotations are mostly those of controllers.
+  // Namespace labels control Pod Security and sidecar injection. Annotations mostly come from controllers.
   if (resource === 'namespaces') return { labels: head.labels };
   return { ...head, ...bodyOf(resource, rest, mapping) };
 }
@@ -58,7 +58,7 @@ function bodyOf(resource: string, rest: Tree, mapping: Readonly<Record<string, s
   }
 }
 
-/** Addresses and ports that the cluster gives out; a headless service keeps its `None`. */
+/** Removes cluster-assigned IPs and ports. A headless Service keeps `None`. */
 function withoutAddresses(spec: Tree): Tree {
   const kept = omit(spec, ['clusterIPs', 'healthCheckNodePort', ...(spec.clusterIP === 'None' ? [] : ['clusterIP'])]);
   return { ...kept, ports: objectsOf(spec.ports).map((port) => omit(port, ['nodePort'])) };
@@ -71,10 +71,10 @@ function mapped(subject: Tree, mapping: Readonly<Record<string, string>>): Tree 
     : subject;
 }
 
-/** Paths at which two values differ, `spec.template.spec.containers[0].image`; at most `most`. Never a value. Pure. */
+/** Up to `most` paths at which two values differ, such as `spec.containers[0].image`. Never includes values. */
 export function differences(left: unknown, right: unknown, most = 10): string[] {
   const found: string[] = [];
-  // The API leaves out what is empty.
+  // The API omits empty values.
   const isEmpty = emptiness((value) => value === undefined || value === null);
   const walk = (one: unknown, other: unknown, path: string): void => {
     if (found.length >= most || one === other || (isEmpty(one) && isEmpty(other))) return;
@@ -104,17 +104,17 @@ function without(tree: Readonly<Record<string, string>>, names: RegExp): Tree {
 }
 
 const mostPaths = 10;
-/** Longer lists are data, and have their order. */
+/** Longer lists are treated as ordered data. */
 const longestMixed = 1_000;
-/** Values looked at in search of items that are not at their place, for the whole object: some tenths of a second. */
+/** Budget per object for finding reordered list items: a few tenths of a second. */
 const mostSteps = 200_000;
-/** A field's name may be as long as its writer likes; no path that people read is. */
+/** Field names can be arbitrarily long. */
 const longestPath = 500;
 
 /**
- * Paths at which `found` lacks what `wanted` has, at most ten; never a value. What `found` has in addition is no difference, and neither is the order
- * of a list. Looking for items elsewhere in their lists has an end, since lists within lists multiply it: after that, items are compared by their
- * position, so that another order may be taken for a loss, but never a loss for another order. Pure.
+ * Up to ten paths at which `found` lacks something in `wanted`. Never includes values. Additions and list order are
+ * ignored. Once the search budget is spent, items are compared by position: a reordering may then be reported as a
+ * loss, but a loss is never missed.
  */
 export function lostPaths(wanted: unknown, found: unknown): string[] {
   const lost: string[] = [];
@@ -124,11 +124,11 @@ export function lostPaths(wanted: unknown, found: unknown): string[] {
 
 class Comparison {
   readonly #isEmpty = emptiness((value) => value === undefined || value === null || value === '');
-  /** The named items of each list, by their names. */
+  /** Each list's items by name. */
   readonly #named = new Map<readonly unknown[], ReadonlyMap<unknown, unknown>>();
   #steps = mostSteps;
 
-  /** With `most` it ends at so many: of one, all that counts is whether there is any. */
+  /** Stops after `most` paths. With 1, it only tests whether anything is lost. */
   walk(wanted: unknown, found: unknown, path: string, lost: string[], most: number): void {
     if (most === 1) this.#steps -= 1;
     if (lost.length >= most || wanted === found || this.#isEmpty(wanted)) return;
@@ -154,17 +154,17 @@ class Comparison {
       if (typeof name === 'string') this.walk(item, this.#counterpart(name, found), place, lost, most);
       else if (this.#steps <= 0) this.walk(item, found[index], place, lost, most);
       else if (this.#holds(found, item, index)) continue;
-      // Whoever asks only whether anything is lost must not ask the same again a level deeper: that doubles with each.
+      // An existence test must not descend again: the cost would double with each level.
       else if (most === 1) lost.push(path);
       else this.walk(item, found[index], place, lost, most);
     }
   }
 
-  /** Lists of named things are not of one order: a webhook may put its own first. */
+  /** Matches by name, because a webhook may insert its own items first. */
   #counterpart(name: string, found: readonly unknown[]): unknown {
     let named = this.#named.get(found);
     if (named === undefined) {
-      // Of two with one name the first counts, so it is the last that is put in.
+      // Reversed, so that the first of two items with the same name wins.
       named = new Map(
         found.toReversed().flatMap((one): [unknown, unknown][] => (isObject(one) ? [[one.name, one]] : [])),
       );
@@ -173,7 +173,7 @@ class Comparison {
     return named.get(name);
   }
 
-  /** Whether a list has the item, at its place or elsewhere. */
+  /** Whether the list contains the item at any position. */
   #holds(found: readonly unknown[], item: unknown, index: number): boolean {
     const isThere = (one: unknown) => {
       const lost: string[] = [];
@@ -188,7 +188,10 @@ class Comparison {
 const isQuantity =
   /^(spec|template)\.(?:.*\.)?(requests|limits|default|defaultRequest|hard|capacity|min|max|sizeLimit)(\.|$)/;
 
-/** Whether the cluster writes such a value again in its own way: a modifier may say `0.5` or `1024Mi`; the API server writes `500m` and `1Gi`. */
+/**
+ * Whether the cluster only rewrote the value. For example, the API server normalizes `0.5` to `500m` and `1024Mi` to
+ * `1Gi`.
+ */
 function isRewritten(wanted: unknown, found: unknown, path: string): boolean {
   if (path.length > longestPath) return false;
   if (/(^|\.)caBundle$/.test(path)) return true;
@@ -201,8 +204,8 @@ function amountOf(value: unknown): number | null {
 }
 
 /**
- * Says of values whether the API leaves them out: what `isNothing` means, empty lists, and objects that hold no more than that. For one comparison:
- * an object is looked through once, however often it is asked about. One of the cluster may be nested as deep as its writer likes.
+ * Returns a test for values that the API omits: `isNothing`, empty lists, and objects that contain only such values.
+ * Memoized and depth-limited, because objects can be nested arbitrarily.
  */
 function emptiness(isNothing: (value: unknown) => boolean): (value: unknown) => boolean {
   const known = new Map<object, boolean>();

@@ -1,6 +1,6 @@
 import type { KubernetesObject, ObjectMeta } from './port.ts';
 
-/** Metadata by which an API server knows one object of its own. */
+/** Metadata that identifies one instance of an object in one API server. */
 export const ofOneObject = [
   'uid',
   'resourceVersion',
@@ -11,22 +11,22 @@ export const ofOneObject = [
   'selfLink',
 ] as const;
 
-/** Metadata that the API server and the controllers own, and that means nothing in another object. */
+/** Metadata owned by the API server and controllers, which must not be copied. */
 const ownedByServer: ReadonlySet<string> = new Set([
   ...ofOneObject,
   'managedFields',
-  // Controllers put their own on again; they come and go with every attachment.
+  // Controllers add their finalizers again.
   'finalizers',
 ]);
 
-/** A definition that can be applied again: what a person wrote and what gives the object its identity in the cluster. Pure. */
+/** Removes the status and server-owned metadata, so that the object can be applied again. */
 export function cleanDefinition(object: KubernetesObject): KubernetesObject {
   const { status: _status, metadata, ...rest } = object;
   const kept = Object.entries(metadata).filter(([field]) => !ownedByServer.has(field));
   return { ...rest, metadata: Object.fromEntries(kept) as unknown as ObjectMeta };
 }
 
-/** The same without the named annotations; without `annotations` when none is left. */
+/** Omits the `annotations` field if none remain. */
 export function withoutAnnotations(object: KubernetesObject, names: readonly string[]): KubernetesObject {
   const { annotations = {}, ...metadata } = object.metadata;
   const kept = Object.entries(annotations).filter(([name]) => !names.includes(name));

@@ -2,7 +2,9 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { grouped } from '../../../lib/objects.ts';
 import type { Kind } from './kinds.ts';
 
-/** What a cluster serves. A group whose backend is unreachable (metrics-server's, an operator's) hides none of the others. */
+/**
+ * The kinds that a cluster serves. An unreachable API group, such as that of metrics-server, does not hide the others.
+ */
 export interface Discovery {
   /** Every kind that can be listed, each in the version that the server prefers. */
   readonly kinds: readonly Kind[];
@@ -10,7 +12,7 @@ export interface Discovery {
   readonly scalable?: readonly Kind[];
   /** The same kinds in every version that is served; absent if that is unknown. */
   readonly versions?: readonly Kind[];
-  /** Groups that are registered and do not answer: what they serve is unknown, which is not the same as absent. */
+  /** Registered groups that do not respond. Their kinds are unknown, not absent. */
   readonly silent: readonly SilentGroup[];
 }
 
@@ -21,8 +23,8 @@ export interface SilentGroup {
 }
 
 /**
- * Groups that the API server serves by itself. One of them without an answer is an outage of the server, and the whole call is repeated;
- * any other may be broken for weeks.
+ * Built-in groups. If one fails, the API server is down and discovery is retried. Any other group may be broken for
+ * weeks.
  */
 const ownGroups: ReadonlySet<string> = new Set([
   '',
@@ -48,14 +50,14 @@ const ownGroups: ReadonlySet<string> = new Set([
   'storage.k8s.io',
 ]);
 
-/** `apps/v1` is of `apps`, `v1` of the core group, which has no name. */
+/** `apps` for `apps/v1`; empty for the core group. */
 export function groupOf(apiVersion: string): string {
   return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
 }
 
 /**
- * Why one group may be passed over, or null where the error is about the whole cluster: no answer at all, no permission, or a group that
- * the API server serves by itself. Pure.
+ * Why a group can be skipped. Null if the error affects the whole cluster: no response, no permission, or a built-in
+ * group.
  */
 export function brokenAlone(apiVersion: string, error: unknown): string | null {
   if (ownGroups.has(groupOf(apiVersion)) || !(error instanceof RekindleError)) return null;
@@ -81,8 +83,8 @@ interface ApiResources {
 }
 
 /**
- * Asks each version of each group for its kinds: the preferred one need not have them all (Istio's EnvoyFilter, Prometheus's AlertmanagerConfig).
- * `get` reads a path of the API.
+ * Queries every version of every group, because the preferred version may lack kinds (Istio's EnvoyFilter,
+ * Prometheus's AlertmanagerConfig).
  */
 export async function discoverKinds(get: (path: string) => Promise<unknown>): Promise<Discovery> {
   const { groups } = (await get('/apis')) as ApiGroups;

@@ -2,8 +2,8 @@ import type { Kind, ObjectRef } from './kinds.ts';
 import type { KubernetesObject, KubernetesPort } from './port.ts';
 
 /**
- * One object of any kind, by a list of its name; null when it is not there. A worker may list every kind but get few: `get` on everything
- * would open every subresource too, and with it a shell in every container.
+ * Reads one object with a list call; null if it does not exist. The worker may `list` every kind but `get` only a few,
+ * because `get` on `*` would include subresources such as `pods/exec`.
  */
 export async function findObject(
   port: KubernetesPort,

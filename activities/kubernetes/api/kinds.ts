@@ -62,7 +62,7 @@ export interface ObjectRef {
   readonly namespace?: string | undefined;
 }
 
-/** Path of a collection; of all namespaces when a namespaced kind comes without one. */
+/** Covers all namespaces if `namespace` is omitted. */
 export function collectionPath({ apiVersion, plural, namespaced }: Kind, namespace?: string): string {
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const scope = namespaced && namespace !== undefined ? `/namespaces/${encodeURIComponent(namespace)}` : '';
@@ -74,7 +74,7 @@ export function objectPath(kind: Kind, { name, namespace }: ObjectRef): string {
   return kind.subresource === undefined ? path : `${path}/${kind.subresource}`;
 }
 
-/** As people write it: `PersistentVolumeClaim production/data-db-0`. */
+/** For example `PersistentVolumeClaim production/data-db-0`. */
 export function describeRef(kind: Kind, { name, namespace }: ObjectRef): string {
   return `${kind.kind} ${namespace === undefined ? name : `${namespace}/${name}`}`;
 }

@@ -1,4 +1,3 @@
-/** A label selector as Velero's API takes it. */
 export interface LabelSelector {
   readonly matchLabels?: Readonly<Record<string, string>>;
   readonly matchExpressions?: readonly {
@@ -33,7 +32,7 @@ const forms: readonly [RegExp, (match: RegExpExecArray) => Expression][] = [
   [new RegExp(`^(${key})$`), ([, name = '']) => ({ key: name, operator: 'Exists' })],
 ];
 
-/** From a selector as kubectl takes it; null for one that cannot be read. Pure. */
+/** Parses kubectl's selector syntax. Null if it is invalid. */
 export function parseSelector(text: string): LabelSelector | null {
   const parts = text.split(/,(?![^(]*\))/).map((part) => part.trim());
   const expressions = parts.map((part) => {
@@ -47,7 +46,7 @@ export function parseSelector(text: string): LabelSelector | null {
   return { matchExpressions: expressions as Expression[] };
 }
 
-/** Whether labels fit. A missing label fits `NotIn`, as in Kubernetes. Pure. */
+/** A missing label matches `NotIn`, as in Kubernetes. */
 export function selects(
   { matchLabels = {}, matchExpressions = [] }: LabelSelector,
   labels: Readonly<Record<string, string>> = {},

@@ -5,23 +5,23 @@ import { checkFormat, type FormatName, isUnsupportedFormat } from '../../../erro
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { KubernetesObject } from './port.ts';
 
-/** Annotations that every effect on an object carries. */
+/** Set on every object that a recovery changes. */
 export const recoveryAnnotation = marks.recovery;
 export const workflowAnnotation = marks.workflow;
-/** On a held object: who holds it and how it was before. JSON of `HoldRecord`. */
+/** On a paused object: a JSON `HoldRecord` with its holders and previous state. */
 export const holdAnnotation = marks.hold;
-/** On a workload that an operator owns: a person paused that operator, so the workload may be held (`true`). */
+/** Users set this to `true` on an operator-managed workload after pausing its operator, which allows a scale-down. */
 export const holdAllowedAnnotation = 'rekindle.io/hold-allowed';
-/** On a PersistentVolume that a recovery made: the reclaim policy that the lost one had. */
+/** On a PV: its reclaim policy before the recovery. */
 export const formerPolicyAnnotation = 'rekindle.io/former-reclaim-policy';
 
-/**
- * On a PersistentVolume that a recovery put in the place of another: the recovery's id. Separate from the recovery's mark, which a
- * mere change of policy leaves as well.
- */
+/** On a replacement PV: the recovery ID. Distinct from the recovery annotation, which a policy change also sets. */
 export const swappedAnnotation = 'rekindle.io/put-in-place-by';
 
-/** On a claim whose PersistentVolume was exchanged: the recovery's id. Writing it also wakes the volume controller, which else resyncs every 15 s. */
+/**
+ * On a PVC whose PV was replaced: the recovery ID. The write also wakes the PV controller, which otherwise resyncs
+ * every 15 s.
+ */
 export const reboundAnnotation = 'rekindle.io/rebound-by';
 
 export function recoveryMarks({ recoveryId, workflowId }: RecoveryIdentity): Readonly<Record<string, string>> {

@@ -1,11 +1,11 @@
-/** Deeper than any object that people or controllers write; far from where a recursion would end. */
+/** Deeper than any real object, and far below the stack limit. */
 export const deepest = 500;
 
 const [quote, backslash, openList, closeList, openObject, closeObject] = Buffer.from('"\\[]{}');
 
-/** Whether JSON is nested more than `deepest`, before anything walks through it. Pure. */
+/** Checks the nesting depth of JSON without parsing it. */
 export function isTooDeep(content: Uint8Array): boolean {
-  // Each level takes two characters at least.
+  // Each level needs at least two characters.
   if (content.length <= 2 * deepest) return false;
   let depth = 0;
   for (let index = 0; index < content.length; index += 1) {

@@ -1,4 +1,4 @@
-/** The parts of Kubernetes objects that recoveries read; the rest travels along unread. */
+/** The fields of Kubernetes objects that recoveries read. Other fields are passed through. */
 
 export interface OwnerReference {
   readonly apiVersion: string;
@@ -23,7 +23,9 @@ export interface ObjectMeta {
   readonly [field: string]: unknown;
 }
 
-/** An object exactly as the API serves it: no field is dropped and times stay text, so that it can be written back. */
+/**
+ * An object exactly as the API serves it, with all fields and with times as strings, so that it can be written back.
+ */
 export interface KubernetesObject {
   readonly apiVersion?: string;
   readonly kind?: string;
@@ -224,7 +226,7 @@ export interface Event extends KubernetesObject {
   readonly involvedObject?: { readonly kind?: string; readonly name?: string };
 }
 
-/** A Kubernetes definition as the API served it. Kind Secret is refused: no secret leaves the cluster. */
+/** A definition as the API served it. Secrets are rejected. */
 export interface KubernetesDefinition {
   readonly apiVersion: string;
   readonly kind: string;

@@ -1,3 +1,7 @@
+/**
+ * The Kubernetes API as activities use it: the port, kinds, object types and pure helpers. `../client` implements the
+ * port.
+ */
 import type { Duplex } from 'node:stream';
 import type { Discovery } from './discovery.ts';
 import type { Kind, ObjectRef } from './kinds.ts';
@@ -11,7 +15,7 @@ export interface ListSelection {
   readonly fieldSelector?: string;
 }
 
-/** What a watch delivered within its time; `expired`: its revision is too old for it, so the watcher must list again. */
+/** `expired`: the resourceVersion is too old, so the caller must list again. */
 export interface Watched {
   readonly expired: boolean;
   /** `ADDED kube-system/canary` */
@@ -21,19 +25,19 @@ export interface Watched {
 export interface WatchSelection {
   readonly namespace: string;
   readonly resourceVersion: string;
-  /** How long to listen, at most 10. */
+  /** At most 10. */
   readonly seconds: number;
-  /** Event that ends it before that. */
+  /** An event that ends the watch early. */
   readonly until?: string;
 }
 
-/** One change of one object, to ask the API server about. */
+/** A change for a server-side dry run. */
 export type Change =
   | { readonly verb: 'create'; readonly kind: Kind; readonly object: KubernetesObject }
   | { readonly verb: 'patch'; readonly kind: Kind; readonly ref: ObjectRef; readonly body: MergePatch }
   | { readonly verb: 'delete'; readonly kind: Kind; readonly ref: ObjectRef };
 
-/** Guards a change: it is made only to the object that was looked at. A mismatch throws `conflict`. */
+/** Restricts a change to the object that was read. A mismatch throws `conflict`. */
 export interface Precondition {
   readonly uid?: string;
   readonly resourceVersion?: string;
@@ -55,38 +59,37 @@ export interface ConnectInput {
 }
 
 /**
- * What the API server makes of an eviction. `refused`: a budget has no disruption to give now (429), ask again later.
- * `several-budgets`: more than one budget selects the pod, which the API server never evicts (500).
+ * `refused`: a PodDisruptionBudget allows no disruption now (429); retry later. `several-budgets`: the API server
+ * never evicts a pod that several budgets select (500).
  */
 export interface Eviction {
   readonly outcome: 'accepted' | 'gone' | 'refused' | 'several-budgets';
   readonly message: string;
 }
 
-/** `unknown`: no status came (facts section 5). It is never success; what was printed until then is still given. */
+/** `unknown`: no exit status arrived. This is never a success. The output so far is still returned. */
 export interface ExecOutcome {
   readonly status: 'success' | 'failure' | 'unknown';
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** The API server's or the connection's own words where the command did not end by itself. */
+  /** The API server's or connection's error if the command did not exit normally. */
   readonly reason: string | null;
 }
 
 /**
- * One cluster's API, as narrow as the recoveries need. Every method throws RekindleError alone, or an AbortError of the signal.
- * Reads take a signal and may be given up at any moment. Effects take none: they end within their own time limit, on both sides
- * of the connection, so that an undo never races with the effect that it takes back.
+ * One cluster's API. Methods throw only RekindleError or the signal's AbortError. Reads can be aborted. Writes cannot:
+ * they time out on both client and server, so that a rollback never races with the write that it reverts.
  */
 export interface KubernetesPort {
   readonly cluster: string;
-  /** Address of the API server as this side reaches it: `https://10.0.0.1:6443`. */
+  /** The API server's URL, such as `https://10.0.0.1:6443`. */
   getServer(): Promise<string>;
   /** Null when there is no such object, or its kind is not served. */
   read<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, signal?: AbortSignal): Promise<T | null>;
   /** All pages. Empty when the kind is not served. */
   list<T extends KubernetesObject>(kind: Kind, selection?: ListSelection, signal?: AbortSignal): Promise<readonly T[]>;
-  /** As `list`, for kinds with more objects than memory: `take` is given one page after the other, and waited for. */
+  /** Like `list`, with bounded memory: awaits `take` for each page. */
   pages(
     kind: Kind,
     selection: ListSelection,
@@ -94,49 +97,51 @@ export interface KubernetesPort {
     signal?: AbortSignal,
   ): Promise<void>;
   watch(kind: Kind, selection: WatchSelection, signal?: AbortSignal): Promise<Watched>;
-  /** An API group that is absent needs no rights. @throws RekindleError `forbidden` where it is there, and the kind may not be listed */
+  /**
+   * An absent API group needs no permission. @throws RekindleError `forbidden` if the group exists and the kind may
+   * not be listed
+   */
   serves(kind: Kind, signal?: AbortSignal): Promise<boolean>;
-  /** What is served. A group that is registered and does not answer is named; the others are there all the same. */
   discover(signal?: AbortSignal): Promise<Discovery>;
-  /** An object of that name that is there already throws `already-exists`. */
+  /** Throws `already-exists` if the name is taken. */
   create<T extends KubernetesObject>(kind: Kind, object: T): Promise<T>;
-  /** JSON merge patch. `null` takes a field away. A resourceVersion in `when` makes it a compare-and-set. */
+  /** JSON merge patch; `null` removes a field. A resourceVersion in `when` makes it a compare-and-set. */
   patch<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, body: MergePatch, when?: Precondition): Promise<T>;
   /**
-   * Asks the API server whether it would take a merge patch, changing nothing: null, or its refusal. Values of the object may be in
-   * the refusal, so it is not for messages.
+   * Dry-runs a merge patch and returns the rejection, or null. The rejection may quote the object's values, so do not
+   * display it.
    */
   rehearsePatch(kind: Kind, ref: ObjectRef, body: MergePatch): Promise<string | null>;
   /**
-   * A dry run on the server: rights, admission, quotas and validation judge the change, and nothing is changed. Throws what the change
-   * would throw; a creation under a name that is taken throws `already-exists` after all others have agreed.
+   * A server-side dry run through authorization, admission, quotas and validation. Throws what the change would throw.
+   * `already-exists` means that all other checks passed.
    */
   dryRun(change: Change): Promise<void>;
   /**
-   * True when the deletion was accepted, false when there was no such object. `graceSeconds` 0 takes a pod out of the API without
-   * asking its kubelet: only for a pod whose instance is proved dead.
+   * False if the object does not exist. `graceSeconds` 0 force-deletes a pod; use it only if the instance is confirmed
+   * dead.
    */
   remove(kind: Kind, ref: ObjectRef, when?: Precondition, graceSeconds?: number): Promise<boolean>;
-  /** Asks for a pod's eviction, so that the API server keeps the budgets. Only the pod with that uid. */
+  /** Evicts the pod with that uid, subject to PodDisruptionBudgets. */
   evict(ref: ObjectRef, uid: string): Promise<Eviction>;
   /**
-   * Server-side apply, taking fields over from other managers; creates what is not there. With `rehearse` nothing is changed and the
-   * answer is what would be. Values of the object may be in a refusal (`rejected-by-api`), so it is not for messages.
+   * Server-side apply with forced conflicts. `rehearse` makes it a dry run. A `rejected-by-api` error may quote the
+   * object's values, so do not display it.
    */
   apply<T extends KubernetesObject>(kind: Kind, object: T, options?: { readonly rehearse?: boolean }): Promise<T>;
   exec(input: ExecInput): Promise<ExecOutcome>;
-  /** A connection to a port of a pod, through the API server. Whether anybody listens there shows only in what comes back. */
+  /** Port-forwards to a pod. A closed port shows only as an error on the stream. */
   connect(input: ConnectInput): Promise<Duplex>;
 }
 
-/** Effects take no signal, as those of the port: they end within their own time. Each throws RekindleError alone. */
+/** Like the port's writes, these cannot be aborted and throw only RekindleError. */
 export interface BulkWrites {
   /**
-   * The object as the server made it. `manager` is written into its managed fields. `throttled` has the seconds that the server asks for in
-   * `details.retryAfterSeconds`; it was not executed.
+   * `manager` is the field manager. After `throttled`, the request had no effect and `details.retryAfterSeconds` has
+   * the delay.
    */
   create(kind: Kind, object: KubernetesObject, manager?: string): Promise<KubernetesObject>;
-  /** JSON merge patch; of a subresource where one is named. */
+  /** JSON merge patch. */
   patch(
     kind: Kind,
     ref: ObjectRef,
@@ -149,16 +154,16 @@ export interface BulkWrites {
 export type MergePatch = Readonly<Record<string, unknown>>;
 
 export interface KubernetesClusters {
-  /** Throws `unknown-cluster` for a name that the inventory lacks. */
+  /** Throws `unknown-cluster` if the name is not in the inventory. */
   cluster(name: string): KubernetesPort;
 }
 
-/** The same clusters for thousands of writes. */
+/** Clients for thousands of writes. */
 export interface BulkClusters {
   bulk(name: string): BulkWrites;
 }
 
-/** One patch that does what both do; where both set a field the second wins. Pure. */
+/** Combines two patches. The second wins on conflict. */
 export function mergePatches(first: MergePatch, second: MergePatch): MergePatch {
   const merged: Record<string, unknown> = { ...first };
   for (const [field, value] of Object.entries(second)) {

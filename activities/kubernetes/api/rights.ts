@@ -1,7 +1,6 @@
 import type { Kind } from './kinds.ts';
 import type { KubernetesObject, KubernetesPort } from './port.ts';
 
-/** One question to the API: may I. */
 export interface Right {
   readonly verb: string;
   readonly group: string;
@@ -22,7 +21,7 @@ interface AccessReview extends KubernetesObject {
   readonly status?: { readonly allowed: boolean };
 }
 
-/** The rights that the API says we lack, such as `patch persistentvolumes`. Nothing is created: a review is a question. */
+/** Returns the missing permissions, such as `patch persistentvolumes`. A SelfSubjectAccessReview persists nothing. */
 export async function missingRights(
   cluster: Pick<KubernetesPort, 'create'>,
   rights: readonly Right[],
@@ -32,7 +31,7 @@ export async function missingRights(
       const answer = await cluster.create<AccessReview>(review, {
         apiVersion: review.apiVersion,
         kind: review.kind,
-        metadata: { name: '' }, // a review has no identity: the API rejects any
+        metadata: { name: '' }, // the API rejects a named review
         spec: { resourceAttributes: right },
       });
       return answer.status?.allowed === true ? null : described(right);

@@ -1,6 +1,6 @@
 /**
- * Creations and changes by the thousand. The port's own client is made for single calls: it gives the API server 15 seconds, of which priority and
- * fairness lets a request queue a quarter, and it drops the Retry-After of a 429. See docs/decisions/many-writes-by-undici.md.
+ * High-volume creates and patches. The regular client's 15 s timeout is too short: API Priority and Fairness queues a
+ * request for only a quarter of it.
  */
 
 import { collectionPath, describeRef, objectPath } from '../api/kinds.ts';
@@ -11,15 +11,15 @@ import type { SettledServer } from './settled-server.ts';
 import { type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
 
 /**
- * What the API server may take for one write. Of it a quarter is for waiting in its queue, and webhooks take up to 30 seconds. Our own limit is
- * longer, so that no effect comes after our answer.
+ * The server-side timeout allows for queueing (a quarter of it) and webhooks (up to 30 s). The client's is longer, so
+ * that no write takes effect after the call returns.
  */
 const serverLimit = '60s';
 export const bulkLimitMs = 65_000;
 
 export interface BulkRequest {
   readonly method: 'POST' | 'PATCH';
-  /** With its query. */
+  /** Includes the query string. */
   readonly path: string;
   readonly contentType: string;
   readonly body: string;
@@ -27,7 +27,7 @@ export interface BulkRequest {
 
 export interface BulkSources {
   readonly cluster: string;
-  /** One request and its whole reply, over one of many connections. Rejects with the connection's own error. */
+  /** Sends one request over a pooled connection. Rejects with the connection's error. */
   readonly send: (request: BulkRequest) => Promise<HttpReply>;
   readonly settled: SettledServer;
 }
@@ -47,7 +47,7 @@ export function bulkWrites({ cluster, send, settled }: BulkSources): BulkWrites 
     }
   }
 
-  /** As the port: a "no" of a server that has just started is asked for again. */
+  /** Like the port, retries a 403 or 404 from a server that may have just started. */
   async function call(request: BulkRequest, target: string): Promise<KubernetesObject> {
     try {
       return await once(request, target);

@@ -1,3 +1,7 @@
+/**
+ * Implements the Kubernetes port over HTTP. This folder handles login (kubeconfig, exec plugins, EKS), connections and
+ * error translation.
+ */
 import { Agent as HttpAgent } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent } from 'node:https';
 import { Duplex, PassThrough } from 'node:stream';
@@ -42,7 +46,6 @@ import { type HttpExchange, type HttpReply, httpExchange, retryAfterOf, traced }
 import { onceCached, SettledServer } from './settled-server.ts';
 import { evictionOf, type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
 
-/** How one cluster is reached. */
 export type ClusterAddress = KubeconfigAddress | { readonly eks: EksAddress };
 
 interface KubeconfigAddress {
@@ -51,7 +54,7 @@ interface KubeconfigAddress {
   readonly kubeconfig: string | null;
 }
 
-/** A request's time on our side, milliseconds; the server is told to give up earlier, so that no effect comes after our answer. */
+/** The server times out earlier, so that no write takes effect after the call returns. */
 const clientLimitMs = 20_000;
 const serverLimit = '15s';
 const pageSize = '500';
@@ -159,9 +162,9 @@ interface ObjectPage<T> {
 
 type CallExtra = Partial<Pick<HttpExchange, 'body' | 'contentType' | 'signal' | 'enough'>>;
 
-/** Beyond that many connections the API server of a small control plane creates no faster. */
+/** More connections do not speed up a small control plane. */
 const bulkConnections = 128;
-/** Between two waves; undici closes after four seconds otherwise, and every connection costs a handshake. */
+/** Keeps connections between waves. undici's default is 4 s, and each new connection costs a handshake. */
 const bulkKeepAliveMs = 60_000;
 
 interface ClusterTransport extends Transport {
@@ -230,7 +233,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       return reply;
     }, signal);
 
-  /** `path` starts with a slash and goes below the server's own path. */
+  /** `path` starts with a slash and is appended to the server's URL. */
   function exchange(method: string, path: string, extra: CallExtra): Promise<HttpReply> {
     return sendRequest(({ agent }, headers, server) => {
       const url = new URL(`${server}${path}`);
@@ -242,7 +245,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     }, extra.signal);
   }
 
-  /** By undici, which takes half the time of Node.js's own client for a call; behind a proxy by that, since its agent knows the way. */
+  /** Uses undici, which takes half the time per call. Behind a proxy, uses Node.js's client and the proxy agent. */
   function send({ method, path, contentType, body }: BulkRequest): Promise<HttpReply> {
     return sendRequest(({ agent, pool }, headers, server) =>
       fenced(() => {
@@ -299,7 +302,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
 
   const shared = new SharedReads();
 
-  /** Whoever lists the same at the same time shares the pages: they are read without anybody's signal. */
+  /** Concurrent identical lists share one read, which no single caller can abort. */
   async function list<T extends KubernetesObject>(kind: Kind, selection: ListSelection, signal?: AbortSignal) {
     const { namespace = '', labelSelector = '', fieldSelector = '' } = selection;
     const key = [collectionPath(kind, namespace || undefined), labelSelector, fieldSelector].join('?');
@@ -329,7 +332,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
         () => call('GET', path, kind.plural, { ...(signal && { signal }) }),
         (milliseconds) => rest(milliseconds, signal),
       )) as ObjectPage<T>;
-      // Items of a list come without their type; a definition that is saved or written back needs it.
+      // List items lack apiVersion and kind, which a saved or rewritten definition needs.
       await take((page.items ?? []).map((item) => ({ ...item, apiVersion: kind.apiVersion, kind: kind.kind })));
       next = page.metadata?.continue ?? '';
     } while (next !== '');
@@ -388,7 +391,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       try {
         return await isThere(`${collectionPath(kind)}?limit=1`);
       } catch (error) {
-        // Rights are judged first, so a kind that does not exist is forbidden too. Everybody may ask for its group.
+        // Authorization comes first, so a nonexistent kind is also forbidden. Any user may read its API group.
         const mayBeAbsent =
           error instanceof RekindleError && error.code === 'forbidden' && groupOf(kind.apiVersion) !== '';
         if (mayBeAbsent && !(await isThere(`/apis/${kind.apiVersion}`))) return false;
@@ -397,7 +400,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     },
     discover: async (signal) => {
       const get = (path: string) => call('GET', path, path, { ...(signal && { signal }) });
-      // The list of groups lacks what a server has not read yet, and nothing in it says so.
+      // A server that has just started returns an incomplete group list without saying so.
       await get('/apis');
       await settled.settle('the kinds are not all known', signal);
       return discoverKinds(get);
@@ -408,7 +411,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       return (await call('POST', path, describeRef(kind, object.metadata), { body })) as T;
     },
     async patch<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, body: MergePatch, when: Precondition = {}) {
-      // In a merge patch metadata.uid and metadata.resourceVersion are not changed but compared.
+      // In a merge patch, metadata.uid and metadata.resourceVersion act as preconditions.
       const guarded = { ...body, metadata: { ...(body.metadata as object | undefined), ...when } };
       const contentType = 'application/merge-patch+json';
       return (await call('PATCH', objectPath(kind, ref), describeRef(kind, ref), { body: guarded, contentType })) as T;
@@ -463,7 +466,7 @@ function wholeLines(text: string): string {
   return text.slice(0, text.lastIndexOf('\n') + 1);
 }
 
-/** One event a line. The server ends a watch after its time, so that its reply is whole. */
+/** Parses one event per line. The server closes the watch at its timeout, so the response is complete. */
 function watched(text: string): Watched {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const events = lines.map((line) => JSON.parse(line) as { type?: string; code?: number; object?: WatchedObject });
@@ -517,7 +520,7 @@ async function openWebSocket<Socket>(
   return reply.socket;
 }
 
-/** Runs a command. A connection that ends without a status, at its time limit or before, leaves the outcome `unknown`. */
+/** The outcome is `unknown` if the connection ends or times out without an exit status. */
 async function execInPod(api: Api, cluster: string, input: ExecInput): Promise<ExecOutcome> {
   const stdout = new OutputBuffer();
   const stderr = new OutputBuffer();
@@ -560,7 +563,7 @@ async function execInPod(api: Api, cluster: string, input: ExecInput): Promise<E
   return { ...judgeExec(status, ended), stdout: stdout.text(), stderr: stderr.text() };
 }
 
-/** Ends when the pod's side ends; fails with the kubelet's words where nobody listens. */
+/** Ends when the pod closes the connection. Fails with the kubelet's message if the port is closed. */
 async function connectToPod(api: Api, cluster: string, input: ConnectInput): Promise<Duplex> {
   const { namespace, pod, port } = input;
   const [received, errors, sent] = [new PassThrough(), new PassThrough(), new PassThrough()];

@@ -122,8 +122,6 @@ function parseDocument(stdout: string): unknown {
   }
 }
 
-// Decides whether a failed exec plugin is retried or needs an operator, and names the fix. Pure.
-
 export interface Plugin {
   readonly cluster: string;
   readonly context: string;

@@ -17,12 +17,11 @@ export interface ExecVerdict {
   readonly reason: string | null;
 }
 
-/** Ends of messages by which a runtime reports a plain exit code, where it does not use the structured cause. */
+/** Some runtimes report the exit code only at the end of the message. */
 const exitTail = /exit status (\d{1,3})$/;
 
 /**
- * What a status says of the command. Pure. No status is `unknown`. A failure that names no exit code is `unknown` as well: the
- * command may never have run, or may run still.
+ * Without a status or an exit code, the outcome is `unknown`: the command may not have run, or may still be running.
  */
 export function judgeExec(status: ExecStatus | null, ended: string): ExecVerdict {
   if (status === null) return { status: 'unknown', exitCode: null, reason: ended };
@@ -30,13 +29,13 @@ export function judgeExec(status: ExecStatus | null, ended: string): ExecVerdict
   const structured = status.details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
   const code = structured ?? exitTail.exec(status.message ?? '')?.[1];
   const exitCode = code === undefined ? Number.NaN : Number(code);
-  const said = status.message ?? status.reason;
-  const reason = said === undefined ? null : vendorMessage(said);
+  const detail = status.message ?? status.reason;
+  const reason = detail === undefined ? null : vendorMessage(detail);
   if (Number.isInteger(exitCode) && exitCode > 0) return { status: 'failure', exitCode, reason };
   return { status: 'unknown', exitCode: null, reason };
 }
 
-/** Output of a command, in memory, cut at a limit so that a talkative command cannot fill it. */
+/** Collects a command's output up to a size limit. */
 export class OutputBuffer extends Writable {
   readonly #parts: Buffer[] = [];
   readonly #limit: number;

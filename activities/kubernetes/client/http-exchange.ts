@@ -12,28 +12,29 @@ export interface HttpExchange {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly signal?: AbortSignal;
-  /** Asked at each part of the reply with all of it so far: true ends the exchange there. */
+  /** Called with the body so far after each chunk. True ends the exchange. */
   readonly enough?: (text: string) => boolean;
 }
 
 export interface HttpReply {
   readonly status: number;
   readonly text: string;
-  /** The connection was made for this request, so the server may have started since the last one. */
+  /** If true, the server may have restarted since the previous request. */
   readonly overNewConnection: boolean;
-  /** How long the server asks us to wait before the next call; null where it asks nothing. */
+  /** From the Retry-After header. */
   readonly retryAfterSeconds: number | null;
 }
 
-/** From the header; one that names a date is of no API server. Pure. */
+/** API servers never use the date form of Retry-After. */
 export function retryAfterOf(header: string | readonly string[] | undefined): number | null {
   const seconds = Number(header ?? Number.NaN);
   return Number.isFinite(seconds) && seconds >= 0 ? seconds : null;
 }
 
 /**
- * One request and its whole reply within `limitMs`. JSON both ways. Rejects with the connection's own error. A GET is sent again where a kept
- * connection turns out to be closed (Node's documentation of `request.reusedSocket`); nothing else is, since the server may have acted on it.
+ * Sends one JSON request and reads the response within `limitMs`. Rejects with the connection's error. Only a GET is
+ * resent when a keep-alive connection was closed (see Node.js's `request.reusedSocket`), because the server may have
+ * executed anything else.
  */
 export async function httpExchange(exchange: HttpExchange): Promise<HttpReply> {
   const until = performance.now() + exchange.limitMs;
@@ -52,7 +53,7 @@ function attempt(exchange: HttpExchange, leftMs: number): Promise<HttpReply | 's
     accept: 'application/json',
     ...(payload !== undefined && { 'content-type': contentType, 'content-length': payload.length }),
   };
-  // One of its own: an activity's signal outlives its requests, and would collect the listeners of all of them.
+  // A derived signal: the activity's own would accumulate a listener per request.
   const own = signal && AbortSignal.any([signal]);
   const send = url.protocol === 'http:' ? sendPlain : sendSecure;
   return new Promise((resolve, reject) => {
@@ -102,7 +103,7 @@ function connectionError(code: string, message: string): Error {
   return Object.assign(new Error(message), { code });
 }
 
-/** One request as a span, by its path without the query. */
+/** Traces a request by its path, without the query. */
 export function traced<T>({ cluster, method }: KubernetesCall, path: string, request: () => Promise<T>): Promise<T> {
   const attributes = {
     'k8s.cluster.name': cluster,

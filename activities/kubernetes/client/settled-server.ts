@@ -1,21 +1,20 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { doubtedWhileStarting } from './translate.ts';
 
-/** Between the readiness of a server and the second asking: the first answer may be older than the readiness. Milliseconds. */
+/** Delay between /readyz and the retry. The first response may predate readiness. */
 const pauseMs = 1_000;
 
 export interface ServerWatch {
-  /** Whether the server calls itself ready now. */
   isReady(signal?: AbortSignal): Promise<boolean>;
   sleep(milliseconds: number, signal?: AbortSignal): Promise<void>;
 }
 
 /**
- * Whether a "no" of the API server can be believed. A server that has just started denies everybody until it has read its roles,
- * and answers 404 for every custom kind until it has read the definitions: neither may pass for a lack of permission, nor for
- * "there are no snapshots". What must hold:
- * 1. A server is settled once a pause has passed since it was ready; what was doubted is then asked again.
- * 2. A new connection may lead to a server that has started since, so it takes the settlement back.
+ * Decides whether a 403 or 404 can be trusted. A server that has just started denies everything until it has loaded
+ * RBAC, and returns 404 for custom kinds until it has loaded CRDs. Neither may pass for a missing permission or "no
+ * snapshots". Invariants:
+ * 1. A server is settled after it was ready and a pause has passed. The doubted request is then retried.
+ * 2. A new connection may reach a restarted server, so it resets that state.
  */
 export class SettledServer {
   readonly #watch: ServerWatch;
@@ -25,18 +24,18 @@ export class SettledServer {
     this.#watch = watch;
   }
 
-  /** Receives every answer, before it is judged. */
+  /** Call for every response, before interpreting it. */
   answered(overNewConnection: boolean): void {
     if (overNewConnection) this.#settled = false;
   }
 
-  /** Whether the error is a "no" that a server gives also because it has just started. */
+  /** Whether a server that has just started could have caused the error. */
   doubts(error: unknown): error is RekindleError {
     if (this.#settled || !(error instanceof RekindleError)) return false;
     return error.code === 'forbidden' || isUnknownPath(error);
   }
 
-  /** Returns when what the server says now can be believed. Throws `unavailable`, with what was doubted, while it is not ready. */
+  /** Returns once responses can be trusted. Throws `unavailable` while the server is not ready. */
   async settle(doubted: string, signal?: AbortSignal): Promise<void> {
     if (this.#settled) return;
     if (!(await this.#watch.isReady(signal))) throw doubtedWhileStarting(doubted);
@@ -45,17 +44,17 @@ export class SettledServer {
   }
 }
 
-/** A 404 for the path, not for an object: only the latter comes with a `Status` that gives a reason. */
+/** A 404 for the path. A 404 for an object has a `Status` with a reason. */
 function isUnknownPath({ code, details }: RekindleError): boolean {
   return code === 'not-found' && details.reason === null;
 }
 
-/** As long as a new definition may take to be established. Seconds. */
+/** How long a new CRD may take to be established. */
 const limitSeconds = 30;
 
 /**
- * Asks again while the API server fills its cache of a kind: until then it refuses every list by a selector (429), for a moment once the kind is
- * defined, and for longer after its own start. Throws the refusal when it lasts longer than that.
+ * Retries while the API server fills its watch cache for a kind. Until then it rejects lists with a selector (429):
+ * briefly for a new CRD, longer after a restart. Rethrows on timeout.
  */
 export async function onceCached<T>(ask: () => Promise<T>, sleep: (milliseconds: number) => Promise<void>): Promise<T> {
   for (let waited = 0; ; ) {
@@ -71,7 +70,7 @@ export async function onceCached<T>(ask: () => Promise<T>, sleep: (milliseconds:
   }
 }
 
-/** Of all that a server refuses for its load nothing else says so: that is for whoever asks to slow down for. */
+/** Other 429s mean overload, and the caller must slow down. */
 function isFilling(error: unknown): error is RekindleError {
   return (
     error instanceof RekindleError &&

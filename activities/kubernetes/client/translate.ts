@@ -3,12 +3,11 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Eviction } from '../api/port.ts';
 
-/** The call that failed, for the message and for judging a lost reply. */
 export interface KubernetesCall {
   readonly cluster: string;
   /** HTTP method: `GET`, `PATCH`, ... */
   readonly method: string;
-  /** As people write it: `PersistentVolumeClaim production/data-db-0`. */
+  /** For example `PersistentVolumeClaim production/data-db-0`. */
   readonly target: string;
 }
 
@@ -18,7 +17,7 @@ export interface StatusBody {
   readonly message?: string;
 }
 
-/** Reasons that decide before the HTTP status does. */
+/** These take precedence over the HTTP status. */
 const reasonCodes: Readonly<Record<string, Code>> = {
   NotFound: 'not-found',
   AlreadyExists: 'already-exists',
@@ -35,23 +34,23 @@ const reasonCodes: Readonly<Record<string, Code>> = {
 };
 
 /**
- * Admission answers with the reasons of other refusals (`Forbidden`, `Invalid`), or with one of a webhook's choice: its own words show
- * it apart. The first that matches decides.
+ * Admission errors reuse other reasons (`Forbidden`, `Invalid`) or a webhook's own, so only the message identifies
+ * them. The first match wins.
  */
 const admissionCodes: readonly (readonly [RegExp, Code])[] = [
   [/exceeded quota: /, 'quota-exceeded'],
-  // With status 500, as if the server were in trouble; no repeat makes the object smaller.
+  // Reported as 500, but a retry cannot help.
   [/etcdserver: request is too large|trying to send message larger than max/, 'rejected-by-api'],
-  // The use of a new quota is not counted yet.
+  // The usage of a new quota is not calculated yet.
   [/status unknown for quota: /, 'unavailable'],
-  // The API server asked in vain, so nothing was changed.
+  // The webhook was unreachable, so nothing changed.
   [/failed calling webhook /, 'unavailable'],
   [/denied (the )?request/, 'admission-refused'],
-  // Everything else that admission forbids: limits, pod security, a namespace that ends. Rights begin with the user.
+  // Other admission errors: LimitRanges, Pod Security, a terminating namespace. RBAC errors start with the user.
   [/ is forbidden: (?!user |not yet ready )/i, 'admission-refused'],
 ];
 
-/** Node.js codes of a connection that was never made: the call had no effect. */
+/** The connection was never established, so the call had no effect. */
 const neverConnected: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'EHOSTUNREACH',
@@ -60,7 +59,7 @@ const neverConnected: ReadonlySet<string> = new Set([
   'EAI_AGAIN',
 ]);
 
-/** The `Status` in an answer that is not a success; a proxy before the API server answers in other words. Pure. */
+/** Parses the `Status` of an error response. A proxy may return plain text instead. */
 export function statusBody(text: string): StatusBody {
   try {
     return JSON.parse(text) as StatusBody;
@@ -69,7 +68,6 @@ export function statusBody(text: string): StatusBody {
   }
 }
 
-/** An answer of the API server that is not a success. Pure. */
 export function translateStatus(
   status: number,
   body: StatusBody,
@@ -79,8 +77,8 @@ export function translateStatus(
   const words = body.message ?? body.reason ?? 'no message';
   const byReason = body.reason === undefined ? undefined : reasonCodes[body.reason];
   const code = admissionCode(status, words, call) ?? byReason ?? codeOfStatus(status, call);
-  const said = vendorMessage(words);
-  return new RekindleError(code, `${call.method} ${call.target} in ${call.cluster}: ${status}: ${said}`, {
+  const detail = vendorMessage(words);
+  return new RekindleError(code, `${call.method} ${call.target} in ${call.cluster}: ${status}: ${detail}`, {
     details: {
       cluster: call.cluster,
       target: call.target,
@@ -91,7 +89,7 @@ export function translateStatus(
   });
 }
 
-/** A connection that failed. An effect whose answer was lost may have happened: the step observes before it acts again. Pure. */
+/** A write whose reply was lost may have taken effect, so the step must check before it writes again. */
 export function translateConnection(error: unknown, call: KubernetesCall): unknown {
   if (error instanceof RekindleError || isAbort(error)) return error;
   const mark = codeMark(error);
@@ -104,14 +102,14 @@ export function translateConnection(error: unknown, call: KubernetesCall): unkno
   );
 }
 
-/** A "no" of a server that does not call itself ready: its roles and kinds may not be read yet, so the call is repeated. Pure. */
-export function doubtedWhileStarting(said: string): RekindleError {
-  return new RekindleError('unavailable', `${said}; the API server is not ready yet`);
+/** Retryable: a server that is not ready may not have loaded RBAC and CRDs yet. */
+export function doubtedWhileStarting(detail: string): RekindleError {
+  return new RekindleError('unavailable', `${detail}; the API server is not ready yet`);
 }
 
-function admissionCode(status: number, said: string, { method }: KubernetesCall): Code | undefined {
+function admissionCode(status: number, detail: string, { method }: KubernetesCall): Code | undefined {
   if (isReading(method) || status < 400 || status === 404 || status === 409) return undefined;
-  const start = said.slice(0, 2_000);
+  const start = detail.slice(0, 2_000);
   return admissionCodes.find(([words]) => words.test(start))?.[1];
 }
 
@@ -133,7 +131,7 @@ function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
 
-/** The innermost Node.js code: an AggregateError of several addresses carries it in its parts. */
+/** The innermost Node.js error code, also from an AggregateError. */
 function codeMark(error: unknown): string {
   if (typeof error !== 'object' || error === null) return '';
   const { code, cause, errors } = error as { code?: unknown; cause?: unknown; errors?: unknown };
@@ -143,8 +141,8 @@ function codeMark(error: unknown): string {
 }
 
 /**
- * What the API server makes of an eviction that is asked for: it answers 429 both where a budget refuses and where it has too much to
- * do, and 500 for a pod that several budgets select. Another pod of that name (409) means that the one asked for is gone.
+ * Interprets an eviction response. 429 means a blocking budget or overload, 500 may mean several budgets, and 409
+ * means that the pod was replaced.
  */
 export async function evictionOf(ask: () => Promise<unknown>): Promise<Eviction> {
   try {

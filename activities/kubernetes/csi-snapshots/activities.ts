@@ -23,7 +23,9 @@ import { boundTogether, readSnapshots } from './translate.ts';
 export interface SnapshotDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   readonly pace?: ActivityRuntime;
-  /** How long an error of the snapshot controller must stay to be its last word: it writes one and tries again. Default 20 s. */
+  /**
+   * How long a snapshot controller error must persist to count as final, since the controller retries. Default: 20 s.
+   */
   readonly errorPatienceMs?: number;
 }
 
@@ -61,8 +63,8 @@ export function createSnapshotActivities({
     },
 
     /**
-     * Safe to retry: both names come from the recovery, and what is there already is kept if it is this recovery's.
-     * @throws RekindleError `already-exists` when another one holds the name
+     * Safe to retry: the names are deterministic, and this recovery's existing objects are reused.
+     * @throws RekindleError `already-exists` if another object has the name
      */
     async importClusterSnapshot(input) {
       const cluster = clusters.cluster(input.cluster);
@@ -87,15 +89,12 @@ export function createSnapshotActivities({
       };
     },
 
-    /**
-     * Safe to retry: reads only.
-     * @throws RekindleError `not-yet` at the limit
-     */
+    /** Safe to retry: reads only. @throws RekindleError `not-yet` on timeout */
     waitClusterSnapshotReady: (input) => settled(clusters.cluster(input.cluster), input, pace, errorPatienceMs),
 
     /**
-     * Safe to retry: only objects with this recovery's annotation are deleted, by uid; what is gone is done. The content is set
-     * to `Retain` again before anything is deleted, so that the physical snapshot stays whatever was done to it meanwhile.
+     * Safe to retry: deletes only objects with this recovery's annotation, by uid. Resets the content to `Retain`
+     * first, so that the storage snapshot always survives.
      */
     async removeImportedSnapshot(input) {
       const cluster = clusters.cluster(input.cluster);
@@ -112,7 +111,7 @@ export function createSnapshotActivities({
       }
       const removed: string[] = [];
       const alreadyGone: string[] = [];
-      // The VolumeSnapshot first: its content waits for it.
+      // Delete the VolumeSnapshot first: its content waits for it.
       for (const index of [1, 0]) {
         const [kind, ref] = refs[index] ?? [];
         const object = found[index];
@@ -138,7 +137,7 @@ async function ensure<T extends KubernetesObject>(
   try {
     return { object: await cluster.create<T>(kind, wanted), made: true };
   } catch (error) {
-    // A repeat that overtook its lost answer.
+    // An earlier attempt created it, and its reply was lost.
     const raced = error instanceof RekindleError && error.code === 'already-exists';
     const after = raced ? await ownOrNull<T>(cluster, kind, ref, recoveryId) : null;
     if (after === null) throw error;
@@ -196,7 +195,7 @@ interface Complaint {
   readonly since: number;
 }
 
-/** The error that the controller shows now, and since when it has shown this very one. */
+/** The controller's current error, and when it first appeared. */
 function complaintAfter(before: Complaint | null, message: string | null, now: number): Complaint | null {
   if (message === null) return null;
   return before?.message === message ? before : { message, since: now };
@@ -211,12 +210,11 @@ function uidOf(object: KubernetesObject): { readonly uid?: string } {
   return object.metadata.uid === undefined ? {} : { uid: object.metadata.uid };
 }
 
-/** Of each claim. */
 const mostOfClaim = 5;
 
 /**
- * What a cluster knows of its snapshots: each content with its VolumeSnapshot, and the VolumeSnapshots that never got a content. What a recovery
- * imported is left out, because it stands for a snapshot that is known already. Pure.
+ * All snapshots in the cluster: each content with its VolumeSnapshot, and VolumeSnapshots without content. Omits those
+ * that a recovery imported, which duplicate known snapshots.
  */
 function heldSnapshots(
   contents: readonly VolumeSnapshotContent[],

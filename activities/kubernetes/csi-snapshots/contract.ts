@@ -1,21 +1,23 @@
-/** VolumeSnapshot objects (snapshot.storage.k8s.io/v1) for CSI drivers whose snapshots are reached through the cluster. */
+/**
+ * Lists, imports and removes CSI snapshots (snapshot.storage.k8s.io/v1). Recoveries use them for drivers whose
+ * snapshots are accessible only through the cluster.
+ */
 import { z } from 'zod';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import { claimName, identity, name, objectName, ofCluster, seconds, text } from '../../runtime/input-fields.ts';
 
 export interface SnapshotObject {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** Claim that it was taken of, or null when it is bound to pre-provisioned content. */
+  /** The source PVC. Null for pre-provisioned content. */
   readonly claim: string | null;
   readonly snapshotClass: string | null;
   readonly contentName: string | null;
   readonly readyToUse: boolean;
-  /** Bytes, as the driver says; null while not known. */
   readonly restoreSizeBytes: number | null;
   readonly createdAt: string | null;
-  /** Message of the controller when it failed, else null. */
+  /** The snapshot controller's error message. */
   readonly error: string | null;
   readonly madeByRecovery: string | null;
 }
@@ -26,12 +28,11 @@ export interface SnapshotContent {
   readonly driver: string;
   readonly deletionPolicy: 'Retain' | 'Delete';
   readonly snapshotHandle: string | null;
-  /** Handle of the volume that it was taken of, or null for pre-provisioned content. */
+  /** The source volume. Null for pre-provisioned content. */
   readonly volumeHandle: string | null;
   readonly sourceVolumeMode: string | null;
   readonly snapshotClass: string | null;
   readonly readyToUse: boolean;
-  /** Bytes, as the driver says; null while not known. */
   readonly restoreSizeBytes: number | null;
   readonly createdAt: string | null;
   readonly boundTo: { readonly namespace: string; readonly name: string } | null;
@@ -39,22 +40,12 @@ export interface SnapshotContent {
   readonly madeByRecovery: string | null;
 }
 
-/** One physical snapshot as the cluster knows it: its content, and the object bound to it where there is one. */
+/** One storage snapshot: its content, and the VolumeSnapshot bound to it, if any. */
 export interface ClusterSnapshot {
   readonly content: SnapshotContent;
   readonly object: SnapshotObject | null;
-  /** Why it belongs to the claim. */
+  /** How it is linked to the PVC. */
   readonly matches: readonly ('claim' | 'volume-handle' | 'named')[];
-}
-
-export interface ListClusterSnapshotsInput {
-  readonly cluster: string;
-  readonly claim: { readonly namespace: string; readonly name: string };
-  /** CSI handle of the lost volume. */
-  readonly volumeHandle?: string | null;
-  readonly driver?: string | null;
-  /** VolumeSnapshot name, VolumeSnapshotContent name, or snapshot handle that the operator named. */
-  readonly named?: string | null;
 }
 
 /** `supported: false`: the cluster has no snapshot CRDs. */
@@ -66,47 +57,32 @@ export interface ClusterSnapshots {
   readonly skipped?: readonly string[];
 }
 
-/** A snapshot that the cluster knows, of whatever claim. */
+/** A snapshot of any PVC in the cluster. */
 export interface HeldSnapshot {
-  /** `shop/data-monday`; the name of the content where no VolumeSnapshot is left. */
+  /** `namespace/name`, or the content's name if the VolumeSnapshot was deleted. */
   readonly name: string;
   readonly claim: { readonly namespace: string; readonly name: string } | null;
   /** Null while the snapshot has no content. */
   readonly driver: string | null;
   readonly handle: string | null;
-  /** CSI handle of the volume that it was taken of. */
+  /** CSI handle of the source volume. */
   readonly volumeHandle: string | null;
   readonly readyToUse: boolean;
   readonly createdAt: string | null;
-  /** Bytes, as the driver says; null while not known. */
   readonly restoreSizeBytes: number | null;
   readonly error: string | null;
 }
 
-/** Of a cluster without the kinds for them it has none. */
+/** Empty if the cluster has no snapshot CRDs. */
 export interface HeldSnapshots {
-  /** The newest of each claim, and the newest that is ready; newest first. */
+  /** The newest snapshots of each PVC, and its newest ready one; newest first. */
   readonly snapshots: readonly HeldSnapshot[];
   readonly omitted: number;
   /** Objects that could not be read, each with its reason. */
   readonly skipped: readonly string[];
 }
 
-export interface ImportSnapshotInput {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  readonly namespace: string;
-  /** Claim that the data is for; part of the objects' name. */
-  readonly claim: string;
-  readonly driver: string;
-  readonly snapshotHandle: string;
-  readonly sourceVolumeMode: 'Filesystem' | 'Block';
-  /** Default: the driver's default class, or its only one; drivers read credentials through it. */
-  readonly snapshotClass?: string | null;
-}
-
-/** Names of the pair that stands for the physical snapshot; use `snapshotName` as the new claim's dataSource. */
+/** Use `snapshotName` as the new PVC's dataSource. */
 export interface ImportedSnapshot {
   readonly contentName: string;
   readonly snapshotName: string;
@@ -114,37 +90,21 @@ export interface ImportedSnapshot {
   readonly alreadyThere: boolean;
 }
 
-export interface WaitSnapshotInput {
-  readonly cluster: string;
-  readonly namespace: string;
-  readonly snapshotName: string;
-  readonly limitSeconds: number;
-}
-
-/** `failed` is a result: the controller answered, and waiting longer changes nothing. */
+/** `failed` is final: waiting longer would not help. */
 export type SnapshotSettled =
   | { readonly outcome: 'ready'; readonly object: SnapshotObject }
   | { readonly outcome: 'failed'; readonly message: string };
 
-export interface RemoveImportedSnapshotInput {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-  readonly namespace: string;
-  readonly claim: string;
-}
-
-/** The physical snapshot always stays: only the objects that this recovery made go. */
+/** Only the objects that this recovery created are deleted, never the storage snapshot. */
 export interface RemovedSnapshotObjects {
   readonly removed: readonly string[];
   readonly alreadyGone: readonly string[];
 }
 
-/** Names here are Temporal activity types. */
 export interface SnapshotActivities {
   listClusterSnapshots(input: ListClusterSnapshotsInput): Promise<ClusterSnapshots>;
-  /** Those of all claims at once. */
-  surveyClusterSnapshots(input: { readonly cluster: string }): Promise<HeldSnapshots>;
+  /** Lists the snapshots of all PVCs. */
+  surveyClusterSnapshots(input: Input<typeof snapshotInputs.surveyClusterSnapshots>): Promise<HeldSnapshots>;
   importClusterSnapshot(input: ImportSnapshotInput): Promise<ImportedSnapshot>;
   waitClusterSnapshotReady(input: WaitSnapshotInput): Promise<SnapshotSettled>;
   removeImportedSnapshot(input: RemoveImportedSnapshotInput): Promise<RemovedSnapshotObjects>;
@@ -157,15 +117,18 @@ export const importSnapshot = z.strictObject({
   driver: text,
   snapshotHandle: text,
   sourceVolumeMode: z.enum(['Filesystem', 'Block']),
+  /** Default: the driver's default or only class. Drivers read their credentials from the class. */
   snapshotClass: z.exactOptional(objectName.nullable()),
 });
 
-export const snapshotInputs = inputsOf<SnapshotActivities>()({
+export const snapshotInputs = {
   listClusterSnapshots: z.strictObject({
     ...ofCluster,
     claim: claimName,
+    /** CSI handle of the lost volume. */
     volumeHandle: z.exactOptional(text.nullable()),
     driver: z.exactOptional(text.nullable()),
+    /** A VolumeSnapshot name, VolumeSnapshotContent name or snapshot handle from the operator. */
     named: z.exactOptional(text.nullable()),
   }),
   surveyClusterSnapshots: z.strictObject(ofCluster),
@@ -177,4 +140,9 @@ export const snapshotInputs = inputsOf<SnapshotActivities>()({
     limitSeconds: seconds,
   }),
   removeImportedSnapshot: z.strictObject(forClaim),
-});
+};
+
+export type ListClusterSnapshotsInput = Input<typeof snapshotInputs.listClusterSnapshots>;
+export type ImportSnapshotInput = Input<typeof importSnapshot>;
+export type WaitSnapshotInput = Input<typeof snapshotInputs.waitClusterSnapshotReady>;
+export type RemoveImportedSnapshotInput = Input<typeof snapshotInputs.removeImportedSnapshot>;

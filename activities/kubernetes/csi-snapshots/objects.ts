@@ -3,7 +3,6 @@ import { recoveryMarks } from '../api/marks.ts';
 import type { KubernetesObject } from '../api/port.ts';
 import type { ImportSnapshotInput } from './contract.ts';
 
-/** The kinds of `snapshot.storage.k8s.io/v1`, as far as they are read or written here. */
 export interface VolumeSnapshot extends KubernetesObject {
   readonly spec: {
     readonly source: { readonly persistentVolumeClaimName?: string; readonly volumeSnapshotContentName?: string };
@@ -44,8 +43,8 @@ export interface VolumeSnapshotClass extends KubernetesObject {
 }
 
 /**
- * The pair that makes a physical snapshot known to the cluster. `Retain` on the content is what keeps the physical snapshot when
- * the pair is deleted; it is never anything else. The reference comes without a uid: the controller fills it in.
+ * The two objects that import a storage snapshot. `Retain` keeps the snapshot when they are deleted. The controller
+ * fills in the reference's uid.
  */
 export function importedPair(
   input: ImportSnapshotInput,
@@ -73,12 +72,12 @@ export function importedPair(
   };
 }
 
-/** Longest part of a claim's name that fits, with the rest, into the 253 characters of an object's name. */
+/** Leaves room for the prefix and digest within the 253-character name limit. */
 const longestClaim = 200;
 
 /**
- * Name of the VolumeSnapshot and of its VolumeSnapshotContent: the same for each try of one recovery, another for each recovery.
- * The content is cluster-scoped, so the namespace is part of the digest.
+ * The name of both objects: stable across retries, unique per recovery. The digest includes the namespace, because the
+ * content is cluster-scoped.
  */
 export function importedName(recoveryId: string, claim: { readonly namespace: string; readonly name: string }): string {
   const digest = createHash('sha256')

@@ -52,8 +52,8 @@ export function contentOf(content: VolumeSnapshotContent): SnapshotContent {
 }
 
 /**
- * The snapshots that belong to a claim, newest first. A content outlives its VolumeSnapshot, so it is also known by the handle of
- * the volume alone; one that a recovery imported is shown only where it is the one named, because it stands for another one's data.
+ * A PVC's snapshots, newest first. A content can outlive its VolumeSnapshot, so it also matches by volume handle. An
+ * imported snapshot matches only by name, because it may hold another PVC's data.
  */
 export function claimSnapshots(
   contents: readonly VolumeSnapshotContent[],
@@ -72,7 +72,7 @@ export function claimSnapshots(
   return { snapshots: found, skipped };
 }
 
-/** Both kinds in our words; a broken object is left out by name. */
+/** Converts both kinds. Malformed objects are skipped and reported. */
 export function readSnapshots(contents: readonly VolumeSnapshotContent[], snapshots: readonly VolumeSnapshot[]) {
   const read = readableMembers(snapshots, objectOf, labelOf('VolumeSnapshot'));
   const behind = readableMembers(contents, contentOf, labelOf('VolumeSnapshotContent'));
@@ -83,7 +83,7 @@ function labelOf(kind: string) {
   return ({ metadata }: VolumeSnapshot | VolumeSnapshotContent) => `${kind} ${metadata.name}`;
 }
 
-/** The class for a driver: its default, else its only one; null when that is ambiguous. */
+/** The driver's default class, or its only one. Null if that is ambiguous. */
 export function classFor(driver: string, classes: readonly VolumeSnapshotClass[]): string | null {
   const own = classes.filter((one) => one.driver === driver);
   const byDefault = own.filter((one) => one.metadata.annotations?.[defaultClassAnnotation] === 'true');

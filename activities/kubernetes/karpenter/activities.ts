@@ -46,12 +46,13 @@ export function createKarpenterActivities({
   };
 }
 
-// Pauses Karpenter's voluntary disruption by adding one budget to each NodePool. Other budgets are never changed.
-
 /** On a NodePool that has `pauseBudget`: the recovery that added it. */
 export const pausedByAnnotation = 'rekindle.io/disruption-paused-by';
 
-/** The most restrictive budget wins. Listing the reasons tells this one from an operator's own `nodes: "0"`, and leaves node repair on. */
+/**
+ * The most restrictive budget wins. Listing the reasons distinguishes this one from an operator's own `nodes: "0"`,
+ * and leaves node repair on.
+ */
 export const pauseBudget: DisruptionBudget = { nodes: '0', reasons: ['Drifted', 'Empty', 'Underutilized'] };
 
 async function pauseDisruption(

@@ -1,5 +1,9 @@
+/**
+ * Replaces dead nodes that Karpenter or EKS Auto Mode manages. The activities pause voluntary disruption and delete
+ * the nodes' NodeClaims.
+ */
 import { z } from 'zod';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   awsId,
   identity,
@@ -11,30 +15,6 @@ import {
   text,
 } from '../../runtime/input-fields.ts';
 import type { KubernetesDefinition } from '../api/objects.ts';
-import type { FenceInput, NodeRef } from '../nodes/contract.ts';
-
-/** A dead node and the NodeClaim that owned it when the plan was made. */
-export interface NodeClaimRef extends NodeRef {
-  readonly nodeClaim: string;
-  readonly nodeClaimUid: string;
-}
-
-export interface PauseDisruptionInput {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly nodePools: readonly string[];
-}
-
-export interface DeleteNodeClaimsInput {
-  readonly cluster: string;
-  readonly region: string;
-  readonly nodes: readonly NodeClaimRef[];
-}
-
-export interface WaitNodeClaimsInput extends FenceInput {
-  readonly nodes: readonly NodeClaimRef[];
-  readonly limitSeconds: number;
-}
 
 /** The planned NodeClaims that still exist. */
 export interface RemainingNodeClaims {
@@ -53,16 +33,22 @@ export interface KarpenterActivities {
   findRemainingNodeClaims(input: DeleteNodeClaimsInput): Promise<RemainingNodeClaims>;
 }
 
+/** Dead nodes, each with the NodeClaim that owned it at planning time. */
 const nodes = z.array(
   z.object({ node: objectName, nodeUid: text, instanceId: awsId, nodeClaim: objectName, nodeClaimUid: text }),
 );
 const ofNodes = z.strictObject({ ...ofCluster, region, nodes });
 
-export const karpenterInputs = inputsOf<KarpenterActivities>()({
+export const karpenterInputs = {
   pauseDisruption: z.strictObject({ ...ofCluster, recoveryId, nodePools: z.array(objectName) }),
   resumeDisruption: z.strictObject({ ...ofCluster, recoveryId }),
   readNodeClaims: z.strictObject({ ...ofCluster, nodes }),
   deleteNodeClaims: ofNodes,
   waitNodeClaimsRemoved: z.strictObject({ ...ofCluster, ...identity, region, nodes, limitSeconds: seconds }),
   findRemainingNodeClaims: ofNodes,
-});
+};
+
+export type PauseDisruptionInput = Input<typeof karpenterInputs.pauseDisruption>;
+export type DeleteNodeClaimsInput = Input<typeof ofNodes>;
+export type WaitNodeClaimsInput = Input<typeof karpenterInputs.waitNodeClaimsRemoved>;
+export type NodeClaimRef = Input<typeof nodes.element>;

@@ -20,7 +20,7 @@ import {
 } from '../nodes/node-objects.ts';
 import type { NodeClaimRef, RemainingNodeClaims, WaitNodeClaimsInput } from './contract.ts';
 
-/** Deletions under way at once. */
+/** Concurrent deletions. */
 const width = 10;
 /** Karpenter's own node repair sets it to the present, so that no PodDisruptionBudget or `do-not-disrupt` pod blocks the termination. */
 const deadlineAnnotation = 'karpenter.sh/nodeclaim-termination-timestamp';
@@ -170,8 +170,6 @@ export async function waitNodeClaimsRemoved(
 function isStopped({ machine }: NodeClaimState): boolean {
   return machine !== undefined && isProvedDead(machine);
 }
-
-// Explains why NodeClaims still exist. Pure.
 
 const explanations = {
   'not-deleted': {

@@ -1,25 +1,21 @@
+/**
+ * Scans a cluster for lost PVCs and namespaces. Each PVC's own recovery later determines whether and how it can be
+ * restored.
+ */
 import { z } from 'zod';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import { ofCluster, region, texts } from '../../runtime/input-fields.ts';
-export interface LossSearch {
-  readonly cluster: string;
-  readonly region: string;
-  /** Namespaces that must be there. */
-  readonly namespaces: readonly string[];
-}
-
-/** What a cluster has lost at a glance. Whether a claim can come back, and from what, its own recovery finds out. */
 export interface Losses {
   /** By namespace and name. */
   readonly claims: readonly LostClaim[];
-  /** Of the namespaces that must be there, those that are deleted or Terminating. */
+  /** Required namespaces that are deleted or Terminating. */
   readonly namespaces: readonly string[];
 }
 
 export interface LostClaim {
   readonly namespace: string;
   readonly name: string;
-  /** What shows that its volume is gone. */
+  /** Evidence of the loss. */
   readonly because: string;
 }
 
@@ -33,6 +29,13 @@ export interface LossActivities {
   findLosses(search: LossSearch): Promise<Losses>;
 }
 
-export const lossInputs = inputsOf<LossActivities>()({
-  findLosses: z.strictObject({ ...ofCluster, region, namespaces: texts }),
-});
+export const lossInputs = {
+  findLosses: z.strictObject({
+    ...ofCluster,
+    region,
+    /** Namespaces that must exist. */
+    namespaces: texts,
+  }),
+};
+
+export type LossSearch = Input<typeof lossInputs.findLosses>;

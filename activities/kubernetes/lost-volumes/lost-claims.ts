@@ -10,7 +10,7 @@ import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
 import { ebsVolumeOf } from '../volumes/volume-state.ts';
 import type { LostClaim } from './contract.ts';
 
-/** EBS volumes by the name of the PersistentVolume that stands for each. Pure. */
+/** EBS volume IDs by PV name. */
 export function ebsVolumes({ volumes }: Pick<ClaimsAndVolumes, 'volumes'>): ReadonlyMap<string, string> {
   return new Map(
     volumes.flatMap((volume) => {
@@ -66,8 +66,8 @@ export function findDeletedClaims(pods: readonly Pod[], { claims }: ClaimsAndVol
 }
 
 /**
- * Claims whose volume is gone by the word of Kubernetes (phase `Lost`, or no PersistentVolume of the name that the claim is bound to) or
- * of EC2. `states`: the EBS volumes that EC2 knows. A claim that is still waiting for its first volume has lost nothing. Pure.
+ * PVCs whose volume is lost according to Kubernetes (phase `Lost`, or a missing PV) or EC2. `states` has the EBS
+ * volumes that exist. A PVC that was never bound is not lost.
  */
 export function lostClaims(
   { claims, volumes }: ClaimsAndVolumes,

@@ -29,7 +29,7 @@ export interface AutoscalingDependencies {
   readonly pace?: ActivityRuntime;
 }
 
-/** A launch that failed longer ago says nothing of today, milliseconds. */
+/** Older launch failures are ignored. */
 const freshMs = 3_600_000;
 
 export function createAutoscalingActivities(dependencies: AutoscalingDependencies): AutoscalingActivities {
@@ -39,7 +39,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
     return latest !== undefined && latest.at > pace.now() - freshMs ? latest.message : null;
   };
   return {
-    /** Safe to retry: reads only. Groups, their hooks, refreshes and activities; the instances of members and of nodes, by pages. */
+    /** Safe to retry: reads only. */
     async readGroups(input) {
       const region = regions.region(input.region);
       const nodeGroups = await listNodeGroups(input.cluster);
@@ -73,18 +73,21 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
       const [all, machines] = await Promise.all([Promise.all(facts), region.machines([...ids], pace.signal())]);
       const known = new Set(groups.map(({ name }) => name));
       const memberIds = new Set(all.flatMap((group) => group.memberIds));
-      const told = machines.filter(
+      const unhealthy = machines.filter(
         (machine) => !(isWell(machine) && (machine.group === null || memberIds.has(machine.instanceId))),
       );
       return {
         groups: all,
         unknown: named.filter((name) => !known.has(name)),
-        machines: told,
-        well: machines.length - told.length,
+        machines: unhealthy,
+        well: machines.length - unhealthy.length,
       };
     },
 
-    /** Safe to retry: a group that carries this recovery's note is taken as it is. @throws RekindleError `group-held`, `drifted`, `node-group-updating` */
+    /**
+     * Safe to retry: reuses a hold that has this recovery's tag. @throws RekindleError `group-held`, `drifted`,
+     * `node-group-updating`
+     */
     async holdGroups(input) {
       requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
       return holdGroups(regions.region(input.region), input, pace.signal());
@@ -104,13 +107,14 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
       waitReplacements(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
 
     /**
-     * Safe to retry: ends only members that are still there; those that are ending or gone are counted as done.
-     * @throws RekindleError `machine-alive` or `node-not-empty` before anything is ended; `not-terminated-yet` at its limit
+     * Safe to retry: skips members that are terminating or terminated.
+     * @throws RekindleError `machine-alive` or `node-not-empty` before any termination; `not-terminated-yet` on
+     * timeout
      */
     retireMachines: async (input) =>
       retireMachines(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
 
-    /** Safe to retry: a group without this recovery's note is left alone; the note goes last. */
+    /** Safe to retry: skips groups without this recovery's tag, and deletes the tag last. */
     releaseGroups: async (input) =>
       releaseGroups(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
   };

@@ -1,6 +1,10 @@
+/**
+ * Replaces nodes through their Auto Scaling groups. The activities suspend scaling processes, add capacity, terminate
+ * instances and restore the groups' settings.
+ */
 import { z } from 'zod';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   autoScalingGroup,
   awsId,
@@ -20,16 +24,16 @@ export interface GroupFacts {
   readonly max: number;
   readonly desired: number;
   readonly zones: readonly string[];
-  /** Members that the desired capacity counts. */
+  /** Members that count toward the desired capacity. */
   readonly memberIds: readonly string[];
   readonly endingIds: readonly string[];
-  /** Members that somebody or something else has in hand, in Auto Scaling's word: `Standby`, for example. */
+  /** Members that an operator or another process manages, such as those in `Standby`. */
   readonly leftAlone: readonly { readonly instanceId: string; readonly lifecycle: string }[];
   readonly suspended: readonly string[];
   readonly launchHooks: readonly string[];
   readonly refresh: string | null;
   readonly warmPool: boolean;
-  /** AWS's words on the latest scaling activity of the last hour that failed. */
+  /** The message of the latest failed scaling activity within the last hour. */
   readonly lastFailure: string | null;
   /** Recovery that holds the group, or null. */
   readonly heldBy: string | null;
@@ -37,92 +41,17 @@ export interface GroupFacts {
   readonly busyNodeGroup?: { readonly name: string; readonly status: string };
 }
 
-export interface ReadGroupsInput {
-  readonly cluster: string;
-  readonly region: string;
-  /** Null: those that the inventory names for the cluster, and those of its EKS managed node groups. */
-  readonly groups: readonly string[] | null;
-  /** Describe the instances even when the inventory names no group. Default: fail with `group-unknown`. */
-  readonly allowNoGroups?: boolean;
-  /** Instances of the nodes, members or not. */
-  readonly instanceIds: readonly string[];
-}
-
 export interface GroupsView {
   readonly groups: readonly GroupFacts[];
-  /** Names that were asked for and that Auto Scaling does not know. */
+  /** Requested groups that do not exist. */
   readonly unknown: readonly string[];
-  /** Those that do not plainly run well in a named group or in no group. An instance that was asked for and is not here runs, with passing checks. */
+  /**
+   * Omits healthy instances that belong to a requested group or to none. An omitted instance is running and passes its
+   * status checks.
+   */
   readonly machines: readonly Machine[];
-  /** How many run well. */
+  /** The number of omitted instances. */
   readonly well: number;
-}
-
-interface Held {
-  readonly cluster: string;
-  readonly region: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-}
-
-export interface HoldGroupsInput extends Held {
-  /** As the plan saw them; another size now is drift. */
-  readonly groups: readonly {
-    readonly name: string;
-    readonly min: number;
-    readonly max: number;
-    readonly desired: number;
-  }[];
-}
-
-export interface RaiseCapacityInput extends Held {
-  /** `desired` is the capacity if no other controller has changed the group since the hold. Their changes are added to it. */
-  readonly groups: readonly { readonly name: string; readonly desired: number }[];
-  /** Raise to at least `desired`, whatever other controllers have changed. */
-  readonly absolute?: boolean;
-}
-
-/** A node that is replaced, as the plan names it. */
-export interface PlannedNode {
-  readonly node: string;
-  readonly nodeUid: string;
-  readonly instanceId: string;
-  readonly group: string;
-  readonly zone: string;
-}
-
-export interface WaitReplacementsInput {
-  readonly cluster: string;
-  readonly region: string;
-  readonly recoveryId: string;
-  readonly groups: readonly { readonly name: string; readonly ready: number }[];
-  /** Instances that do not count, whatever Auto Scaling says of them. */
-  readonly deadIds: readonly string[];
-  /** Members that were not Ready at planning time, and that the plan does not replace. */
-  readonly notReadyIds?: readonly string[];
-  readonly limitSeconds: number;
-  /** How long a launch may fail before a person is asked. */
-  readonly patienceSeconds: number;
-}
-
-export interface RetireInput extends Held {
-  readonly nodes: readonly PlannedNode[];
-  /** `dead`: each must be proved so; `drained`: each lives, cordoned and with nothing on it that a drain would move. */
-  readonly as: 'dead' | 'drained';
-  readonly limitSeconds: number;
-}
-
-export interface ReleaseGroupsInput extends Held {
-  readonly groups: readonly {
-    readonly name: string;
-    /** The capacity that the operator asked for, once it is reached; null: revert what this recovery added. */
-    readonly desired: number | null;
-    /** Members when the plan was made. */
-    readonly formerMembers: readonly string[];
-    /** Those of them that the plan replaces, dead or drained. Default: the dead ones. */
-    readonly replaced?: readonly string[];
-  }[];
-  readonly dead: readonly PlannedNode[];
 }
 
 export interface AutoscalingActivities {
@@ -143,32 +72,65 @@ const nodes = z.array(
 const groups = <Fields extends z.core.$ZodLooseShape>(fields: Fields) =>
   z.array(z.object({ name: autoScalingGroup, ...fields }));
 
-export const autoscalingInputs = inputsOf<AutoscalingActivities>()({
+export const autoscalingInputs = {
   readGroups: z.strictObject({
     ...place,
+    /** Null: the cluster's groups in the inventory, and those of its EKS managed node groups. */
     groups: z.array(autoScalingGroup).nullable(),
+    /** Describe the instances even if there is no group. Default: fail with `group-unknown`. */
     allowNoGroups: z.exactOptional(z.boolean()),
+    /** Instances of the nodes, whether or not they are group members. */
     instanceIds,
   }),
-  holdGroups: z.strictObject({ ...held, groups: groups({ min: count, max: count, desired: count }) }),
+  holdGroups: z.strictObject({
+    ...held,
+    /** Sizes at planning time. Any other size is drift. */
+    groups: groups({ min: count, max: count, desired: count }),
+  }),
   raiseCapacity: z.strictObject({
     ...held,
+    /** Changes that other controllers have made since the hold are added to `desired`. */
     groups: groups({ desired: count }),
+    /** Raise to at least `desired`, regardless of such changes. */
     absolute: z.exactOptional(z.boolean()),
   }),
   waitReplacements: z.strictObject({
     ...place,
     recoveryId,
     groups: groups({ ready: count }),
+    /** Instances that do not count, whatever their lifecycle state. */
     deadIds: instanceIds,
+    /** Members that were not Ready at planning time and are not replaced. */
     notReadyIds: z.exactOptional(instanceIds),
     limitSeconds: seconds,
+    /** How long launches may fail before the recovery waits for an operator. */
     patienceSeconds: seconds,
   }),
-  retireMachines: z.strictObject({ ...held, nodes, as: z.enum(['dead', 'drained']), limitSeconds: seconds }),
+  retireMachines: z.strictObject({
+    ...held,
+    nodes,
+    /** `dead`: EC2 must confirm it. `drained`: each node must be cordoned and have no evictable pods. */
+    as: z.enum(['dead', 'drained']),
+    limitSeconds: seconds,
+  }),
   releaseGroups: z.strictObject({
     ...held,
-    groups: groups({ desired: count.nullable(), formerMembers: instanceIds, replaced: z.exactOptional(instanceIds) }),
+    groups: groups({
+      /** The capacity that the operator requested, once reached. Null: revert what this recovery added. */
+      desired: count.nullable(),
+      /** Members at planning time. */
+      formerMembers: instanceIds,
+      /** The former members that the plan replaces. Default: the dead ones. */
+      replaced: z.exactOptional(instanceIds),
+    }),
     dead: nodes,
   }),
-});
+};
+
+export type ReadGroupsInput = Input<typeof autoscalingInputs.readGroups>;
+export type HoldGroupsInput = Input<typeof autoscalingInputs.holdGroups>;
+export type RaiseCapacityInput = Input<typeof autoscalingInputs.raiseCapacity>;
+export type WaitReplacementsInput = Input<typeof autoscalingInputs.waitReplacements>;
+export type RetireInput = Input<typeof autoscalingInputs.retireMachines>;
+export type ReleaseGroupsInput = Input<typeof autoscalingInputs.releaseGroups>;
+export type PlannedNode = Input<typeof nodes.element>;

@@ -3,14 +3,14 @@ import { checkFormatPrefix, formats } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Group } from '../../aws/autoscaling/port.ts';
 
-/** Tags of a group that a recovery works on: whose it is, and how the group was before. */
+/** Tags that record which recovery holds a group, and the group's previous settings. */
 export const holdTags = {
   recovery: marks.recovery,
   workflow: marks.workflow,
   former: 'rekindle.io/former',
 } as const;
 
-/** Processes that would replace, move or remove instances while a recovery does it in its own order. */
+/** Processes that would replace, move or terminate instances during a recovery. */
 export const fightingProcesses = [
   'AZRebalance',
   'AlarmNotification',
@@ -101,7 +101,7 @@ function parsePending(text: string): PendingChange {
   return { ...parseSurge(text), from, to };
 }
 
-/** The group's record when it is ours. Throws `group-held` when another recovery holds it. */
+/** The group's previous settings if this recovery holds it. Throws `group-held` if another recovery does. */
 export function ownHold(group: Group, recoveryId: string): FormerGroup | null {
   const held = heldBy(group);
   if (held === null) return null;
@@ -109,7 +109,7 @@ export function ownHold(group: Group, recoveryId: string): FormerGroup | null {
   throw new RekindleError('group-held', `group ${group.name} is held by recovery ${held.recoveryId}`);
 }
 
-/** Those that this recovery suspended, and so resumes. */
+/** The processes that this recovery suspended and must resume. */
 export function ownSuspensions({ suspended }: FormerGroup): readonly string[] {
   return fightingProcesses.filter((process) => !suspended.includes(process));
 }

@@ -6,8 +6,8 @@ import { type FormerGroup, holdTags, ownHold, ownSuspensions, writeFormer } from
 import { HeldGroup } from './surge.ts';
 
 /**
- * Notes on each group how it is, then suspends what would fight. The note comes first: whatever happens after it can be put back
- * exactly. A group whose size is not the plan's is not taken.
+ * Records each group's settings in tags, then suspends conflicting processes. The tags come first, so that every later
+ * change can be reverted. Fails if a group's size differs from the plan.
  */
 export async function holdGroups(
   region: AutoScalingRegion,
@@ -102,8 +102,6 @@ function sizeOf({
 }): string {
   return `min ${min}, max ${max}, desired ${desired}`;
 }
-
-// What differs for the Auto Scaling group of an EKS managed node group. Pure.
 
 /** In these states EKS changes the group's sizes itself. */
 const busyStatuses: readonly string[] = ['CREATING', 'UPDATING', 'DELETING'];

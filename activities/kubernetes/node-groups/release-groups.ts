@@ -13,8 +13,8 @@ import { namedGroups } from './hold-groups.ts';
 import { HeldGroup, readyInstances } from './surge.ts';
 
 /**
- * Long enough that a launch under way shows as a member, milliseconds: Auto Scaling lists it once EC2 has answered RunInstances. One that
- * showed only after the release would make the group one too large, and the group itself would choose whom to end.
+ * Time for a launch in progress to appear as a member. If it appeared after the release, the group would be too large
+ * and would itself choose an instance to terminate.
  */
 const settleMs = 5_000;
 

@@ -19,10 +19,10 @@ import { namedGroups } from './hold-groups.ts';
 import { HeldGroup, readyInstances } from './surge.ts';
 
 /**
- * Ends dead or drained instances through their groups, a batch at a time, and takes as many off the desired capacity. Each is looked at again
- * right before: as dead, an instance that runs with passing checks, or whose node is Ready, is never ended; as drained, none on which
- * pods are left. Only capacity that this recovery added is removed, and no instance is terminated that an operator has taken out of
- * service since the plan was made: such an instance does not count, so a living one would fall for it.
+ * Terminates dead or drained instances in batches and decrements the desired capacity. Rechecks each one first: a dead
+ * instance must not pass its status checks or have a Ready node, and a drained one must have no evictable pods.
+ * Removes only capacity that this recovery added. Refuses instances that an operator has since taken out of service:
+ * they do not count toward capacity, so the decrement would terminate a healthy one.
  */
 export async function retireMachines(
   port: KubernetesPort,
@@ -62,7 +62,7 @@ export async function retireMachines(
     const left = (await region.machines(ids, pace.signal())).filter(
       ({ state }) => state !== 'terminated' && state !== 'missing',
     );
-    // An instance that left its group by other hands stays as EC2 has it; one that its group retains is never ended by it.
+    // Do not wait for an instance that left its group by other means, or that the group retains.
     const members = membersOf(await namedGroups(region, groups, pace.signal()));
     const open = left.filter(({ instanceId, state }) => {
       const member = members.get(instanceId);
@@ -83,7 +83,7 @@ function membersOf(groups: readonly Group[]): ReadonlyMap<string, GroupMember> {
   return new Map(groups.flatMap(({ members }) => members.map((member) => [member.instanceId, member] as const)));
 }
 
-/** Retained instances are on their way out; the others that are left alone were taken out of the plan's hands. */
+/** Taken out of service by an operator. Excludes retained instances, which are already terminating. */
 function isSetAside(member: GroupMember): boolean {
   return isLeftAlone(member) && !member.lifecycle.startsWith('Terminating');
 }
@@ -114,14 +114,14 @@ export async function requireDead(
   ]);
   const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayLive(machine));
   if (alive.length === 0) return machines;
-  const told = alive
+  const description = alive
     .map(
       ({ instanceId, state, checks }) =>
         `${instanceId} (${state}, checks ${checks}${ready.has(instanceId) ? ', its node is Ready' : ''})`,
     )
     .join(', ');
   const isUnknown = alive.every(({ state, instanceId }) => state === 'unknown' && !ready.has(instanceId));
-  throw new RekindleError(isUnknown ? 'instance-state-unknown' : 'machine-alive', `nothing was ended: ${told}`);
+  throw new RekindleError(isUnknown ? 'instance-state-unknown' : 'machine-alive', `nothing was ended: ${description}`);
 }
 
 async function requireDrained(

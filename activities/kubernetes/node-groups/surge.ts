@@ -118,7 +118,10 @@ export class HeldGroup {
   }
 }
 
-/** If an interrupted change cannot be told from another controller's, the smaller share counts: spare capacity is the safe error. Pure. */
+/**
+ * If an interrupted change is indistinguishable from another controller's, assumes the smaller share: spare capacity
+ * is the safer error.
+ */
 function resolveSurge({ desired, max }: Group, { former, surge, pending }: GroupHold, expected: number): Surge {
   if (surge === undefined) {
     return { added: Math.min(expected, Math.max(0, desired - former.desired)), max: max > former.max ? max : 0 };
@@ -130,7 +133,7 @@ function resolveSurge({ desired, max }: Group, { former, surge, pending }: Group
   };
 }
 
-/** Instances whose node reports Ready, by one list call. */
+/** Instances whose node is Ready. */
 export async function readyInstances(port: KubernetesPort, signal: AbortSignal): Promise<ReadonlySet<string>> {
   const nodes = await port.list<Node>(kinds.node, {}, signal);
   return new Set(nodes.filter(isReady).flatMap((node) => instanceIdOf(node) ?? []));
@@ -142,8 +145,8 @@ interface Lack {
 }
 
 /**
- * Waits until each group has as many Ready nodes as are wanted, dead ones not counted. Says precisely what is missing: at once
- * when launches keep failing for longer than the patience, else at the limit.
+ * Waits until each group has the required number of Ready nodes, excluding dead ones. Fails early if launches keep
+ * failing for longer than `patienceSeconds`.
  */
 export async function waitReplacements(
   port: KubernetesPort,
@@ -155,7 +158,7 @@ export async function waitReplacements(
   const dead = new Set(input.deadIds);
   let lacks: readonly Lack[] = [];
   try {
-    const look = async () => {
+    const check = async () => {
       const [groups, ready] = await Promise.all([
         region.groups(
           input.groups.map(({ name }) => name),
@@ -195,7 +198,7 @@ export async function waitReplacements(
       if (lacks.length === 0) return { done: `Ready: ${counts.join(', ')}` };
       return { missing: lacks.map(({ message }) => message).join('; ') };
     };
-    return await poll(pace, input.limitSeconds, 'nodes-do-not-join', look, began);
+    return await poll(pace, input.limitSeconds, 'nodes-do-not-join', check, began);
   } catch (error) {
     const [worst] = lacks;
     if (!(error instanceof RekindleError) || error.code !== 'nodes-do-not-join' || worst === undefined) throw error;
@@ -203,7 +206,7 @@ export async function waitReplacements(
   }
 }
 
-/** By AWS's words: a group with a plain launch template shows no code. */
+/** Classifies by message, because a group with a plain launch template reports no error code. */
 export function failureCode(message: string): Code {
   if (/limit of \d+ allows|VcpuLimitExceeded|InstanceLimitExceeded|MaxSpotInstanceCountExceeded/i.test(message)) {
     return 'quota-exceeded';

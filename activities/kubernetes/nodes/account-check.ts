@@ -117,7 +117,7 @@ export async function checkAccount(systems: AccountSystems, name: string, cluste
   throw await mismatch(`EC2 does not know the instance of any Ready node there, such as ${instanceIds[0]}`);
 }
 
-/** Of the oldest nodes: EC2 may not list a new instance yet. Empty if the nodes cannot be listed. */
+/** Samples the oldest nodes, because EC2 may not list a new instance yet. Empty if the nodes cannot be listed. */
 async function listReadyInstances(clusters: KubernetesClusters, name: string, region: string): Promise<string[]> {
   const signal = AbortSignal.timeout(listLimitMs);
   try {

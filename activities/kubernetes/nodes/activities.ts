@@ -11,45 +11,46 @@ import { waitPodsRescheduled, waitPodsStarted } from './rescheduled-pods.ts';
 
 export interface NodeDependencies {
   readonly clusters: KubernetesClusters;
-  /** Where the proof of an instance's death comes from. */
+  /** Used to confirm that an instance is dead. */
   readonly regions: AutoScalingRegions;
   readonly pace?: ActivityRuntime;
 }
 
 export function createNodeActivities({ clusters, regions, pace = activityRuntime }: NodeDependencies): NodeActivities {
   return {
-    /** Safe to retry: reads only. Lists of nodes, leases, pods, VolumeAttachments and of what else repairs nodes. */
+    /** Safe to retry: reads only. Lists nodes, Leases, pods, VolumeAttachments and other node repair controllers. */
     readNodes: async ({ cluster, named }) => readNodes(clusters.cluster(cluster), named, pace.now(), pace.signal()),
 
     /** Safe to retry: reads only. Lists pods, VolumeAttachments, PVCs and ReplicaSets. */
     readNodeWorkloads: async ({ cluster, nodes }) => readNodeWorkloads(clusters.cluster(cluster), nodes, pace.signal()),
 
     /**
-     * Safe to retry: a node that carries this recovery's taint is left as it is.
-     * @throws RekindleError `machine-alive` when a node reports Ready
+     * Safe to retry: skips nodes that this recovery has tainted. @throws RekindleError `machine-alive` if a node is
+     * Ready
      */
     fenceNodes: async (input) => fenceNodes(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
 
-    /** Safe to retry: takes off only taints that carry this recovery's mark. */
+    /** Safe to retry: removes only this recovery's taints. */
     unfenceNodes: async ({ cluster, recoveryId }) => unfenceNodes(clusters.cluster(cluster), recoveryId, pace.signal()),
 
     /**
-     * Safe to retry: deletes only pods with the uid that it saw on an instance that EC2 proved dead right before; a repeat finds them
-     * gone. @throws RekindleError `node-not-empty` at its limit
+     * Safe to retry: deletes pods by uid, and only just after EC2 confirmed that their instance is dead.
+     * @throws RekindleError `node-not-empty` on timeout
      */
     clearNodes: async (input) => clearNodes(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
 
     /**
-     * Safe to retry: a cordoned node is left as it is, and an eviction names the uid of the pod.
-     * @throws RekindleError `pod-unmanaged` before anything is evicted, `several-budgets`, `budget-blocks-eviction` at its limit
+     * Safe to retry: skips cordoned nodes, and evicts by uid.
+     * @throws RekindleError `pod-unmanaged` before any eviction, `several-budgets`, `budget-blocks-eviction` on
+     * timeout
      */
     drainNodes: async (input) => drainNodes(clusters.cluster(input.cluster), input, pace),
 
-    /** Safe to retry: takes off only cordons that carry this recovery's mark. */
+    /** Safe to retry: uncordons only nodes that this recovery cordoned. */
     uncordonNodes: async ({ cluster, recoveryId }) =>
       uncordonNodes(clusters.cluster(cluster), recoveryId, pace.signal()),
 
-    /** Safe to retry: reads only; at its limit it reports how many pods still start, and does not fail. */
+    /** Safe to retry: reads only. On timeout it reports how many pods are still starting and does not fail. */
     waitPodsStarted: async (input) => waitPodsStarted(clusters.cluster(input.cluster), input, pace),
 
     /** Safe to retry: reads only. At its limit it returns the unavailable workloads and does not fail. */

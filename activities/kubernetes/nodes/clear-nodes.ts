@@ -18,18 +18,16 @@ import {
   staysWithNode,
 } from './pods-of-nodes.ts';
 
-/** Calls under way at once. */
+/** Concurrent deletions. */
 const width = 10;
 
 /**
- * Waits until no pod and no attachment is left on dead nodes. Kubernetes frees them itself, by the out-of-service taint and by its
- * collector of orphaned pods. What it does not free within the patience is taken out of the API by force, but only right after EC2
- * proved the instance dead once more: pods that end for ever; the object of a node whose instance is terminated; and then the pods that
- * tolerate every taint and so stayed with it. Attachments are never deleted by hand, and finalizers never taken off: their owner must
- * do that.
- *
- * Fenced nodes are emptied before their instances are ended: Kubernetes reads the taint off the node object, and once that is gone a
- * volume is detached only after six minutes.
+ * Waits until dead nodes have no pods or VolumeAttachments. Kubernetes normally removes them through the
+ * out-of-service taint and pod garbage collection. After `patienceSeconds`, and only after EC2 confirms again that the
+ * instance is dead, this force-deletes stuck pods, then the Node of a terminated instance, then pods that tolerate
+ * every taint. It never deletes VolumeAttachments or removes finalizers.
+ * Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes waits six minutes
+ * to detach a volume.
  */
 export async function clearNodes(
   port: KubernetesPort,
@@ -40,13 +38,13 @@ export async function clearNodes(
   const began = pace.began();
   const patience = began + input.patienceSeconds * 1000;
   const forced = { pods: 0, nodes: 0 };
-  const look = async () => {
+  const check = async () => {
     const contents = forThis(await contentsOf(port, input.nodes, pace.signal()), input);
     const all = podsOf(contents);
     const pods = all.filter((pod) =>
       input.which === 'all' ? !isOrphanOfNode(pod, contents) : !stays(pod, input.which),
     );
-    // A pod that stays with its node keeps its volumes there.
+    // A pod that stays on its node keeps its volumes attached.
     const staying = all.filter((pod) => !pods.includes(pod) && pod.spec.volumes?.some(isClaimed));
     const kept = new Set(staying.map(({ spec }) => spec.nodeName));
     const attachments = attachmentsOf(contents).filter(({ spec }) => !kept.has(spec.nodeName));
@@ -56,17 +54,19 @@ export async function clearNodes(
       return { done: `nothing is left on ${contents.theirs.length} dead nodes${by}` };
     }
     if (pace.now() >= patience) await force(port, region, contents, input.which, forced, pace);
-    const told = pods.length === 0 ? '' : ` (${podsTold(pods)})`;
-    return { missing: `${pods.length} pods${told} and ${attachments.length} attachments are left on dead nodes` };
+    const description = pods.length === 0 ? '' : ` (${podsTold(pods)})`;
+    return {
+      missing: `${pods.length} pods${description} and ${attachments.length} attachments are left on dead nodes`,
+    };
   };
-  return poll(pace, input.limitSeconds, 'node-not-empty', look, began);
+  return poll(pace, input.limitSeconds, 'node-not-empty', check, began);
 }
 
 function stays(pod: Pod, which: ClearNodesInput['which']): boolean {
   return which === 'unreplaced' ? staysIndefinitely(pod) : staysWithNode(pod);
 }
 
-/** Its node is gone and so is its purpose: Kubernetes collects it within a minute, and nothing waits for it. */
+/** A DaemonSet or mirror pod of a deleted node. Kubernetes collects it within a minute, and it blocks nothing. */
 function isOrphanOfNode(pod: Pod, { nodes }: NodeContents): boolean {
   return isOfNode(pod) && !nodes.has(pod.spec.nodeName ?? '');
 }
@@ -100,7 +100,7 @@ async function force(
     return machine !== undefined && isProvedDead(machine) && (object === undefined || !isReady(object));
   });
   const names = new Set(proved.map(({ node }) => node));
-  // One that was deleted by force already waits for its finalizers.
+  // A pod that was already force-deleted is waiting for its finalizers.
   const due = podsOf(contents).filter(
     (pod) =>
       names.has(pod.spec.nodeName ?? '') &&
@@ -110,7 +110,7 @@ async function force(
   await forEachLimited(due, width, async ({ metadata: { name, namespace, uid = '' } }) => {
     if (await port.remove(kinds.pod, { name, namespace }, { uid }, 0)) forced.pods += 1;
   });
-  // A terminated instance never comes back: its node goes, as the cloud controller would have it go.
+  // A terminated instance never returns, so delete its Node as the cloud controller would.
   if (which !== 'all') return;
   const terminated = proved.filter(({ instanceId, node }) => {
     const machine = machines.find((one) => one.instanceId === instanceId);

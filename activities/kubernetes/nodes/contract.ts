@@ -1,5 +1,6 @@
+/** Reads, fences, drains and clears Kubernetes nodes. The activities also wait until displaced workloads run again. */
 import { z } from 'zod';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   awsId,
   count,
@@ -15,22 +16,22 @@ import {
 export interface NodeView {
   readonly name: string;
   readonly uid: string;
-  /** Of `spec.providerID`; null for a node that is not of AWS. Never derived from the name. */
+  /** From `spec.providerID`, never from the name. Null for a node outside AWS. */
   readonly instanceId: string | null;
   readonly zone: string;
   readonly ready: 'True' | 'False' | 'Unknown';
-  /** When the Ready condition changed last, ISO 8601; null where Kubernetes does not say. */
+  /** The last transition of the Ready condition, ISO 8601. */
   readonly since: string | null;
-  /** The same, in seconds before this look. */
+  /** Seconds since that transition. */
   readonly sinceSeconds: number;
-  /** Reasons of the conditions that speak against the node, stable while they last: `KubeletNotReady`, `DiskPressure`. */
+  /** Stable names of the unhealthy conditions: `KubeletNotReady`, `DiskPressure`. */
   readonly troubles: readonly string[];
-  /** The words of the first of them, on one line and cut; null without any. */
+  /** The message of the first unhealthy condition, truncated to one line. */
   readonly message: string | null;
   /** Seconds since the kubelet renewed its Lease; null without one. */
   readonly leaseAgeSeconds: number | null;
   readonly controlPlane: boolean;
-  /** Pods that are bound to the node, those of a StatefulSet among them, and volumes attached to it. */
+  /** Counts for this node. `pods` includes `statefulPods`. */
   readonly pods: number;
   readonly statefulPods: number;
   readonly attachments: number;
@@ -47,7 +48,7 @@ export interface NodeClaimView {
   readonly phase: 'launching' | 'initialized' | 'deleting';
 }
 
-/** Why a pod is not placed, or does not start. */
+/** Why a pod is not scheduled or does not start. */
 export type PendingCause = 'resources' | 'taints' | 'volume-zone' | 'attach-limit' | 'image' | 'affinity' | 'other';
 
 export interface PendingPods {
@@ -57,69 +58,25 @@ export interface PendingPods {
   readonly examples: readonly string[];
 }
 
-/** A Ready node in as few bytes as it takes: a fleet of them stands in the history of each run. */
+/** A compact form, because every run's history contains all Ready nodes. */
 export type ReadyNode = readonly [instanceId: string | null, zone: string];
 
 export interface NodesView {
-  /** Nodes that are not Ready or report a problem, those that were asked for by name, and one Ready Fargate or hybrid node. */
+  /** Unhealthy nodes, nodes requested by name, and one Ready Fargate or hybrid node. */
   readonly nodes: readonly NodeView[];
   /** All others. */
   readonly ready: readonly ReadyNode[];
-  /** Names that were asked for and that no node has. */
+  /** Requested names that match no node. */
   readonly unknown: readonly string[];
-  /** Nodes of the control plane or of etcd. */
+  /** Control plane and etcd nodes. */
   readonly controlPlane: { readonly members: number; readonly ready: number };
-  /** What else replaces nodes here, by kind and name. */
+  /** Other controllers that replace nodes, by kind and name. */
   readonly repairers: readonly string[];
   readonly pending: readonly PendingPods[];
   /** Karpenter NodePools, sorted; absent when there are none. */
   readonly nodePools?: readonly string[];
   /** Zones that an ARC zonal shift has moved traffic away from; absent when there are none. */
   readonly shiftedZones?: readonly string[];
-}
-
-/** A node as it was when it was judged: name, object and instance must still belong together. */
-export interface NodeRef {
-  readonly node: string;
-  readonly nodeUid: string;
-  readonly instanceId: string;
-}
-
-interface Marked {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly workflowId: string;
-}
-
-/** Nodes whose instance EC2 must prove dead before anything is done to them. */
-export interface FenceInput extends Marked {
-  readonly region: string;
-  readonly nodes: readonly NodeRef[];
-}
-
-export interface ClearNodesInput extends FenceInput {
-  /**
-   * `fenced`: only nodes that this recovery tainted, while their instances are still there; what goes with the node object alone (pods of
-   * DaemonSets, pods that tolerate every taint) is not waited for. `all`: nothing may be left.
-   * `unreplaced`: like `fenced`, for a Node that is never deleted, so pods that tolerate the taint for a limited time must go too.
-   */
-  readonly which: 'fenced' | 'unreplaced' | 'all';
-  /** How long Kubernetes is given to free the nodes by itself, seconds. */
-  readonly patienceSeconds: number;
-  readonly limitSeconds: number;
-}
-
-export interface DrainInput extends Marked {
-  readonly nodes: readonly NodeRef[];
-  /** How long a budget may refuse, seconds. */
-  readonly limitSeconds: number;
-}
-
-export interface WaitPodsStartedInput {
-  readonly cluster: string;
-  /** So many pods may still be starting. */
-  readonly atMost: number;
-  readonly limitSeconds: number;
 }
 
 /** The controller of a pod; the Deployment where the pod's ReplicaSet has one. */
@@ -144,18 +101,6 @@ export interface NodeWorkloads {
   readonly unmanagedPods: readonly string[];
 }
 
-export interface WaitPodsRescheduledInput {
-  readonly cluster: string;
-  readonly nodes: readonly {
-    readonly node: string;
-    /** ISO 8601; null where Kubernetes does not report it. */
-    readonly notReadySince: string | null;
-    readonly workloads: readonly DisplacedWorkload[];
-  }[];
-  /** 0 checks once. */
-  readonly limitSeconds: number;
-}
-
 export interface WorkloadStatus {
   /** `pinned`: unavailable, and waiting does not help because a pod never leaves the dead node. */
   readonly state: 'available' | 'unavailable' | 'pinned';
@@ -170,26 +115,24 @@ export interface RescheduledNode {
 }
 
 export interface NodeActivities {
-  readNodes(input: { readonly cluster: string; readonly named: readonly string[] }): Promise<NodesView>;
-  readNodeWorkloads(input: {
-    readonly cluster: string;
-    readonly nodes: readonly string[];
-  }): Promise<readonly NodeWorkloads[]>;
+  readNodes(input: Input<typeof nodeInputs.readNodes>): Promise<NodesView>;
+  readNodeWorkloads(input: Input<typeof nodeInputs.readNodeWorkloads>): Promise<readonly NodeWorkloads[]>;
   fenceNodes(input: FenceInput): Promise<string>;
-  unfenceNodes(input: Pick<Marked, 'cluster' | 'recoveryId'>): Promise<string>;
+  unfenceNodes(input: Input<typeof ofRecovery>): Promise<string>;
   clearNodes(input: ClearNodesInput): Promise<string>;
   drainNodes(input: DrainInput): Promise<string>;
-  uncordonNodes(input: Pick<Marked, 'cluster' | 'recoveryId'>): Promise<string>;
+  uncordonNodes(input: Input<typeof ofRecovery>): Promise<string>;
   waitPodsStarted(input: WaitPodsStartedInput): Promise<string>;
   waitPodsRescheduled(input: WaitPodsRescheduledInput): Promise<readonly RescheduledNode[]>;
 }
 
+/** Nodes at planning time. The name, uid and instance must still belong together. */
 const nodes = z.array(z.object({ node: objectName, nodeUid: text, instanceId: awsId }));
 const marked = { ...ofCluster, ...identity, nodes } as const;
 const ofRecovery = z.strictObject({ ...ofCluster, recoveryId });
 const workloads = z.array(z.object({ kind: text, namespace: name, name: text, pods: z.array(objectName) }));
 
-export const nodeInputs = inputsOf<NodeActivities>()({
+export const nodeInputs = {
   readNodes: z.strictObject({ ...ofCluster, named: z.array(objectName) }),
   readNodeWorkloads: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
   fenceNodes: z.strictObject({ ...marked, region }),
@@ -197,16 +140,39 @@ export const nodeInputs = inputsOf<NodeActivities>()({
   clearNodes: z.strictObject({
     ...marked,
     region,
+    /**
+     * `fenced`: only nodes that this recovery tainted; ignores DaemonSet pods and pods that tolerate the taint.
+     * `unreplaced`: the same for a Node that is never deleted, so pods with a time-limited toleration must go too.
+     * `all`: no pod may remain.
+     */
     which: z.enum(['fenced', 'unreplaced', 'all']),
+    /** How long Kubernetes gets to clear the nodes before pods are force-deleted. */
     patienceSeconds: seconds,
     limitSeconds: seconds,
   }),
-  drainNodes: z.strictObject({ ...marked, limitSeconds: seconds }),
+  drainNodes: z.strictObject({
+    ...marked,
+    /** How long a PodDisruptionBudget may block an eviction. */
+    limitSeconds: seconds,
+  }),
   uncordonNodes: ofRecovery,
-  waitPodsStarted: z.strictObject({ ...ofCluster, atMost: count, limitSeconds: seconds }),
+  waitPodsStarted: z.strictObject({
+    ...ofCluster,
+    /** Maximum number of pods that may still be starting. */
+    atMost: count,
+    limitSeconds: seconds,
+  }),
   waitPodsRescheduled: z.strictObject({
     ...ofCluster,
     nodes: z.array(z.object({ node: objectName, notReadySince: z.iso.datetime().nullable(), workloads })),
+    /** 0 checks once. */
     limitSeconds: seconds,
   }),
-});
+};
+
+export type FenceInput = Input<typeof nodeInputs.fenceNodes>;
+export type ClearNodesInput = Input<typeof nodeInputs.clearNodes>;
+export type DrainInput = Input<typeof nodeInputs.drainNodes>;
+export type WaitPodsStartedInput = Input<typeof nodeInputs.waitPodsStarted>;
+export type WaitPodsRescheduledInput = Input<typeof nodeInputs.waitPodsRescheduled>;
+export type NodeRef = Input<typeof nodes.element>;

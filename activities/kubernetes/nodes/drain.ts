@@ -10,15 +10,14 @@ import type { DrainInput, NodeRef } from './contract.ts';
 import { cordonedByAnnotation, isInShiftedZone, type Node, patchNode } from './node-objects.ts';
 import { contentsOf, controllerOf, isOfNode, isOver, podsOf, podsTold } from './pods-of-nodes.ts';
 
-/** Evictions under way at once. */
+/** Concurrent evictions. */
 const width = 10;
-/** Between two askings of a budget that refused; `kubectl drain` waits as long. */
+/** Delay before retrying a blocked eviction, as in `kubectl drain`. */
 const refusedPauseMs = 5_000;
 
 /**
- * Empties living nodes: cordons them, then asks for the eviction of their pods, so that the API server keeps every budget. A budget
- * that refuses is asked again until the limit, which counts from the first attempt. DaemonSets' pods stay; a pod that nobody would make
- * again is not touched.
+ * Cordons the nodes and evicts their pods, subject to PodDisruptionBudgets. Retries blocked evictions until the
+ * timeout, which counts from the first attempt. Skips DaemonSet pods, and fails if a pod has no controller.
  */
 export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: ActivityRuntime): Promise<string> {
   const began = pace.began();
@@ -30,7 +29,7 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
   }
   let evicted = 0;
   const refusals = new Map<string, { readonly until: number; readonly message: string }>();
-  const look = async () => {
+  const check = async () => {
     const pods = await evictable(port, input.nodes, pace.signal());
     if (pods.length === 0) return { done: `${input.nodes.length} nodes drained, ${evicted} pods evicted` };
     const waiting = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
@@ -43,13 +42,15 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
     });
     const why = waiting.flatMap(({ metadata }) => refusals.get(metadata.uid ?? '')?.message ?? [])[0];
     const going = pods.length - waiting.length;
-    const told = `${going} pods end, ${waiting.length} wait for their eviction`;
-    return { missing: waiting.length === 0 ? told : `${told} (${podsTold(waiting)})${why ? `; ${why}` : ''}` };
+    const description = `${going} pods end, ${waiting.length} wait for their eviction`;
+    return {
+      missing: waiting.length === 0 ? description : `${description} (${podsTold(waiting)})${why ? `; ${why}` : ''}`,
+    };
   };
-  return poll(pace, input.limitSeconds, 'budget-blocks-eviction', look, began);
+  return poll(pace, input.limitSeconds, 'budget-blocks-eviction', check, began);
 }
 
-/** Whether nothing is left that a drain would move, and the nodes still take no pods: null, or what speaks against it. */
+/** Why the nodes are not drained; null if all are cordoned and have no evictable pods. */
 export async function undrained(
   port: KubernetesPort,
   refs: readonly NodeRef[],
@@ -66,7 +67,7 @@ export async function undrained(
   return left.length === 0 ? null : `pods are still there: ${podsTold(left)}`;
 }
 
-/** Takes off the cordons that this recovery made, and no other. */
+/** Uncordons only nodes that this recovery cordoned. */
 export async function uncordonNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
   const ours = (await port.list<Node>(kinds.node, {}, signal)).filter((node) => isCordonedBy(node, recoveryId));
   await forEachLimited(ours, width, async (node) => {
@@ -85,7 +86,7 @@ async function cordon(port: KubernetesPort, input: DrainInput, signal: AbortSign
   const present = new Map((await port.list<Node>(kinds.node, {}, signal)).map((node) => [node.metadata.name, node]));
   await forEachLimited(nodes, width, async ({ node: name, nodeUid }) => {
     const node = present.get(name);
-    // What somebody else cordoned carries no mark of ours, and so stays cordoned whatever becomes of this run.
+    // A node that was already cordoned gets no annotation, so it stays cordoned after this run.
     if (node === undefined || node.metadata.uid !== nodeUid || node.spec.unschedulable === true) return;
     await patchNode(port, node, {
       metadata: { annotations: { ...recoveryMarks(input), [cordonedByAnnotation]: recoveryId } },

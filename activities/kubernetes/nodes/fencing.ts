@@ -8,14 +8,14 @@ import type { KubernetesPort } from '../api/port.ts';
 import type { FenceInput } from './contract.ts';
 import { fencedByAnnotation, isReady, type Node, outOfService, patchNode } from './node-objects.ts';
 
-/** Nodes between two proofs: few enough that the proof is seconds old when the last taint is set. */
+/** Small enough that the EC2 state is only seconds old when the last taint is set. */
 const nodesPerProof = 100;
-/** Patches under way at once. */
+/** Concurrent patches. */
 const width = 10;
 
 /**
- * Puts the out-of-service taint on nodes whose instance EC2 has just reported as stopped or terminated. Others are left for a later
- * call; a node that reports Ready is never touched.
+ * Sets the out-of-service taint on nodes whose instance EC2 has just reported as stopped or terminated. Leaves others
+ * for a later call, and never taints a Ready node.
  */
 export async function fenceNodes(
   port: KubernetesPort,
@@ -44,8 +44,8 @@ export async function fenceNodes(
       return found !== undefined && isReady(found);
     });
     if (back !== undefined) {
-      const told = `EC2 says ${back.instanceId} is ${state.get(back.instanceId)?.state}`;
-      throw new RekindleError('machine-alive', `node ${back.node} is Ready, although ${told}`);
+      const description = `EC2 says ${back.instanceId} is ${state.get(back.instanceId)?.state}`;
+      throw new RekindleError('machine-alive', `node ${back.node} is Ready, although ${description}`);
     }
     await forEachLimited(proved, width, async ({ node: name }) => {
       const node = present.get(name);
@@ -62,7 +62,7 @@ export async function fenceNodes(
   return `${fenced} fenced${unproved === 0 ? '' : `, ${unproved} not yet proved dead`}`;
 }
 
-/** Takes off the taints that this recovery set, and no other. Nodes that are gone took theirs with them. */
+/** Removes only the taints that this recovery set. */
 export async function unfenceNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
   const nodes = await port.list<Node>(kinds.node, {}, signal);
   const ours = nodes.filter(({ metadata }) => metadata.annotations?.[fencedByAnnotation] === recoveryId);

@@ -69,7 +69,7 @@ export const nodeKinds = {
 
 export const leaseNamespace = 'kube-node-lease';
 
-/** `aws:///us-east-1a/i-0123456789abcdef0`; null for a node of another cloud, or of none. */
+/** Parses `aws:///us-east-1a/i-0123456789abcdef0`. Null for a node outside AWS. */
 export function instanceIdOf({ spec }: Node): string | null {
   return /^aws:\/\/\/[^/]*\/(i-[0-9a-f]+)$/.exec(spec.providerID ?? '')?.[1] ?? null;
 }
@@ -91,7 +91,7 @@ export function readyCondition({ status }: Node) {
   return status?.conditions?.find(({ type }) => type === 'Ready');
 }
 
-/** Bad when `True`: those of the kubelet and of the node problem detector. */
+/** Kubelet and node-problem-detector conditions that are unhealthy when `True`. */
 const problems = new Set([
   'NetworkUnavailable',
   'MemoryPressure',
@@ -100,7 +100,7 @@ const problems = new Set([
   'KernelDeadlock',
   'ReadonlyFilesystem',
 ]);
-/** Bad when `False`: those of the EKS node monitoring agent. */
+/** EKS node monitoring agent conditions that are unhealthy when `False`. */
 const abilities = new Set([
   'NetworkingReady',
   'StorageReady',
@@ -109,7 +109,7 @@ const abilities = new Set([
   'AcceleratedHardwareReady',
 ]);
 
-/** Conditions that speak against the node, Ready first. A Ready node may have some too: its network may be down. */
+/** The unhealthy conditions, Ready first. A Ready node can have some too. */
 export function troublesOf(node: Node): readonly Condition[] {
   const { conditions = [] } = node.status ?? {};
   const ready = readyCondition(node);
@@ -125,22 +125,22 @@ export function isReady(node: Node): boolean {
   return readyCondition(node)?.status === 'True';
 }
 
-/** Says that the instance is shut down for good: its pods are deleted by force and its volumes detached without waiting. */
+/** Makes Kubernetes force-delete the node's pods and detach its volumes without waiting. */
 export const outOfService: Taint = {
   key: 'node.kubernetes.io/out-of-service',
   value: 'nodeshutdown',
   effect: 'NoExecute',
 };
 
-/** On a node that carries the taint: the recovery that put it there. */
+/** The recovery that set the out-of-service taint. */
 export const fencedByAnnotation = 'rekindle.io/fenced-by';
 
-/** On a node that a recovery cordoned to drain it: the recovery's id. */
+/** The recovery that cordoned the node. */
 export const cordonedByAnnotation = 'rekindle.io/cordoned-by';
 
 /**
- * Patches exactly the node that was looked at. A node that went meanwhile, as the cloud controller removes that of a terminated instance,
- * took its taints and cordons with it: there is nothing left to patch.
+ * Patches the node only if it is unchanged since it was read. Ignores a deleted node: the cloud controller deletes
+ * those of terminated instances.
  */
 export async function patchNode(port: KubernetesPort, { metadata }: Node, body: MergePatch): Promise<void> {
   const { name, uid = '', resourceVersion = '' } = metadata;

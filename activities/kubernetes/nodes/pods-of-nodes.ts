@@ -9,7 +9,7 @@ export function controllerOf({ metadata }: KubernetesObject): OwnerReference | u
   return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }
 
-/** Lives and dies with its node: a DaemonSet's pod, or one that the kubelet made of a file. */
+/** A DaemonSet pod or a mirror pod. */
 export function isOfNode(pod: Pod): boolean {
   return (
     controllerOf(pod)?.kind === 'DaemonSet' || pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined
@@ -17,8 +17,8 @@ export function isOfNode(pod: Pod): boolean {
 }
 
 /**
- * No taint moves it: it stays until the node object goes. Taken away before, it would come back to the same node, for whoever
- * tolerates every taint tolerates a cordon as well.
+ * Whether the pod stays despite the taint, until the Node is deleted. If deleted earlier it would return to the same
+ * node, because a pod that tolerates every taint also tolerates a cordon.
  */
 export function staysWithNode(pod: Pod): boolean {
   const tolerates = pod.spec.tolerations?.some(({ key, operator = 'Equal', value = '', effect }) => {
@@ -39,13 +39,13 @@ export function isOver({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
-/** What is on some nodes at one moment, by list calls. */
+/** The pods and VolumeAttachments on a set of nodes. */
 export interface NodeContents {
   /** By name. */
   readonly nodes: ReadonlyMap<string, Node>;
-  /** Those of the asked for whose name no other instance has taken meanwhile. */
+  /** The requested nodes, except those whose name now belongs to another instance. */
   readonly theirs: readonly NodeRef[];
-  /** By name of the node, whether or not its object is still there. */
+  /** By node name, even if the Node is deleted. */
   readonly pods: ReadonlyMap<string, readonly Pod[]>;
   readonly attachments: ReadonlyMap<string, readonly VolumeAttachment[]>;
 }
@@ -80,12 +80,12 @@ export function attachmentsOf({ theirs, attachments }: NodeContents): readonly V
   return theirs.flatMap(({ node }) => attachments.get(node) ?? []);
 }
 
-/** Up to three, `namespace/name`, each with what holds it. */
+/** Up to three pods as `namespace/name`, with their finalizers. */
 export function podsTold(pods: readonly Pod[]): string {
-  const told = pods.slice(0, 3).map(({ metadata }) => {
+  const names = pods.slice(0, 3).map(({ metadata }) => {
     const { finalizers = [] } = metadata;
     const held = finalizers.length === 0 ? '' : ` held by finalizer ${finalizers.join(', ')}`;
     return `${metadata.namespace}/${metadata.name}${held}`;
   });
-  return pods.length > told.length ? `${told.join(', ')} and ${pods.length - told.length} more` : told.join(', ');
+  return pods.length > names.length ? `${names.join(', ')} and ${pods.length - names.length} more` : names.join(', ');
 }

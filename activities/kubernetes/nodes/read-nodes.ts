@@ -24,7 +24,7 @@ import {
 import { controllerOf } from './pods-of-nodes.ts';
 import { sortPending } from './scheduling.ts';
 
-/** Most characters of a condition that are kept: whoever may write a node's status writes it. */
+/** Length limits for conditions, which are untrusted input. */
 const longest = { reason: 60, message: 200 };
 
 const controlPlaneLabels = [
@@ -33,7 +33,7 @@ const controlPlaneLabels = [
   'node-role.kubernetes.io/etcd',
 ];
 
-/** Everything about the nodes by list calls alone: their number grows with pages, not with nodes. */
+/** Uses only list calls, so the number of requests grows with pages, not nodes. */
 export async function readNodes(
   port: KubernetesPort,
   named: readonly string[],
@@ -49,11 +49,11 @@ export async function readNodes(
   ]);
   const repairers = [...others.names, ...managedGroups(nodes)];
   const witness = nodes.find((node) => isReady(node) && ['fargate', 'hybrid'].includes(getComputeType(node) ?? ''));
-  const [told, plain] = partition(
+  const [detailed, plain] = partition(
     nodes,
     (node) => !isReady(node) || named.includes(node.metadata.name) || troublesOf(node).length > 0 || node === witness,
   );
-  const nodeClaims = await readNodeClaims(port, told, signal);
+  const nodeClaims = await readNodeClaims(port, detailed, signal);
   const shiftedZones = listShiftedZones(nodes);
   const renewed = new Map(leases.map(({ metadata, spec }) => [metadata.name, Date.parse(spec?.renewTime ?? '')]));
   const podsOf = grouped(pods, ({ spec }) => spec.nodeName ?? '');
@@ -90,7 +90,7 @@ export async function readNodes(
   };
   const names = new Set(nodes.map(({ metadata }) => metadata.name));
   return {
-    nodes: told.map(view),
+    nodes: detailed.map(view),
     ready: plain.map((node) => [instanceIdOf(node), zoneOf(node)]),
     unknown: named.filter((name) => !names.has(name)),
     repairers,
@@ -133,7 +133,6 @@ function isControlPlane({ metadata }: Node): boolean {
   return controlPlaneLabels.some((label) => label in (metadata.labels ?? {}));
 }
 
-/** Members of the control plane that are nodes: how many there are, and how many of them are Ready. */
 function quorumOf(nodes: readonly Node[]): NodesView['controlPlane'] {
   const members = nodes.filter(isControlPlane);
   return { members: members.length, ready: members.filter(isReady).length };
@@ -143,7 +142,7 @@ function partition<T>(items: readonly T[], fits: (item: T) => boolean): readonly
   return [items.filter(fits), items.filter((item) => !fits(item))];
 }
 
-/** Programs that replace, drain or end nodes, by a part of the name that their workload usually has. */
+/** Programs that replace, drain or terminate nodes, by a substring of their usual workload name. */
 const programs: readonly (readonly [mark: string, what: string])[] = [
   ['cluster-autoscaler', 'cluster-autoscaler'],
   ['node-termination-handler', 'AWS node termination handler'],
@@ -152,7 +151,7 @@ const programs: readonly (readonly [mark: string, what: string])[] = [
   ['node-healthcheck', 'Node Health Check operator'],
 ];
 
-/** What else repairs nodes in the cluster, by kind and name. A program that is scaled to 0 does nothing, and is not named. */
+/** Other node repair controllers, by kind and name. Ignores those scaled to 0. */
 async function findRepairers(
   port: KubernetesPort,
   signal: AbortSignal,
@@ -175,7 +174,7 @@ async function findRepairers(
   return { names, nodePools: pools.map(({ metadata }) => metadata.name).sort() };
 }
 
-/** Whether node repair is switched on is not visible in the cluster: the group is named, and a person looks. */
+/** The cluster does not show whether node repair is enabled, so the group is listed for an operator to check. */
 function managedGroups(nodes: readonly Node[]): string[] {
   const names = new Set(nodes.flatMap(({ metadata }) => metadata.labels?.['eks.amazonaws.com/nodegroup'] ?? []));
   return [...names].sort().map((name) => `EKS managed node group ${name} (its node repair, where that is on)`);

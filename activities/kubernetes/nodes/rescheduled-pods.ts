@@ -169,16 +169,15 @@ function describeUnreadyPod(pod: Pod): string {
 }
 
 /**
- * Waits until at most so many pods are still starting, so that the next wave does not add its own to those of the last. A pod whose
- * image cannot be had starts no sooner for being waited for; nor does the wait ever stop a recovery: at its limit it says how many
- * are still starting.
+ * Waits until at most `atMost` pods are starting, so that waves do not pile up. Ignores pods with image pull errors. A
+ * timeout is reported and does not fail the recovery.
  */
 export async function waitPodsStarted(
   port: KubernetesPort,
   input: WaitPodsStartedInput,
   pace: ActivityRuntime,
 ): Promise<string> {
-  const look = async () => {
+  const check = async () => {
     const [nodes, pods] = await Promise.all([
       port.list<Node>(kinds.node, {}, pace.signal()),
       port.list<Pod>(kinds.pod, {}, pace.signal()),
@@ -189,7 +188,7 @@ export async function waitPodsStarted(
     return { missing: `${starting} pods are starting, the next wave waits for ${input.atMost}` };
   };
   try {
-    return await poll(pace, input.limitSeconds, 'not-yet', look, pace.began());
+    return await poll(pace, input.limitSeconds, 'not-yet', check, pace.began());
   } catch (error) {
     if (error instanceof RekindleError && error.code === 'not-yet') return error.message;
     throw error;

@@ -12,8 +12,8 @@ export function zoneOf({ metadata }: Node): string | null {
 }
 
 /**
- * Why a pod cannot be placed on a node, or null when it can. Pure. Looks at what binds for long: readiness, cordon, taints, node
- * selector, required node affinity, and the places of its volumes; not at free CPU and memory, which change by the minute.
+ * Why a pod cannot be scheduled on a node, or null. Checks readiness, cordon, taints, node selector, required node
+ * affinity and volume topology. Ignores free CPU and memory, which change constantly.
  */
 export function refusalOf(
   node: Node,
@@ -49,7 +49,7 @@ function tolerates({ key, operator = 'Equal', value, effect }: Toleration, taint
   return operator === 'Exists' || (value ?? '') === (taint.value ?? '');
 }
 
-/** An empty term matches nothing, as the scheduler has it. */
+/** An empty term matches nothing, as in the scheduler. */
 function matches(node: Node, { matchExpressions = [], matchFields = [] }: NodeSelectorTerm): boolean {
   if (matchExpressions.length + matchFields.length === 0) return false;
   return (
@@ -58,7 +58,7 @@ function matches(node: Node, { matchExpressions = [], matchFields = [] }: NodeSe
   );
 }
 
-/** An operator that is not known fails, so that a place is never promised wrongly. */
+/** An unknown operator does not match, to avoid a false promise. */
 function meets(actual: string | undefined, { operator, values = [] }: SelectorRequirement): boolean {
   switch (operator) {
     case 'In':
@@ -92,7 +92,7 @@ const phrases: readonly (readonly [RegExp, PendingCause])[] = [
 
 export const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName']);
 
-/** Pods that wait, by cause; the most frequent cause first. Pure. */
+/** Pending pods by cause, most frequent first. */
 export function sortPending(pods: readonly Pod[]): readonly PendingPods[] {
   const pending = pods.filter(
     ({ status, metadata }) => status?.phase === 'Pending' && metadata.deletionTimestamp === undefined,

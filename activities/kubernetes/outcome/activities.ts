@@ -73,7 +73,7 @@ export function createOutcomeActivities({
   };
 }
 
-/** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 can tell. */
+/** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 shows the loss. */
 async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Search): Promise<readonly LostClaim[]> {
   if (state.forbidden.includes(kinds.volume)) return [];
   const { pvcs } = selectInScope(state, groupWorkloads(state), scope);

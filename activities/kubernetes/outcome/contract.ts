@@ -1,5 +1,9 @@
+/**
+ * The outcome check at the end of a recovery. It verifies that workloads, PVCs and Services in scope are healthy, and
+ * diagnoses those that are not.
+ */
 import { z } from 'zod';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   autoScalingGroup,
   count,
@@ -10,39 +14,6 @@ import {
   text,
   texts,
 } from '../../runtime/input-fields.ts';
-/** The objects that must work for a recovery to end well. */
-export interface OutcomeScope {
-  /** Each must exist. Null: every namespace. */
-  readonly namespaces: readonly string[] | null;
-  /** Each must exist and have workloads, and none of its Services may have lost its workload. */
-  readonly criticalNamespaces?: readonly string[];
-  /** Only this PVC, the workloads that use it, and their other PVCs and Services. */
-  readonly pvc?: string;
-  /** Only these kinds, as Velero names them: `deployments`, `statefulsets.apps`. */
-  readonly resources?: readonly string[];
-  /** Only objects with these labels, as kubectl takes a selector. */
-  readonly selector?: string;
-  /** Only workloads and pods, except those that were failing on a healthy node before the recovery started. */
-  readonly infrastructureOnly?: true;
-  /** With `infrastructureOnly`: only pods that can run on the nodes of these groups. */
-  readonly autoScalingGroups?: readonly string[];
-  /** With `infrastructureOnly`: pods that have been unschedulable since before this time do not count. Milliseconds since the epoch. */
-  readonly nodesFailedAt?: number;
-}
-
-export interface OutcomeCheckInput {
-  readonly cluster: string;
-  readonly region: string;
-  readonly scope: OutcomeScope;
-  /** When the recovery started, in milliseconds since the epoch. */
-  readonly startedAt: number;
-  /**
-   * How long an object may take to become healthy. `after-change`: its timeout starts now. `unchanged`: its timeout started when it became
-   * unhealthy. `none`: the scenario has already waited for it in vain.
-   */
-  readonly wait: 'after-change' | 'unchanged' | 'none';
-}
-
 export interface OutcomeProblem {
   /** `StatefulSet production/db` */
   readonly target: string;
@@ -85,21 +56,35 @@ export interface OutcomeActivities {
   checkOutcome(input: OutcomeCheckInput): Promise<Outcome>;
 }
 
-export const outcomeInputs = inputsOf<OutcomeActivities>()({
+export const outcomeInputs = {
   checkOutcome: z.strictObject({
     ...ofCluster,
     region,
+    /** The objects that must be healthy for a recovery to succeed. */
     scope: z.strictObject({
+      /** Each must exist. Null: every namespace. */
       namespaces: z.array(name).nullable(),
+      /** Each must exist and have workloads, and none of its Services may have lost its workload. */
       criticalNamespaces: z.exactOptional(z.array(name)),
+      /** Only this PVC, the workloads that use it, and their other PVCs and Services. */
       pvc: z.exactOptional(objectName),
+      /** Only these kinds, as Velero names them: `deployments`, `statefulsets.apps`. */
       resources: z.exactOptional(texts),
+      /** A label selector in kubectl syntax. */
       selector: z.exactOptional(text),
+      /** Only workloads and pods, except those that were failing on a healthy node before the recovery started. */
       infrastructureOnly: z.exactOptional(z.literal(true)),
+      /** With `infrastructureOnly`: only pods that can run on the nodes of these groups. */
       autoScalingGroups: z.exactOptional(z.array(autoScalingGroup)),
+      /** With `infrastructureOnly`: ignores pods that were unschedulable before this time (epoch milliseconds). */
       nodesFailedAt: z.exactOptional(count),
     }),
+    /** When the recovery started (epoch milliseconds). */
     startedAt: count,
+    /** When an object's timeout starts. `after-change`: now. `unchanged`: when it became unhealthy. `none`: it has already expired. */
     wait: z.enum(['after-change', 'unchanged', 'none']),
   }),
-});
+};
+
+export type OutcomeCheckInput = Input<typeof outcomeInputs.checkOutcome>;
+export type OutcomeScope = OutcomeCheckInput['scope'];

@@ -17,7 +17,7 @@ export interface EndpointSlice extends KubernetesObject {
   readonly endpoints?: readonly { readonly conditions?: { readonly ready?: boolean } }[] | null;
 }
 
-/** An object that asks for a number of pods. */
+/** An object with a desired number of pods. */
 export interface Controller {
   readonly kind: Kind;
   readonly object: Workload;

@@ -47,7 +47,7 @@ export function groupWorkloads({ controllers, pods }: LiveState): readonly LiveW
   const running = pods.filter((pod) => !isFinished(pod));
   const owned = running.flatMap((pod) => listOwners(pod).map((owner) => ({ owner, pod })));
   const podsByOwner = grouped(owned, ({ owner }) => owner);
-  // A Deployment speaks for its ReplicaSets. A controller under a custom resource has a replica count of its own.
+  // A Deployment represents its ReplicaSets. A controller under a custom resource has its own replica count.
   const topLevel = controllers.filter(({ object }) => listOwners(object)[0]?.kind !== kinds.deployment);
   return [
     ...topLevel.map((one) => ({ ...one, pods: (podsByOwner.get(one) ?? []).map(({ pod }) => pod) })),
@@ -73,7 +73,7 @@ export function diagnoseWorkload(
     const diagnosis = diagnosePod(pod, context);
     return diagnosis && { ...diagnosis, unrelated: unrelated.explainPod(pod, diagnosis) };
   });
-  // The cause to report is one that counts, and of those the one that needs an operator most.
+  // Report a cause that counts, preferring the one that most needs an operator.
   const rank = (one: WorkloadDiagnosis) => (one.unrelated ? 3 : 0) + progressOrder.indexOf(one.progress);
   const [worst] = diagnoses.flatMap((one) => one ?? []).sort((left, right) => rank(left) - rank(right));
   if (kind === kinds.pod) return worst ?? null;
@@ -102,7 +102,10 @@ function diagnoseController(workload: LiveWorkload, shortfall: string | null): D
   return { cause: 'the DaemonSet controller has not processed it', next: inspect, progress: 'retrying', since: null };
 }
 
-/** Pods are counted, because a status goes stale when its controller is down. Only a custom resource that lists no pod template is taken at its word. */
+/**
+ * Counts pods, because a status goes stale when its controller is down. Trusts the status only of a custom resource
+ * without a pod template.
+ */
 function countReplicas({ kind, object }: Controller, healthy: number): { desired: number; available: number } {
   const { spec = {}, status = {} } = object as ReplicaFields;
   const firstNumber = (...values: readonly unknown[]) => values.find((value) => typeof value === 'number');
@@ -128,9 +131,10 @@ function diagnoseMissingPods({ object, pods }: LiveWorkload, replicas: string): 
     : { cause: `${replicas}; its controller has not created the other pods`, progress: 'retrying', since: null };
 }
 
-// After a recovery of nodes or etcd, a cluster may have failures that have nothing to do with it. They are reported and do not count.
-
-/** Each method returns why a failure is unrelated to the recovery, or null if it counts. */
+/**
+ * After a recovery of nodes or etcd, unrelated failures are reported but do not count. Each method returns why a
+ * failure is unrelated, or null.
+ */
 export interface UnrelatedFailures {
   explainPod(pod: Pod, diagnosis: PodDiagnosis): string | null;
   explainTemplate(spec: PodSpec | undefined): string | null;

@@ -38,10 +38,10 @@ export function createClaimActivities({ clusters, pace = activityRuntime }: Clai
     /** Safe to retry: every change is a dry run on the server. */
     dryRunChanges: async (input) => dryRunChanges(open(input), input, pace.signal()),
 
-    /** Safe to retry: a holder joins once, and what was there before is recorded by the first holder only. */
+    /** Safe to retry: a holder is added once, and only the first holder records the previous state. */
     holdWorkload: async (input) => holdWorkload(open(input), input, pace),
 
-    /** Safe to retry: who does not hold changes nothing. */
+    /** Safe to retry: does nothing unless this recovery is a holder. */
     releaseWorkload: async (input) => releaseWorkload(open(input), input, pace),
 
     /** Safe to retry, as `holdWorkload`. @throws RekindleError `hold-reverted` */
@@ -59,25 +59,25 @@ export function createClaimActivities({ clusters, pace = activityRuntime }: Clai
     /** Safe to retry: reads only. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
     waitWorkloadQuiet: async (input) => waitWorkloadQuiet(open(input), input, pace),
 
-    /** Safe to retry: a PersistentVolume that is Retain stays so, and its former policy is noted once. */
+    /** Safe to retry: the previous reclaim policy is recorded only once. */
     retainVolume: async (input) => retainVolume(open(input), input),
 
-    /** Safe to retry: changes only an object that carries this recovery's marks, and takes them off. */
+    /** Safe to retry: changes only a PV with this recovery's annotations, and removes them. */
     restoreReclaimPolicy: async (input) => restoreReclaimPolicy(open(input), input),
 
-    /** Safe to retry: finds the object that it made; the input holds all that a creation after a crash needs. */
+    /** Safe to retry: finds the PV that it created. The input suffices to create the PV after a crash. */
     swapPersistentVolume: async (input) => swapPersistentVolume(open(input), input, pace),
 
-    /** Safe to retry: takes away only what this recovery made, and creates the original only where none is. */
+    /** Safe to retry: deletes only this recovery's PV, and creates the original only if it is absent. */
     restorePersistentVolume: async (input) => restorePersistentVolume(open(input), input, pace),
 
-    /** Safe to retry: finds the claim that it made; deletes only the claim with the given uid. */
+    /** Safe to retry: finds the PVC that it created, and deletes only by uid. */
     recreateClaim: async (input) => recreateClaim(open(input), input, pace),
 
-    /** Safe to retry: takes away only the claim that this recovery made. */
+    /** Safe to retry: deletes only the PVC that this recovery created. */
     restoreClaim: async (input) => restoreClaim(open(input), input, pace),
 
-    /** Safe to retry: reads only. @throws RekindleError `not-yet` at its limit, `drifted` when bound to something else */
+    /** Safe to retry: reads only. @throws RekindleError `not-yet` on timeout, `drifted` if bound to another PV */
     waitClaimBound: async (input) => waitClaimBound(open(input), input, pace),
 
     /** Safe to retry: reads only. @throws RekindleError `workload-not-ready` at its limit */
@@ -85,7 +85,7 @@ export function createClaimActivities({ clusters, pace = activityRuntime }: Clai
   };
 }
 
-/** One volume may stand behind several PersistentVolumes, and nothing in Kubernetes minds: so all of them are looked through. */
+/** Searches all PVs, because Kubernetes allows several to reference the same EBS volume. */
 export async function readVolumeUsers(
   port: KubernetesPort,
   { volumeIds, instanceIds }: ReadVolumeUsersInput,

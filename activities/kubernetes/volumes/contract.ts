@@ -1,8 +1,12 @@
+/**
+ * Reads, replaces and restores PVCs and PVs. The activities also stop and restart the workloads that use them, through
+ * `../workloads`.
+ */
 import { z } from 'zod';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { Code } from '../../../errors/codes.ts';
-import { inputsOf } from '../../runtime/checked-inputs.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   anyNamespace,
   awsId,
@@ -18,26 +22,23 @@ import {
   text,
 } from '../../runtime/input-fields.ts';
 import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../api/objects.ts';
-import type { ImportSnapshotInput } from '../csi-snapshots/contract.ts';
 import { importSnapshot } from '../csi-snapshots/contract.ts';
 import type {
   Consumer,
   HeldWorkload,
   HoldWorkloadInput,
   PauseInput,
-  Reconciler,
   ReleasedWorkload,
   ReleaseWorkloadInput,
   ResumedReconcilers,
-  WorkloadRef,
 } from '../workloads/contract.ts';
 import { reconcilerKinds } from '../workloads/contract.ts';
 
-/** What holds or would hold a claim, as JSON: it passes through Temporal's history. Definitions carry no secret: no kind here has one. */
+/** A PVC and everything that uses it. Stored in Temporal's history, so it must not contain Secrets. */
 export interface ClaimFacts {
   readonly namespaceFound: boolean;
   readonly claim: ClaimState | null;
-  /** The PersistentVolume that the claim names; or, when the claim is gone, the one whose claimRef names it. */
+  /** The PVC's PV or, if the PVC is deleted, the PV whose claimRef names it. */
   readonly volume: VolumeState | null;
   readonly storageClass: StorageClassState | null;
   /** Absent if the PVC and its PV exist and neither names a VolumeAttributesClass. */
@@ -45,11 +46,11 @@ export interface ClaimFacts {
   /** CSIDriver objects of the cluster, by name. */
   readonly csiDrivers: readonly string[];
   readonly consumers: readonly Consumer[];
-  /** The other PVCs that its pods write to, sorted. Absent in what release 0.1.0 read. */
+  /** The other PVCs that its pods write to, sorted. Absent in results of release 0.1.0. */
   readonly siblings?: readonly string[];
   readonly attachments: readonly AttachmentState[];
   readonly zones: readonly ZoneFit[];
-  /** What the cluster last warned of for the claim and its pods, newest last; for people only. */
+  /** Recent warning events of the PVC and its pods, newest last. For display only. */
   readonly warnings: readonly string[];
 }
 
@@ -57,14 +58,13 @@ export interface ClaimState {
   readonly uid: string;
   readonly phase: string;
   readonly volumeName: string | null;
-  /** Deleted, but held by what still uses it. */
   readonly terminating: boolean;
   readonly createdAt: string | null;
   readonly requestBytes: number | null;
   readonly storageClassName: string | null;
   readonly accessModes: readonly string[];
   readonly volumeMode: 'Filesystem' | 'Block';
-  /** Absent in what older workers read. */
+  /** Absent in results of older workers. */
   readonly finalizers?: readonly string[];
   /** Without what the API server owns (uid, resourceVersion, status, ...). */
   readonly definition: KubernetesObject;
@@ -87,7 +87,7 @@ export interface VolumeState {
   readonly capacityBytes: number | null;
   readonly claimUid: string | null;
   readonly finalizers: readonly string[];
-  /** Recovery that made it, or null. */
+  /** The recovery that created it. */
   readonly madeByRecovery: string | null;
   readonly definition: KubernetesObject;
 }
@@ -110,19 +110,18 @@ export interface AttachmentState {
 export interface ZoneFit {
   readonly zone: string;
   readonly nodes: number;
-  /** Nodes that take every consumer, their other volumes minded. */
+  /** Nodes that fit every consumer, including the topology of its other volumes. */
   readonly fittingNodes: number;
-  /** The same without minding other volumes. */
+  /** The same, ignoring other volumes. */
   readonly fittingAlone: number;
   readonly reasons: readonly string[];
 }
 
-/** Names here are Temporal activity types. */
 export interface ClaimActivities {
   readClaimFacts(input: ReadClaimFactsInput): Promise<ClaimFacts>;
   readVolumeUsers(input: ReadVolumeUsersInput): Promise<VolumeUsers>;
   readClaimUse(input: ReadinessInput): Promise<ClaimUse>;
-  /** What the API server says to the changes that a plan would make, and to those of its undos. */
+  /** Dry-runs the plan's changes and their rollbacks on the API server. */
   dryRunChanges(input: DryRunInput): Promise<DryRunOutcome>;
   holdWorkload(input: HoldWorkloadInput): Promise<HeldWorkload>;
   releaseWorkload(input: ReleaseWorkloadInput): Promise<ReleasedWorkload>;
@@ -142,27 +141,12 @@ export interface ClaimActivities {
   waitWorkloadReady(input: WaitReadyInput): Promise<WorkloadReadiness>;
 }
 
-/** The claim as it is now, and the pods that use it. */
 export interface ClaimUse {
   readonly binding: ClaimBinding | null;
   readonly readiness: WorkloadReadiness & { readonly missing: string | null };
 }
 
-export interface ReadClaimFactsInput {
-  readonly cluster: string;
-  readonly namespace: string;
-  readonly claim: string;
-}
-
-export interface ReadVolumeUsersInput {
-  readonly cluster: string;
-  /** EBS volumes, `vol-...`. */
-  readonly volumeIds: readonly string[];
-  /** Instances that they are attached to. */
-  readonly instanceIds: readonly string[];
-}
-
-/** A PersistentVolume that stands for one of the volumes. */
+/** A PV that references one of the EBS volumes. */
 export interface VolumeUser {
   readonly volumeId: string;
   readonly name: string;
@@ -171,57 +155,22 @@ export interface VolumeUser {
   readonly claim: { readonly namespace: string; readonly name: string } | null;
 }
 
-/** Who in the cluster uses given EBS volumes. */
 export interface VolumeUsers {
   readonly objects: readonly VolumeUser[];
-  /** Those of the instances that are nodes of this cluster. */
+  /** The requested instances that are nodes of this cluster. */
   readonly nodes: readonly { readonly instanceId: string; readonly name: string }[];
-  /** Nodes that name no instance: an instance that is missing above may be one of them. */
+  /** Nodes without an instance ID. An unmatched instance may be one of them. */
   readonly nodesWithoutInstance: readonly string[];
-  /** PersistentVolumes that could not be read, each with its reason: one of them may stand for the volume. */
+  /** Unreadable PVs, with reasons. One of them may reference the volume. */
   readonly skipped?: readonly string[];
 }
 
-/** The inputs that the steps and their undos will have; null for those that the plan does without. */
-export interface DryRunInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly retain: RetainVolumeInput | null;
-  readonly holds: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers' | 'pod'>[];
-  readonly importSnapshot: ImportSnapshotInput | null;
-  readonly recreateClaim: RecreateClaimInput | null;
-  readonly restoreClaim: RestoreClaimInput | null;
-  readonly swap: SwapVolumeInput | null;
-  readonly restoreVolume: RestoreVolumeInput | null;
-}
-
 export interface DryRunOutcome {
-  /** Changes that the API server was asked about. */
+  /** The number of dry runs. */
   readonly asked: number;
   readonly refused: readonly { readonly change: string; readonly code: Code; readonly message: string }[];
-  /** What the API server cannot say without doing it, and why. */
+  /** Changes that do not support a dry run, with reasons. */
   readonly unanswered: readonly string[];
-}
-
-export interface RetainVolumeInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly name: string;
-  readonly uid: string;
-}
-
-export interface RestoreReclaimPolicyInput {
-  readonly cluster: string;
-  readonly recoveryId: string;
-  readonly name: string;
-}
-
-export interface RecreateClaimInput extends RecoveryIdentity {
-  readonly cluster: string;
-  /** The whole claim but for the recovery's marks. */
-  readonly desired: PersistentVolumeClaim;
-  /** Claim of the name that is deleted first (its spec cannot be changed); null when it is gone already. */
-  readonly replaceUid: string | null;
-  /** The pod that this recovery stopped. It still references the PVC, so PVC protection must be lifted for the deletion. */
-  readonly heldPod?: string;
 }
 
 export interface RecreatedClaim {
@@ -229,64 +178,10 @@ export interface RecreatedClaim {
   readonly alreadyThere: boolean;
 }
 
-export interface RestoreClaimInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly namespace: string;
-  readonly name: string;
-  /** The claim as it is recreated, naming its volume; null when there was none before the recovery. */
-  readonly original: PersistentVolumeClaim | null;
-  /** See `RecreateClaimInput`. */
-  readonly heldPod?: string;
-}
-
-export interface SwapVolumeInput extends RecoveryIdentity {
-  readonly cluster: string;
-  /** Object that is replaced; null when there is none of the name. */
-  readonly oldUid: string | null;
-  /** The claim that must still be there; null when it is created later. */
-  readonly claim: { readonly namespace: string; readonly name: string; readonly uid: string } | null;
-  /** The whole new object but for the recovery's marks: a crash between deletion and creation loses nothing. */
-  readonly desired: PersistentVolume;
-  /** Reclaim policy that the old object had before the recovery, kept for people; null when it is not known. */
-  readonly formerPolicy: string | null;
-}
-
 export interface SwappedVolume {
   readonly name: string;
   readonly uid: string;
   readonly alreadyThere: boolean;
-}
-
-export interface RestoreVolumeInput extends RecoveryIdentity {
-  readonly cluster: string;
-  readonly name: string;
-  /** The object as it was, or null when there was none before the recovery. */
-  readonly original: PersistentVolume | null;
-  readonly claim: { readonly namespace: string; readonly name: string };
-}
-
-export interface ClaimName {
-  readonly cluster: string;
-  readonly namespace: string;
-  readonly claim: string;
-}
-
-export interface WaitQuietInput extends ClaimName {
-  /** Null when the PersistentVolume is gone: then nothing can be attached through it. */
-  readonly volumeName: string | null;
-  /** Completed pods keep a claim from being deleted, but use nothing: they count only where the claim must go. */
-  readonly completedPodsCount: boolean;
-  readonly limitSeconds: number;
-  /** The workloads that were stopped; absent in runs that began before it was asked for. */
-  readonly workloads?: readonly (WorkloadRef & { readonly reconcilers?: readonly Reconciler[] })[];
-  /** The StatefulSet pod that was stopped alone, and the recovery that stopped it. */
-  readonly heldPod?: { readonly name: string; readonly recoveryId: string };
-}
-
-export interface WaitBoundInput extends ClaimName {
-  /** Volume object that the claim must be bound to; null: whichever its driver makes. */
-  readonly volumeName: string | null;
-  readonly limitSeconds: number;
 }
 
 export interface ClaimBinding {
@@ -296,32 +191,17 @@ export interface ClaimBinding {
   readonly volumePhase: string;
   /** CSI handle or in-tree volume id. */
   readonly handle: string | null;
-  /** VolumeSnapshot that the claim names as its source; absent in what older workers read. */
+  /** The PVC's source VolumeSnapshot. Absent in results of older workers. */
   readonly snapshotName?: string | null;
   /** The lineage annotation of the PV, else of the PVC. */
   readonly lineage?: string;
 }
 
-export interface AwaitedWorkload extends WorkloadRef {
-  /** Pods that must be ready at least; more than the workload's own replicas are never asked for. */
-  readonly minimumReady: number;
-}
-
-export interface WaitReadyInput extends ClaimName {
-  readonly recoveryId: string;
-  readonly workloads: readonly AwaitedWorkload[];
-  readonly limitSeconds: number;
-  /** Returns after so long while others hold the workload, to let their runs be looked at; null: waits for them to the limit. */
-  readonly heldLimitSeconds: number | null;
-  /** Other PVCs of the pod with their lost volumes. The wait ends early if no recovery replaces one of them. */
-  readonly lostSiblings?: readonly { readonly claim: string; readonly volume: string | null }[];
-}
-
 export interface WorkloadReadiness {
-  /** Ready pods that use the claim. */
+  /** Ready pods that use the PVC. */
   readonly pods: readonly string[];
   readonly detail: string;
-  /** Recoveries that keep the workload from starting: then nothing is ready yet. */
+  /** Recoveries that keep the workload stopped. */
   readonly heldBy: readonly RecoveryIdentity[];
   /** Set if only other replicas of the workloads are left to wait for. */
   readonly unreadyReplicas?: string;
@@ -329,16 +209,16 @@ export interface WorkloadReadiness {
   readonly isReplicaHeld?: true;
 }
 
-export type ReadinessInput = Omit<WaitReadyInput, 'limitSeconds' | 'heldLimitSeconds' | 'lostSiblings'>;
-
 const ofClaim = { ...ofCluster, namespace: name, claim: objectName } as const;
 const workload = { kind: objectName, namespace: anyNamespace, name: objectName, uid: text } as const;
+/** `minimumReady` is capped at the workload's replicas. */
 const awaited = z.array(z.object({ ...workload, minimumReady: count }));
 const reconcilers = z.array(z.object({ kind: z.enum(reconcilerKinds), namespace: name, name: objectName }));
 const volume = definition<PersistentVolume>();
 const claim = definition<PersistentVolumeClaim>();
 
 const pod = z.exactOptional(z.strictObject({ name: objectName, overridesBudget: z.boolean() }));
+/** The pod that this recovery stopped. It still references the PVC, so the deletion must lift PVC protection. */
 const heldPod = z.exactOptional(objectName);
 const held = { workload: z.object(workload), reconcilers, pod } as const;
 const holdWorkload = z.strictObject({ ...ofCluster, ...identity, ...held });
@@ -347,15 +227,20 @@ const retainVolume = z.strictObject({ ...ofCluster, ...identity, name: objectNam
 const swapVolume = z.strictObject({
   ...ofCluster,
   ...identity,
+  /** The PV to replace. Null if none has the name. */
   oldUid: text.nullable(),
+  /** The PVC that must still exist. Null if it is created later. */
   claim: claimName.extend({ uid: text }).nullable(),
+  /** The complete new PV, so that a crash between deletion and creation loses nothing. */
   desired: volume,
+  /** The old PV's reclaim policy before the recovery, recorded for operators. Null if unknown. */
   formerPolicy: text.nullable(),
 });
 const restoreVolume = z.strictObject({
   ...ofCluster,
   ...identity,
   name: objectName,
+  /** Null if there was no PV before the recovery. */
   original: volume.nullable(),
   claim: claimName,
 });
@@ -363,6 +248,7 @@ const recreateClaim = z.strictObject({
   ...ofCluster,
   ...identity,
   desired: claim,
+  /** The PVC to delete first, because its spec is immutable. Null if it is already deleted. */
   replaceUid: text.nullable(),
   heldPod,
 });
@@ -371,14 +257,16 @@ const restoreClaim = z.strictObject({
   ...identity,
   namespace: name,
   name: objectName,
+  /** The PVC to recreate, with its volumeName. Null if there was none before the recovery. */
   original: claim.nullable(),
   heldPod,
 });
 
-export const claimInputs = inputsOf<ClaimActivities>()({
+export const claimInputs = {
   readClaimFacts: z.strictObject(ofClaim),
   readVolumeUsers: z.strictObject({ ...ofCluster, volumeIds: z.array(awsId), instanceIds: z.array(awsId) }),
   readClaimUse: z.strictObject({ ...ofClaim, recoveryId, workloads: awaited }),
+  /** The inputs of the steps and their rollbacks. Null for steps that the plan omits. */
   dryRunChanges: z.strictObject({
     ...ofCluster,
     ...identity,
@@ -397,10 +285,14 @@ export const claimInputs = inputsOf<ClaimActivities>()({
   resumeReconcilers: pause,
   waitWorkloadQuiet: z.strictObject({
     ...ofClaim,
+    /** Null if the PV is deleted, so nothing can be attached through it. */
     volumeName: objectName.nullable(),
+    /** Completed pods use nothing, but block the deletion of a PVC. */
     completedPodsCount: z.boolean(),
     limitSeconds: seconds,
+    /** The stopped workloads. Absent in runs of older releases. */
     workloads: z.exactOptional(z.array(z.object({ ...workload, reconcilers: z.exactOptional(reconcilers) }))),
+    /** The StatefulSet pod that was stopped alone, and the recovery that stopped it. */
     heldPod: z.exactOptional(z.strictObject({ name: objectName, recoveryId })),
   }),
   retainVolume,
@@ -409,13 +301,36 @@ export const claimInputs = inputsOf<ClaimActivities>()({
   restorePersistentVolume: restoreVolume,
   recreateClaim,
   restoreClaim,
-  waitClaimBound: z.strictObject({ ...ofClaim, volumeName: objectName.nullable(), limitSeconds: seconds }),
+  waitClaimBound: z.strictObject({
+    ...ofClaim,
+    /** Null: any PV that the driver provisions. */
+    volumeName: objectName.nullable(),
+    limitSeconds: seconds,
+  }),
   waitWorkloadReady: z.strictObject({
     ...ofClaim,
     recoveryId,
     workloads: awaited,
     limitSeconds: seconds,
+    /** Return after this time if other recoveries hold the workload, so that their runs can be checked. Null: wait. */
     heldLimitSeconds: seconds.nullable(),
+    /** Other lost PVCs of the pod. The wait ends early if no recovery replaces one of them. */
     lostSiblings: z.exactOptional(z.array(z.strictObject({ claim: objectName, volume: text.nullable() }))),
   }),
-});
+};
+
+export type ReadClaimFactsInput = Input<typeof claimInputs.readClaimFacts>;
+export type ClaimName = Input<typeof claimInputs.readClaimFacts>;
+export type ReadVolumeUsersInput = Input<typeof claimInputs.readVolumeUsers>;
+export type DryRunInput = Input<typeof claimInputs.dryRunChanges>;
+export type RetainVolumeInput = Input<typeof retainVolume>;
+export type RestoreReclaimPolicyInput = Input<typeof claimInputs.restoreReclaimPolicy>;
+export type RecreateClaimInput = Input<typeof recreateClaim>;
+export type RestoreClaimInput = Input<typeof restoreClaim>;
+export type SwapVolumeInput = Input<typeof swapVolume>;
+export type RestoreVolumeInput = Input<typeof restoreVolume>;
+export type WaitQuietInput = Input<typeof claimInputs.waitWorkloadQuiet>;
+export type WaitBoundInput = Input<typeof claimInputs.waitClaimBound>;
+export type AwaitedWorkload = Input<typeof awaited.element>;
+export type WaitReadyInput = Input<typeof claimInputs.waitWorkloadReady>;
+export type ReadinessInput = Input<typeof claimInputs.readClaimUse>;

@@ -16,8 +16,8 @@ import { markPatch, originalOf, volumeObjectOf } from './swap-volume.ts';
 const longestMessage = 400;
 
 /**
- * Asks the API server about every change that the steps and their undos will make, with the bodies that they will send. So a policy or a
- * quota shows before anything is deleted or stopped.
+ * Dry-runs every change of the steps and their rollbacks with the real request bodies, so that a policy or quota
+ * rejects the plan before anything is deleted or stopped.
  */
 export async function dryRunChanges(
   port: KubernetesPort,
@@ -28,13 +28,13 @@ export async function dryRunChanges(
   const refused: DryRunOutcome['refused'][number][] = [];
   const unanswered: string[] = [];
   for (const { change, undo } of changes) {
-    const said = `${change.verb} ${targetOf(change)}${undo ? ', to undo it' : ''}`;
+    const detail = `${change.verb} ${targetOf(change)}${undo ? ', to undo it' : ''}`;
     const problem = await askAbout(port, change, signal);
     if (problem === null) continue;
-    // Without the call, which the change says already.
+    // Strip the request prefix, which repeats the change.
     const message = problem.message.slice(problem.message.indexOf(': ') + 1, longestMessage).trim();
-    if (/does not support dry run/.test(message)) unanswered.push(`${said}: ${message}`);
-    else refused.push({ change: said, code: problem.code, message });
+    if (/does not support dry run/.test(message)) unanswered.push(`${detail}: ${message}`);
+    else refused.push({ change: detail, code: problem.code, message });
   }
   return { asked: changes.length, refused, unanswered };
 }
@@ -70,7 +70,7 @@ function clusterChanges(input: DryRunInput): readonly PlannedChange[] {
     const { name } = swap.desired.metadata;
     if (swap.oldUid !== null) planned.push({ change: { verb: 'delete', kind: kinds.volume, ref: { name } } });
     planned.push({ change: { verb: 'create', kind: kinds.volume, object: volumeObjectOf(swap) } });
-    // A claim that is created first does not exist yet.
+    // A PVC that the plan recreates does not exist yet.
     if (swap.claim !== null && recreateClaim === null) {
       const body = markPatch(input.recoveryId);
       planned.push({ change: { verb: 'patch', kind: kinds.claim, ref: swap.claim, body } });
@@ -111,14 +111,14 @@ async function holdChanges(
   return planned;
 }
 
-/** Null when the API server agrees. What passes by itself is thrown, and asked again. */
+/** Null if the API server accepts the change. Transient errors are thrown and retried. */
 async function askAbout(port: KubernetesPort, change: Change, signal: AbortSignal): Promise<RekindleError | null> {
   try {
     await port.dryRun(change);
     return null;
   } catch (error) {
     if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
-    // The name is taken by the object that the plan replaces: everything else was judged before.
+    // The object that the plan replaces has the name, and all other checks passed.
     if (error.code === 'already-exists') return null;
     if (error.code === 'not-found' && change.verb !== 'create') return null;
     if (error.code === 'quota-exceeded' && (await freesEnough(port, change, error.message, signal))) return null;
@@ -127,7 +127,7 @@ async function askAbout(port: KubernetesPort, change: Change, signal: AbortSigna
   }
 }
 
-/** The old claim counts against the quota until it is deleted. */
+/** The old PVC counts against the quota until it is deleted. */
 async function freesEnough(
   port: KubernetesPort,
   change: Change,
@@ -146,9 +146,9 @@ function targetOf(change: Change): string {
 const refusal = /requested: (\S{1,2000}), used: (\S{1,2000}), limited: (\S{1,2000})$/;
 
 /**
- * Whether a claim that a quota refuses fits once the claim in its place is gone: what that one asked for is free then. `refusal` is the
- * API server's text: `exceeded quota: storage, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: ...`.
- * False when the text cannot be read. Pure.
+ * Whether the new PVC fits the quota once the old one is deleted. Parses the API server's message (`exceeded quota:
+ * storage, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: ...`), and returns false if
+ * it cannot.
  */
 function staysWithinQuota(text: string, replacedStorage: string | undefined): boolean {
   const [, requested, used, limited] = refusal.exec(text) ?? [];

@@ -35,8 +35,8 @@ import {
 const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
 
 /**
- * One look at everything around a claim. Changes nothing. The parts are not of one instant: what names another is read before it, so
- * that what is being made meanwhile is never taken for lost.
+ * Reads a PVC and everything related to it. The reads are not atomic, so each object is read before those that it
+ * references: an object created meanwhile is never mistaken for a lost one.
  */
 export async function readClaimFacts(
   port: KubernetesPort,
@@ -79,7 +79,7 @@ export async function readClaimFacts(
   };
 }
 
-/** The one that the claim names; without a claim, the newest that names it. */
+/** The PVC's PV or, without a PVC, the newest PV whose claimRef names it. */
 function volumeOf(
   claim: PersistentVolumeClaim | null,
   namespace: string,
@@ -141,7 +141,7 @@ function listSiblings(claim: string, consumers: readonly PlainConsumer[], pods: 
   return [...new Set(names)].sort();
 }
 
-/** Completed pods and finished Jobs bind the volume to no place. */
+/** Completed pods and finished Jobs do not constrain the zone. */
 function placedPods(
   claim: string,
   consumers: readonly PlainConsumer[],
@@ -167,12 +167,12 @@ function placedPods(
 }
 
 function attachmentState({ metadata, spec, status }: VolumeAttachment): AttachmentState {
-  const said = status?.attachError?.message ?? status?.detachError?.message;
+  const detail = status?.attachError?.message ?? status?.detachError?.message;
   return {
     name: metadata.name,
     node: spec.nodeName,
     attached: status?.attached ?? false,
-    error: said === undefined ? null : vendorMessage(said),
+    error: detail === undefined ? null : vendorMessage(detail),
   };
 }
 
@@ -195,13 +195,12 @@ const podControllers = [
   kinds.statefulSet,
   kinds.daemonSet,
 ] as const;
-/** Controllers of these. */
+/** Owners of `podControllers`. */
 const topControllers = [kinds.deployment, kinds.cronJob] as const;
 
 /**
- * What a namespace holds that may use a claim. Lists are not of one instant, so each is asked for only when the one below it has
- * answered: an owner exists before what it owns, so the owner of each listed object is listed too unless it was deleted. Asked side
- * by side, the pod of a rollout may be seen without its new ReplicaSet, and would be taken for one that nobody can stop.
+ * Lists pods first, then their owners. An owner exists before its dependents, so each is found unless it was deleted.
+ * Parallel lists could return a rollout's pod without its ReplicaSet, and the pod would seem impossible to stop.
  */
 async function readNamespaceContents(
   port: KubernetesPort,
@@ -238,14 +237,14 @@ function ignoreForbidden(error: unknown): never[] {
   throw error;
 }
 
-/** A consumer's pod, and where its other volumes bind it to. */
+/** A consumer's pod spec, and the node affinity of its other volumes. */
 export interface PlacedPod {
   readonly consumer: string;
   readonly pod: PodSpec;
   readonly otherVolumePlaces: readonly (readonly NodeSelectorTerm[])[];
 }
 
-/** For each zone with nodes: how many of them take every consumer. Sorted by name. Pure. */
+/** For each zone, sorted by name: how many nodes fit every consumer. */
 export function zoneFits(nodes: readonly Node[], pods: readonly PlacedPod[]): ZoneFit[] {
   const zones = new Map<string, Node[]>();
   for (const node of nodes) {
@@ -265,7 +264,7 @@ function zoneFit(zone: string, nodes: readonly Node[], pods: readonly PlacedPod[
   for (const { pod, otherVolumePlaces } of asked) {
     const refusals = nodes.map((node) => refusalOf(node, pod, otherVolumePlaces));
     for (const refusal of refusals) if (refusal !== null) reasons.add(refusal);
-    // Consumers may run on different nodes of a zone, so each counts for itself and the scarcest one decides.
+    // Consumers may run on different nodes, so the most constrained one decides.
     fittingNodes = Math.min(fittingNodes, refusals.filter((refusal) => refusal === null).length);
     fittingAlone = Math.min(fittingAlone, nodes.filter((node) => refusalOf(node, pod, []) === null).length);
   }

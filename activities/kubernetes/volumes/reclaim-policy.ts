@@ -13,7 +13,7 @@ import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { RestoreReclaimPolicyInput, RetainVolumeInput } from './contract.ts';
 
-/** Returns the policy that was there before this recovery. */
+/** Returns the reclaim policy from before this recovery. */
 export async function retainVolume(port: KubernetesPort, input: RetainVolumeInput): Promise<{ former: string }> {
   const volume = await port.read<PersistentVolume>(kinds.volume, input);
   const ours = volume !== null && madeBy(volume) === input.recoveryId;
@@ -37,7 +37,7 @@ export function retainPatch(holder: RecoveryIdentity, former: string): MergePatc
   };
 }
 
-/** Puts back what `retainVolume` changed, on the object that carries its marks and no other. Returns what it left. */
+/** Reverts `retainVolume`, only on a PV with this recovery's annotations. Returns a summary. */
 export async function restoreReclaimPolicy(port: KubernetesPort, input: RestoreReclaimPolicyInput): Promise<string> {
   const volume = await port.read<PersistentVolume>(kinds.volume, input);
   if (volume === null) return `PersistentVolume ${input.name} is gone`;

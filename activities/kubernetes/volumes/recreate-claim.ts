@@ -42,7 +42,7 @@ export async function recreateClaim(
     if (uid !== replaceUid) {
       throw new RekindleError('drifted', `${target} was created by somebody else meanwhile`);
     }
-    // Deleted now it could neither go nor come back.
+    // With a foreign finalizer, the PVC would be stuck in Terminating.
     if (guards.length > 0) return { missing: `${target} is still there${guarded}` };
     await requireRetained(port, there);
     await port.remove(kinds.claim, ref, { uid });
@@ -50,12 +50,14 @@ export async function recreateClaim(
   });
 }
 
-/** The claim as it is created. */
 export function claimOf(input: RecreateClaimInput): PersistentVolumeClaim {
   return withAnnotations(input.desired, recoveryMarks(input)) as PersistentVolumeClaim;
 }
 
-/** Undo: takes away the claim that this recovery made, and creates the original where there was one. Returns what it left. */
+/**
+ * Rollback: deletes the PVC that this recovery created, and recreates the original if there was one. Returns a
+ * summary.
+ */
 export async function restoreClaim(
   port: KubernetesPort,
   input: RestoreClaimInput,
@@ -102,7 +104,7 @@ async function liftProtection(
   });
 }
 
-/** Uid of the created claim; null when one of the name is there. */
+/** The new PVC's uid; null if the name is taken. */
 async function createOnce(port: KubernetesPort, claim: PersistentVolumeClaim): Promise<string | null> {
   try {
     return (await port.create(kinds.claim, claim)).metadata.uid ?? '';
@@ -112,7 +114,7 @@ async function createOnce(port: KubernetesPort, claim: PersistentVolumeClaim): P
   }
 }
 
-/** A claim is deleted only when its PersistentVolume keeps the volume. */
+/** A PVC is deleted only if its PV's reclaim policy is Retain. */
 async function requireRetained(port: KubernetesPort, { metadata, spec }: PersistentVolumeClaim): Promise<void> {
   if (!spec.volumeName) return;
   const volume = await port.read<PersistentVolume>(kinds.volume, { name: spec.volumeName });
@@ -123,7 +125,7 @@ async function requireRetained(port: KubernetesPort, { metadata, spec }: Persist
   );
 }
 
-/** A PersistentVolume that still names the uid of a claim that is gone stays Released; without the uid it binds (facts section 3). */
+/** A PV whose claimRef has the uid of a deleted PVC stays Released. Without the uid it binds again. */
 async function freeVolume(
   port: KubernetesPort,
   { metadata, spec }: PersistentVolumeClaim,

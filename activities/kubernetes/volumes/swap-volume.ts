@@ -10,7 +10,7 @@ import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
 
-/** Replaces the PersistentVolume of a name by the desired one, or creates it. Observes first: finds its own work after a crash. */
+/** Replaces or creates the PV. Reads first, to find its own work after a crash. */
 export async function swapPersistentVolume(
   port: KubernetesPort,
   input: SwapVolumeInput,
@@ -36,8 +36,8 @@ export async function swapPersistentVolume(
 }
 
 /**
- * Undo of the swap: takes our object away and creates the original again, still `Retain` with its former policy noted, so that
- * `restoreReclaimPolicy` finishes the undo. Leaves an object alone that the swap never replaced. Returns what it left.
+ * Rollback: deletes this recovery's PV and recreates the original with `Retain` and its previous policy in an
+ * annotation, for `restoreReclaimPolicy`. Leaves a PV that was never replaced. Returns a summary.
  */
 export async function restorePersistentVolume(
   port: KubernetesPort,
@@ -60,7 +60,7 @@ export async function restorePersistentVolume(
   return `PersistentVolume ${name} is back as it was`;
 }
 
-/** The old object as the undo creates it. */
+/** The original PV as the rollback creates it. */
 export function originalOf(holder: RecoveryIdentity, original: PersistentVolume): PersistentVolume {
   const former = original.spec.persistentVolumeReclaimPolicy ?? 'Retain';
   const retained = { ...original, spec: { ...original.spec, persistentVolumeReclaimPolicy: 'Retain' } };
@@ -68,7 +68,7 @@ export function originalOf(holder: RecoveryIdentity, original: PersistentVolume)
   return withAnnotations(retained, marks) as PersistentVolume;
 }
 
-/** Null takes the mark off. A claim that is gone, or was recreated, is left alone. */
+/** Null removes the annotation. Ignores a deleted or recreated PVC. */
 async function markClaim(
   port: KubernetesPort,
   claim: { readonly namespace: string; readonly name: string; readonly uid?: string } | null,
@@ -95,7 +95,6 @@ function isOurs(volume: PersistentVolume, { recoveryId }: SwapVolumeInput): bool
   return isSwapped(volume, recoveryId) && volume.metadata.deletionTimestamp === undefined;
 }
 
-/** The new object as it is created. */
 export function volumeObjectOf(input: SwapVolumeInput): PersistentVolume {
   const { desired, formerPolicy, recoveryId } = input;
   return withAnnotations(desired, {
@@ -111,7 +110,7 @@ async function createVolumeObject(port: KubernetesPort, input: SwapVolumeInput):
     return await port.create(kinds.volume, volumeObjectOf(input));
   } catch (error) {
     if (!(error instanceof RekindleError) || error.code !== 'already-exists') throw error;
-    // Ours from a try whose reply was lost, or somebody was quicker.
+    // Created by an earlier attempt whose reply was lost, or by another client.
     const there = await port.read<PersistentVolume>(kinds.volume, desired.metadata);
     if (there !== null && isSwapped(there, recoveryId)) return there;
     throw new RekindleError('drifted', `PersistentVolume ${desired.metadata.name} was created by somebody else`);
@@ -138,8 +137,8 @@ async function requireUnattached(port: KubernetesPort, name: string, pace: Activ
 const limitSeconds = 30;
 
 /**
- * Deletes the PersistentVolume, never the volume: it must be `Retain` and unattached, else nothing is touched. A bound object does
- * not go by itself, so its known finalizers are taken off once it is marked as deleted (facts section 3).
+ * Deletes the PV but never the volume: the PV must be `Retain` and unattached. A bound PV stays in Terminating, so its
+ * known finalizers are then removed.
  */
 async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, pace: ActivityRuntime): Promise<void> {
   const { name, uid = '' } = seen.metadata;
@@ -170,7 +169,7 @@ async function takeOffFinalizers(port: KubernetesPort, { metadata }: PersistentV
   try {
     await port.patch(kinds.volume, { name }, { metadata: { finalizers: null } }, { uid, resourceVersion });
   } catch (error) {
-    // Another look decides: it is gone already, or a controller wrote in between.
+    // The PV is deleted, or a controller changed it. The next poll decides.
     const harmless = error instanceof RekindleError && (error.code === 'not-found' || error.code === 'conflict');
     if (!harmless) throw error;
   }

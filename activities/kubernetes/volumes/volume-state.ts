@@ -10,7 +10,6 @@ import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../a
 import type { KubernetesObject, KubernetesPort, ListSelection } from '../api/port.ts';
 import type { ClaimState, StorageClassState, VolumeSource, VolumeState } from './contract.ts';
 
-/** Vendor objects to ours. Pure. */
 export function claimState(claim: PersistentVolumeClaim): ClaimState {
   const { metadata, spec, status } = claim;
   return {
@@ -57,7 +56,7 @@ export function sourceOf({ spec }: PersistentVolume): VolumeSource {
   return { kind: 'other', plugin: plugin ?? 'unknown' };
 }
 
-/** The EBS volume that stands behind it; null for every other kind. */
+/** The PV's EBS volume ID; null for other volume types. */
 export function ebsVolumeOf(volume: PersistentVolume): string | null {
   const source = sourceOf(volume);
   return source.kind === 'other' ? null : (parseVolumeHandle(source.handle)?.volumeId ?? null);
@@ -93,8 +92,8 @@ export interface ClaimsAndVolumes {
 }
 
 /**
- * Claims of the selection, and all PersistentVolumes. A claim names its PersistentVolume only once that is there: with the claims read
- * first, a PersistentVolume that is named and not listed is gone, and not one that was made meanwhile.
+ * The selected PVCs and all PVs. PVCs are read first, so a referenced PV that is not listed was deleted, not just
+ * created.
  */
 export async function listClaimsAndVolumes(
   port: KubernetesPort,

@@ -25,8 +25,8 @@ import type {
 import { sourceOf } from './volume-state.ts';
 
 /**
- * Waits until the controllers of the stopped workloads know of it, no pod uses the claim and nothing attaches its volume. Returns one
- * line on what was seen.
+ * Waits until the controllers have observed the stop, no pod uses the PVC, and its volume is detached. Returns a
+ * summary.
  */
 export async function waitWorkloadQuiet(
   port: KubernetesPort,
@@ -35,7 +35,7 @@ export async function waitWorkloadQuiet(
 ): Promise<string> {
   const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
   return poll(pace, limitSeconds, 'workload-not-quiet', async () => {
-    // Before the pods: once a controller has seen it, no pod comes that this look could miss.
+    // Check controllers before pods: once they have observed the stop, they create no more.
     for (const workload of workloads) {
       const missing = await missingStop(port, workload, pace.signal());
       if (missing !== null) return { missing };
@@ -219,7 +219,7 @@ function describeUnreadyMembers(set: Workload, pods: readonly Pod[]): string[] {
   return [`StatefulSet ${set.metadata.name} has ${count}: ${states.slice(0, 5).join(', ')}`];
 }
 
-/** Of a StatefulSet one pod uses a templated claim, and only when its ordinal is within the replicas. */
+/** A PVC from a StatefulSet's template has one pod, and only if its ordinal is within the replicas. */
 function podsWanted(workload: Workload, claim: string): number {
   const replicas = workload.kind === 'CronJob' ? 0 : (workload.spec.replicas ?? 1);
   const use = workload.kind === 'StatefulSet' ? templateUseOf(workload, claim) : null;

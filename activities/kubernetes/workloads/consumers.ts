@@ -9,19 +9,19 @@ import { type DisruptionBudget, findBlockingBudgets, findMember } from './member
 import { findWorkloadChain, idleAutoscalersOf, type Watchers } from './reconcilers.ts';
 import { claimFromTemplate, podUsesClaim, workloadUsesClaim } from './workload-reference.ts';
 
-/** What a namespace holds that may use a claim. */
+/** The objects in a namespace that may use a PVC. */
 export interface NamespaceContents extends Watchers {
   readonly pods: readonly Pod[];
   readonly workloads: readonly Workload[];
   readonly budgets?: readonly DisruptionBudget[];
 }
 
-/** A consumer without its database, which is recognised by the pod's description elsewhere. */
+/** A consumer before database detection. */
 export type PlainConsumer = Omit<Consumer, 'database'> & { readonly object: Workload | Pod };
 
 /**
- * Every topmost object whose pods use the claim, or would use it: a workload at zero replicas counts. Sorted by kind and name, so
- * that the plan made from it is stable. Pure.
+ * Every top-level object whose pods use or would use the PVC, including workloads at zero replicas. Sorted by kind and
+ * name, so that the plan is stable.
  */
 export function consumersOf(claim: string, contents: NamespaceContents): PlainConsumer[] {
   const byUid = new Map(contents.workloads.map((workload) => [workload.metadata.uid, workload]));
@@ -34,7 +34,7 @@ export function consumersOf(claim: string, contents: NamespaceContents): PlainCo
   };
   for (const pod of contents.pods) if (podUsesClaim(pod.spec, claim)) add(topOf(pod, byUid), [pod]);
   for (const workload of contents.workloads) {
-    // An old ReplicaSet of a Deployment, or a Job of a CronJob that is long done, asks for nothing.
+    // Skip a Deployment's old ReplicaSets and a CronJob's finished Jobs.
     const asks = !byUid.has(controllerOf(workload)?.uid) || isActive(workload);
     if (asks && workloadUsesClaim(workload, claim)) add(topOf(workload, byUid), []);
   }
@@ -46,7 +46,7 @@ export function consumersOf(claim: string, contents: NamespaceContents): PlainCo
 function topOf(start: Workload | Pod, byUid: ReadonlyMap<string | undefined, Workload>): Workload | Pod {
   let current = start;
   for (;;) {
-    // A Job is judged by itself: its CronJob only makes the next one.
+    // A Job counts separately: its CronJob only creates the next one.
     const owner = current.kind === 'Job' ? undefined : byUid.get(controllerOf(current)?.uid);
     if (owner === undefined) return current;
     current = owner;
@@ -97,7 +97,7 @@ function recordOf(object: Workload | Pod): HoldRecord | null {
     return holdRecordOf(object);
   } catch (error) {
     if (isUnsupportedFormat(error)) throw error;
-    // The hold itself refuses a damaged record; reading facts goes on.
+    // A damaged record fails the hold, but must not fail the read.
     return null;
   }
 }
@@ -142,7 +142,7 @@ function impossible(why: string): HoldMeans {
   return { kind: 'impossible', why };
 }
 
-/** A Job that is not over, or any other workload that wants pods. */
+/** An unfinished Job, or another workload with replicas. */
 function isActive({ kind, spec, status }: Workload): boolean {
   if (kind !== 'Job') return (spec.replicas ?? 1) > 0;
   const over = status?.conditions?.some(

@@ -1,3 +1,7 @@
+/**
+ * Finds the workloads that use a PVC, and stops and restarts them. A hold scales down or suspends a workload, pauses
+ * the controllers that would revert that, and records the previous state in an annotation.
+ */
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 
 import type { KubernetesObject } from '../api/objects.ts';
@@ -13,18 +17,18 @@ export const reconcilerKinds = [
 
 export type ReconcilerKind = (typeof reconcilerKinds)[number];
 
-/** Something that would bring a held workload back, and that can be paused. */
+/** A controller object that would restart a stopped workload and can be paused. */
 export interface Reconciler {
   readonly kind: ReconcilerKind;
   readonly namespace: string;
   readonly name: string;
 }
 
-/** How a workload is made to leave the claim alone. */
+/** How a workload is stopped. */
 export type HoldMeans =
   | { readonly kind: 'scale' }
   | { readonly kind: 'suspend' }
-  /** It does not use the claim any more (a finished Job, a completed pod), or does so only while something else creates it. */
+  /** No stop is needed, as for a finished Job or a completed pod. */
   | { readonly kind: 'none' }
   | { readonly kind: 'impossible'; readonly why: string };
 
@@ -35,20 +39,20 @@ export interface WorkloadRef {
   readonly uid: string;
 }
 
-/** The topmost object that brings about pods with the claim. */
+/** The top-level owner of pods that use the PVC. */
 export interface Consumer extends WorkloadRef {
   readonly means: HoldMeans;
-  /** As wanted before any hold: of a held workload the recorded number. Null where the kind has none. */
+  /** The replicas before any hold. Null for kinds without replicas. */
   readonly replicas: number | null;
   readonly reconcilers: readonly Reconciler[];
-  /** Autoscalers that step aside by themselves while replicas are 0. */
+  /** Autoscalers that are inactive at 0 replicas. */
   readonly idleAutoscalers: readonly string[];
   readonly retentionWhenScaled: string | null;
   /** Recoveries that hold it now. */
   readonly heldBy: readonly string[];
   readonly pods: readonly PodUse[];
   readonly database: DetectedDatabase | null;
-  /** The claim as its StatefulSet's template would make it, or null. */
+  /** The PVC as its StatefulSet's template would create it. */
   readonly claimTemplate: KubernetesObject | null;
   /** Set if the PVC belongs to one pod of a StatefulSet that has other pods. */
   readonly member?: Member;
@@ -97,7 +101,7 @@ export interface PodUse {
 export interface HoldWorkloadInput extends RecoveryIdentity {
   readonly cluster: string;
   readonly workload: WorkloadRef;
-  /** What would bring the workload back; paused before it and resumed after it. */
+  /** Paused before the workload and resumed after it. */
   readonly reconcilers: readonly Reconciler[];
   /** Stop only this pod of the StatefulSet, and leave the StatefulSet unchanged. */
   readonly pod?: PodHold;
@@ -124,7 +128,7 @@ export interface ResumedReconcilers {
 export interface HeldWorkload {
   /** The pod to stop does not exist, so nothing keeps the controller from creating it. */
   readonly isPodAbsent?: true;
-  /** Replicas that will be put back; null where the kind has none. */
+  /** Replicas to restore. Null for kinds without replicas. */
   readonly replicas: number | null;
   readonly paused: readonly string[];
   /** Workflow ids of other recoveries that hold it as well. */
@@ -146,11 +150,14 @@ export interface ReleasedWorkload {
 export const databaseKinds = ['postgresql', 'mysql', 'mariadb', 'mongodb', 'redis'] as const;
 export type DatabaseKind = (typeof databaseKinds)[number];
 
-/** What runs in a pod's container, as far as it can be recognised from outside: see `detection.ts`. */
+/** See `database-detection.ts`. */
 export interface DetectedDatabase {
   readonly kind: DatabaseKind;
   readonly container: string;
-  /** What gave it away: `annotation rekindle.io/database`, `label app.kubernetes.io/name`, `image postgres:16`, `inventory`. */
+  /**
+   * The evidence: `annotation rekindle.io/database`, `label app.kubernetes.io/name`, `image postgres:16` or
+   * `inventory`.
+   */
   readonly basis: string;
 }
 
@@ -164,6 +171,6 @@ export interface PodDescription {
 
 export interface DetectDatabaseInput {
   readonly pod: PodDescription;
-  /** Kind that the inventory's consistency checks give for this workload, if any; it wins. */
+  /** From the inventory's consistency checks. Takes precedence. */
   readonly declared?: DatabaseKind | null;
 }

@@ -1,6 +1,6 @@
 import type { DatabaseKind, DetectDatabaseInput, DetectedDatabase } from './contract.ts';
 
-/** Last part of an image's name, exactly: `postgres-exporter` or `pgbouncer` are no databases. */
+/** Exact match on the last segment of the image name, which excludes `postgres-exporter` and `pgbouncer`. */
 const imageNames: Readonly<Record<string, DatabaseKind>> = {
   postgres: 'postgresql',
   postgresql: 'postgresql',
@@ -38,25 +38,22 @@ const imagePatterns: readonly (readonly [RegExp, DatabaseKind])[] = [
   [/^percona-server-mongodb(:|$)/, 'mongodb'],
 ];
 
-/** Says which database a pod runs, for workloads whose image does not show it. */
+/** Declares the database if the image name does not show it. */
 const databaseAnnotation = 'rekindle.io/database';
 const nameLabel = 'app.kubernetes.io/name';
 
-/**
- * Which database runs in a pod, and in which container; null when nothing shows it. What a person declared wins over a label, and
- * a label over the image. Pure.
- */
+/** Detects a pod's database and its container. Precedence: inventory, annotation, label, image. */
 export function detectDatabase({ pod, declared = null }: DetectDatabaseInput): DetectedDatabase | null {
   const byImage = pod.containers.flatMap(({ name, image }) => {
     const kind = kindOfImage(image);
     return kind === null ? [] : [{ kind, container: name, basis: `image ${image}` }];
   });
-  const told: readonly (readonly [DatabaseKind | null, string])[] = [
+  const hints: readonly (readonly [DatabaseKind | null, string])[] = [
     [declared, 'inventory'],
     [kindOf(pod.annotations?.[databaseAnnotation]), `annotation ${databaseAnnotation}`],
     [kindOf(pod.labels?.[nameLabel]), `label ${nameLabel}`],
   ];
-  for (const [kind, basis] of told) {
+  for (const [kind, basis] of hints) {
     if (kind === null) continue;
     const container = byImage.find((found) => found.kind === kind)?.container ?? pod.containers[0]?.name;
     if (container !== undefined) return { kind, container, basis };

@@ -10,25 +10,24 @@ import { mergePatches } from '../api/port.ts';
 import type { ReconcilerKind } from './contract.ts';
 
 /**
- * How one kind is held and put back, as merge patches. Pure. `put back` gives the fields their earlier values exactly, an absent
- * field included; it leaves alone what somebody else has changed since, because that is newer than what was recorded.
+ * Merge patches that pause and restore one kind. `restore` restores the previous values exactly, including absent
+ * fields, but keeps values that another client has changed since.
  */
 export interface HoldMethod {
   readonly kind: Kind;
   capture(object: KubernetesObject): Before;
-  /** What must be in effect, and seen by the kind's controller, before `hold`; null when nothing must. */
+  /** A patch that the controller must observe before `hold`; null if none is needed. */
   prepare(object: KubernetesObject): MergePatch | null;
-  /** Whether `before` says that there was something to prepare: then its controller must have seen it. */
+  /** Whether `before` shows that a preparation was needed. */
   prepared(before: Before): boolean;
   hold(object: KubernetesObject): MergePatch;
   /** The field that `hold` sets, to look up its field manager. */
   readonly field: readonly string[];
-  /** Whether the hold is in effect as far as the object's own fields show. */
+  /** Whether the object's fields show the hold in effect. */
   holds(object: KubernetesObject): boolean;
-  putBack(before: Before, object: KubernetesObject): MergePatch;
+  restore(before: Before, object: KubernetesObject): MergePatch;
 }
 
-/** Most kinds can be held at once. */
 const unprepared = { prepare: () => null, prepared: () => false } as const;
 
 const scaled = (kind: Kind): HoldMethod => ({
@@ -38,12 +37,12 @@ const scaled = (kind: Kind): HoldMethod => ({
   hold: () => ({ spec: { replicas: 0 } }),
   field: ['spec', 'replicas'],
   holds: (object) => (object as Workload).spec.replicas === 0,
-  putBack: ({ replicas }, object) => ((object as Workload).spec.replicas === 0 ? { spec: { replicas } } : {}),
+  restore: ({ replicas }, object) => ((object as Workload).spec.replicas === 0 ? { spec: { replicas } } : {}),
 });
 
 const plainStatefulSet = scaled(kinds.statefulSet);
 
-/** With `whenScaled: Delete` a scale-down destroys the claims (facts section 3, order 2): Retain goes first. */
+/** With `whenScaled: Delete`, a scale-down deletes the PVCs, so the policy is set to Retain first. */
 const statefulSet: HoldMethod = {
   ...plainStatefulSet,
   capture: (object) => ({
@@ -55,9 +54,9 @@ const statefulSet: HoldMethod = {
       ? { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain' } } }
       : null,
   prepared: ({ whenScaled }) => whenScaled === 'Delete',
-  putBack: (before, object) =>
+  restore: (before, object) =>
     mergePatches(
-      plainStatefulSet.putBack(before, object),
+      plainStatefulSet.restore(before, object),
       before.whenScaled ? { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: before.whenScaled } } } : {},
     ),
 };
@@ -73,7 +72,7 @@ const suspended = (kind: Kind): HoldMethod => ({
   hold: () => ({ spec: { suspend: true } }),
   field: ['spec', 'suspend'],
   holds: (object) => (object as Workload).spec.suspend === true,
-  putBack: ({ suspend = null }, object) => ((object as Workload).spec.suspend === true ? { spec: { suspend } } : {}),
+  restore: ({ suspend = null }, object) => ((object as Workload).spec.suspend === true ? { spec: { suspend } } : {}),
 });
 
 const kedaPaused = 'autoscaling.keda.sh/paused';
@@ -94,7 +93,7 @@ const scaledObject: HoldMethod = {
   field: ['metadata', 'annotations', kedaPaused],
   holds: ({ metadata: { annotations = {} } }) =>
     annotations[kedaPaused] === 'true' && (annotations[kedaReplicas] ?? '0') === '0',
-  putBack: ({ paused = null, pausedReplicas = null }, { metadata: { annotations = {} } }) => ({
+  restore: ({ paused = null, pausedReplicas = null }, { metadata: { annotations = {} } }) => ({
     metadata: {
       annotations: {
         ...(annotations[kedaPaused] === 'true' && { [kedaPaused]: paused }),
@@ -108,16 +107,16 @@ interface Autoscaler extends KubernetesObject {
   readonly spec: { readonly behavior?: { readonly scaleUp?: { readonly selectPolicy?: string } } };
 }
 
-/** Only for an autoscaler that may go to zero and back: every other one rests while replicas are 0. */
+/** Only for an autoscaler that scales from zero. Others are inactive at 0 replicas. */
 const autoscaler: HoldMethod = {
   kind: kinds.autoscaler,
-  // The whole behaviour, because the API server fills in its defaults as soon as a part of it is set.
+  // Record all of `behavior`, because the API server adds defaults once any part is set.
   capture: (object) => ({ behavior: (object as Autoscaler).spec.behavior ?? null }),
   ...unprepared,
   hold: () => ({ spec: { behavior: { scaleUp: { selectPolicy: 'Disabled' } } } }),
   field: ['spec', 'behavior'],
   holds: (object) => (object as Autoscaler).spec.behavior?.scaleUp?.selectPolicy === 'Disabled',
-  putBack: ({ behavior = null }) => ({ spec: { behavior } }),
+  restore: ({ behavior = null }) => ({ spec: { behavior } }),
 };
 
 function getAutomatedSync({ spec }: KubernetesObject): { readonly enabled?: boolean } | null {
@@ -131,7 +130,7 @@ const argoApplication: HoldMethod = {
   hold: () => ({ spec: { syncPolicy: { automated: null } } }),
   field: ['spec', 'syncPolicy', 'automated'],
   holds: (object) => getAutomatedSync(object) === null || getAutomatedSync(object)?.enabled === false,
-  putBack: ({ automated = null }, object) =>
+  restore: ({ automated = null }, object) =>
     automated !== null && getAutomatedSync(object) === null ? { spec: { syncPolicy: { automated } } } : {},
 };
 
@@ -175,7 +174,7 @@ const argoApplicationSet: HoldMethod = {
     const { hasRule, preservesRecord } = readApplicationSet(object);
     return hasRule && preservesRecord;
   },
-  putBack: (before, object) => {
+  restore: (before, object) => {
     const { rules, preservedFields, annotations } = readApplicationSet(object);
     const orNull = <T>(list: readonly T[]) => (list.length === 0 ? null : list);
     const others = orNull(annotations.filter((key) => key !== marks.hold));
@@ -201,7 +200,7 @@ const pod: HoldMethod = {
   hold: () => ({}),
   field: ['metadata', 'finalizers'],
   holds: hasFinalizer,
-  putBack: (_before, { metadata }) => ({
+  restore: (_before, { metadata }) => ({
     metadata: { finalizers: (metadata.finalizers ?? []).filter((finalizer) => finalizer !== marks.hold) },
   }),
 };
@@ -223,21 +222,21 @@ const methods: Readonly<Record<string, HoldMethod>> = {
   } satisfies Record<ReconcilerKind, HoldMethod>),
 };
 
-/** Throws for a kind that cannot be held: the plan never names one. */
+/** Throws for an unsupported kind, which a plan never contains. */
 export function holdMethodOf(kind: string): HoldMethod {
   const method = Object.hasOwn(methods, kind) ? methods[kind] : undefined;
   if (method === undefined) throw new Error(`a ${kind} cannot be held`);
   return method;
 }
 
-/** How an object was before the first recovery held it. Only what the hold changes; a field that was absent is null. */
+/** The fields that a hold changes, as they were before the first hold. Absent fields are null. */
 export type Before = Readonly<Record<string, string | number | boolean | null | object>>;
 
 /**
- * Written on the held object itself, so that it survives everything but the object. What must hold:
- * 1. `before` is captured by the first holder alone, in the same write that begins the hold.
- * 2. The object comes back in the same write that takes the last holder out.
- * 3. Every write is a compare-and-set on the resourceVersion, so of two recoveries one always sees the other.
+ * Stored on the held object, so it lasts as long as the object. Invariants:
+ * 1. Only the first holder captures `before`, in the write that begins the hold.
+ * 2. The write that removes the last holder also restores the object.
+ * 3. Every write is a compare-and-set on the resourceVersion, so concurrent recoveries see each other.
  */
 export interface HoldRecord {
   readonly holders: readonly RecoveryIdentity[];
@@ -249,7 +248,7 @@ const holdSchema = z.object({
   before: z.record(z.string(), z.unknown()),
 });
 
-/** Null when nobody holds the object. A record that cannot be read is not ignored: it throws, because `before` would be lost. */
+/** Null if the object is not held. Throws on an unreadable record, because ignoring it would lose `before`. */
 export function holdRecordOf(object: KubernetesObject): HoldRecord | null {
   return parseJsonAnnotation('workload-hold', object, holdAnnotation, holdSchema) as HoldRecord | null;
 }

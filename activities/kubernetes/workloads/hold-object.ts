@@ -14,17 +14,17 @@ export interface HeldObjectRef {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
-  /** Holds only the object with this uid; absent: whichever has the name. */
+  /** If set, only the object with this uid matches. */
   readonly uid?: string;
 }
 
-/** Compare-and-set rounds of one call; other writers are few, and Temporal repeats the call. */
+/** Compare-and-set attempts per call. Temporal retries beyond that. */
 const rounds = 6;
 const observationLimitSeconds = 20;
 
 /**
- * Joins the hold of an object, as its first holder or a later one. Null when the object is gone.
- * Invariants: see HoldRecord. The writes are: record (and preparation), then, once its controller saw that, the hold itself.
+ * Adds a holder to the object; null if it does not exist. Writes the record and any preparation first, and the hold
+ * once the controller has observed them. See `HoldRecord` for the invariants.
  */
 export async function holdObject(
   port: KubernetesPort,
@@ -63,7 +63,7 @@ export async function holdObject(
   }
 }
 
-/** All that joining the hold writes, as one patch of the object as it is. */
+/** All writes of `holdObject` as one patch. */
 export function holdPatch(ref: HeldObjectRef, object: KubernetesObject, holder: RecoveryIdentity): MergePatch {
   const method = holdMethodOf(ref.kind);
   const known = holdRecordOf(object);
@@ -72,14 +72,14 @@ export function holdPatch(ref: HeldObjectRef, object: KubernetesObject, holder: 
 }
 
 export interface Released {
-  /** False when others still hold the object, or when it is gone. */
+  /** False if other recoveries still hold the object, or if it was deleted. */
   readonly restored: boolean;
   readonly stillHeldBy: readonly RecoveryIdentity[];
-  /** One word or two for the timeline: `put back`, `held by 1 other`, `was not held`, `gone`. */
+  /** A few words for the timeline. */
   readonly state: string;
 }
 
-/** Leaves the hold; the last to leave puts the object back in the same write. Nothing to do is no error. */
+/** Removes a holder. Removing the last one restores the object in the same write. Idempotent. */
 export async function releaseObject(
   port: KubernetesPort,
   ref: HeldObjectRef,
@@ -89,7 +89,7 @@ export async function releaseObject(
   const method = holdMethodOf(ref.kind);
   for (let round = 1; ; round++) {
     const object = await port.read(method.kind, ref, pace.signal());
-    // An object of the same name but another uid was made afresh, and was never held by us.
+    // An object with another uid was recreated and never held.
     if (object === null || (ref.uid !== undefined && object.metadata.uid !== ref.uid)) {
       return { restored: false, stillHeldBy: [], state: 'gone' };
     }
@@ -99,7 +99,7 @@ export async function releaseObject(
       return { restored: others.length === 0, stillHeldBy: others, state: heldBy(others) ?? 'was not held' };
     }
     const rest = withoutHolder(record, recoveryId);
-    const patch = rest === null ? mergePatches(method.putBack(record.before, object), noRecord) : recordPatch(rest);
+    const patch = rest === null ? mergePatches(method.restore(record.before, object), noRecord) : recordPatch(rest);
     try {
       await write(port, ref, object, patch);
       const others = rest?.holders ?? [];
@@ -142,7 +142,7 @@ async function again(error: unknown, round: number, pace: ActivityRuntime): Prom
   await pace.sleep(50 * round);
 }
 
-/** Waits until the kind's controller acts on the generation that was written. */
+/** Waits until the controller has observed the written generation. */
 async function observed(
   port: KubernetesPort,
   ref: HeldObjectRef,

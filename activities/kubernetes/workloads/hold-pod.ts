@@ -16,7 +16,7 @@ import { isReady } from './members.ts';
 import { describeObject, listDistinct, pauseReconcilers, resumeReconcilers } from './pause-reconcilers.ts';
 import { findReverted } from './workload-status.ts';
 
-/** Of one attempt; Temporal retries for five minutes before it asks an operator. */
+/** Per attempt. Temporal retries for five minutes before the recovery waits for an operator. */
 const limitSeconds = 60;
 /** The controller replaces a deleted pod at once, unless it waits for a lower ordinal or does not want the pod. */
 const replacementMs = 3_000;
@@ -32,7 +32,7 @@ export async function holdPod(
   const ref = { kind: 'Pod', namespace, name };
   const target = `pod ${namespace}/${name}`;
   let lastSeen = pace.now();
-  const look = async (): Promise<Look<HoldRecord | null>> => {
+  const check = async (): Promise<Look<HoldRecord | null>> => {
     const pod = await port.read<Pod>(kinds.pod, ref, pace.signal());
     if (pod === null)
       return pace.now() - lastSeen >= replacementMs ? { done: null } : { missing: `${target} does not exist` };
@@ -49,7 +49,7 @@ export async function holdPod(
     if (isTerminating) return { done: record };
     return { missing: (await stopPod(port, pod, overridesBudget)) ?? `${target} is being stopped` };
   };
-  return poll(pace, limitSeconds, 'workload-not-quiet', look);
+  return poll(pace, limitSeconds, 'workload-not-quiet', check);
 }
 
 /**
@@ -103,7 +103,7 @@ export async function holdWorkload(
   };
 }
 
-/** The workload first, then what watches over it, so that nothing acts on a half-released state. */
+/** Restores the workload before its reconcilers, so that none acts on a half-restored state. */
 export async function releaseWorkload(
   port: KubernetesPort,
   input: ReleaseWorkloadInput,

@@ -16,10 +16,7 @@ const maxRounds = 3;
 /** If KEDA has not confirmed a pause by then, it is probably not running. */
 const kedaLimitMs = 10_000;
 
-/**
- * Returns those that exist.
- * @throws RekindleError `hold-reverted` if a pause is reverted every time
- */
+/** Returns the reconcilers that exist. @throws RekindleError `hold-reverted` if a pause is reverted every time */
 export async function pauseReconcilers(
   port: KubernetesPort,
   { reconcilers, recoveryId, workflowId }: Omit<PauseInput, 'cluster'>,

@@ -14,7 +14,7 @@ export interface GitOpsObjects {
   readonly helmReleases: readonly KubernetesObject[];
 }
 
-/** What may watch over a workload. */
+/** The controllers that may act on a workload. */
 export interface Watchers extends GitOpsObjects {
   readonly autoscalers: readonly KubernetesObject[];
   readonly scaledObjects: readonly KubernetesObject[];
@@ -49,7 +49,7 @@ const fluxKinds = [
   { kind: 'HelmRelease', list: 'helmReleases', prefix: 'helm.toolkit.fluxcd.io' },
 ] as const;
 
-/** What would revert a scale-down of the workload: first what applies manifests, then what scales. */
+/** The controllers that would revert a scale-down: GitOps first, then autoscalers. */
 export function findWorkloadChain(workload: Workload, watchers: Watchers): OwnershipChain {
   const scalers = [
     ...toManagers(
@@ -64,7 +64,7 @@ export function findWorkloadChain(workload: Workload, watchers: Watchers): Owner
   return buildChain(watchers.claim ? [workload, watchers.claim] : [workload], scalers, watchers);
 }
 
-/** What applies manifests to the namespaces, or manages one of the objects. These may come from a backup. */
+/** The GitOps objects that deploy to the namespaces or manage one of `objects`, which may come from a backup. */
 export function findNamespaceChain(
   namespaces: ReadonlySet<string>,
   objects: readonly KubernetesObject[],

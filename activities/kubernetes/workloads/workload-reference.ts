@@ -4,7 +4,6 @@ export function podUsesClaim(pod: PodSpec, claim: string): boolean {
   return pod.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === claim) ?? false;
 }
 
-/** Claims that a pod of this spec names. */
 export function claimsOf(pod: PodSpec): string[] {
   return (pod.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
 }
@@ -28,8 +27,8 @@ export interface TemplateUse {
 }
 
 /**
- * The template and ordinal by which a StatefulSet owns a claim: `<template>-<set>-<ordinal>`. Null when it does not. An ordinal
- * beyond the replicas still belongs to it: the claim waits for a scale-up.
+ * Matches a PVC name against `<template>-<set>-<ordinal>`. An ordinal beyond the replicas still matches: a scale-up
+ * would reuse the PVC.
  */
 export function templateUseOf({ metadata, spec }: Workload, claim: string): TemplateUse | null {
   for (const template of spec.volumeClaimTemplates ?? []) {
@@ -40,14 +39,14 @@ export function templateUseOf({ metadata, spec }: Workload, claim: string): Temp
   return null;
 }
 
-/** Whether pods of this workload would use the claim, whether or not there is any now. Pure. */
+/** Whether the workload's pods would use the PVC, even if none exist now. */
 export function workloadUsesClaim(workload: Workload, claim: string): boolean {
   const template = templateOf(workload);
   if (template !== null && podUsesClaim(template.spec, claim)) return true;
   return workload.kind === 'StatefulSet' && templateUseOf(workload, claim) !== null;
 }
 
-/** The other claims of the very pod that would use this one. */
+/** The other PVCs of the pod that would use this one. */
 export function otherClaimsOf(workload: Workload, claim: string): string[] {
   const use = workload.kind === 'StatefulSet' ? templateUseOf(workload, claim) : null;
   const named = claimsOf(templateOf(workload)?.spec ?? {});
@@ -60,7 +59,7 @@ export function otherClaimsOf(workload: Workload, claim: string): string[] {
   return [...new Set([...named, ...made])].filter((other) => other !== claim);
 }
 
-/** The claim as the StatefulSet's template makes it. */
+/** The PVC as the StatefulSet's template creates it. */
 export function claimFromTemplate(workload: Workload, claim: string): PersistentVolumeClaim | null {
   const use = workload.kind === 'StatefulSet' ? templateUseOf(workload, claim) : null;
   if (use === null) return null;

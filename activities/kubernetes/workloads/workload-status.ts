@@ -10,7 +10,7 @@ import type { Reconciler, WorkloadRef } from './contract.ts';
 import { holdMethodOf } from './hold-methods.ts';
 import { describeObject, describeResumed, describeWriter, findResumed } from './pause-reconcilers.ts';
 
-/** `idle`: as it was saved it runs nothing, so nothing shows that it could. */
+/** `idle`: the workload runs no pods by design, so it cannot be verified. */
 export type Standing = { readonly kind: 'ready' } | { readonly kind: 'missing' | 'idle'; readonly detail: string };
 
 const ready: Standing = { kind: 'ready' };
@@ -19,11 +19,11 @@ const idle = (detail: string): Standing => ({ kind: 'idle', detail });
 
 interface WorkloadKind {
   readonly kind: (typeof kinds)[keyof typeof kinds] & Kind;
-  /** Undefined: it is not there. Pure. */
+  /** `found` is undefined if the object does not exist. */
   readonly standing: (found: KubernetesObject | undefined) => Standing;
 }
 
-/** The kinds that run something, by Velero's names, and how each says that it does. */
+/** Readiness checks for the kinds that run pods, by Velero's resource names. */
 export const workloadKinds: Readonly<Record<string, WorkloadKind>> = {
   'deployments.apps': { kind: kinds.deployment, standing: replicated },
   'statefulsets.apps': { kind: kinds.statefulSet, standing: replicated },
@@ -74,7 +74,7 @@ function job(found: KubernetesObject | undefined): Standing {
   return spec.suspend === true ? idle('it is suspended') : missing('it has not begun');
 }
 
-/** A pod that is not there is a lost object, and was named as one; a controller may have made another in its place. */
+/** A missing pod is already reported as a missing object, and a controller may have replaced it. */
 function pod(found: KubernetesObject | undefined): Standing {
   if (found === undefined) return idle('absent');
   return isReady(found as Pod) ? ready : missing(`it is ${describePodState(found as Pod)} and not ready`);
@@ -86,9 +86,9 @@ export function isReady({ status }: Pod): boolean {
 }
 
 /**
- * What is left to wait for until no controller makes a further pod of the workload, or null. A controller that has not yet seen that
- * its workload was stopped may still create pods from the old spec; `status.observedGeneration` shows whether it has. A CronJob's controller reports
- * nothing of the kind: for one, the pods are all that can be looked at.
+ * What must still happen before no controller creates more pods for the workload, or null. A controller may create
+ * pods from the old spec until `status.observedGeneration` catches up. CronJobs have no such field, so only their pods
+ * can be checked.
  * @throws RekindleError `hold-reverted` if the workload was scaled up, or it or a reconciler was resumed
  */
 export async function missingStop(
@@ -111,7 +111,7 @@ export async function missingStop(
   return late === undefined ? null : `ReplicaSet ${namespace}/${late.metadata.name} is not stopped yet`;
 }
 
-/** Who has restarted the stopped workload or resumed one of its reconcilers; null if all are as they were left. */
+/** Describes which client restarted the workload or resumed a reconciler; null if none did. */
 export async function findReverted(
   port: KubernetesPort,
   ref: Omit<WorkloadRef, 'uid'>,
@@ -127,7 +127,7 @@ export async function findReverted(
   return resumed.length === 0 ? restarted : `${restarted}; ${describeResumed(resumed)}`;
 }
 
-/** Whether the object's controller has seen it as it is now. Pure. */
+/** Whether the controller has observed the current generation. */
 export function isObserved({ metadata, status }: Workload): boolean {
   return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
 }
