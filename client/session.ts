@@ -2,7 +2,7 @@ import type { Client } from '@temporalio/client';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 import { connectClient } from '../temporal/client.ts';
-import { afterDenial, denialOf } from '../temporal/connection-options.ts';
+import { denialAdvice, findDenialMessage } from '../temporal/connection-options.ts';
 import { ClientError } from './recoveries/client-error.ts';
 import { Recoveries } from './recoveries/recoveries.ts';
 import { RecoveryHistory } from './reports/recovery-history.ts';
@@ -34,7 +34,9 @@ export async function openSession(
 ): Promise<Session & { close(): Promise<void> }> {
   const { temporal } = settings.inventory;
   const connected = await connectClient(settings, timeoutMs).catch((cause: unknown) => {
-    throw cause instanceof RekindleError ? cause : unconnected(temporal.address, cause as NodeJS.ErrnoException);
+    throw cause instanceof RekindleError
+      ? cause
+      : createConnectionError(temporal.address, cause as NodeJS.ErrnoException);
   });
   const recoveries = new Recoveries(connected.client, temporal);
   const archive = archiveOf(settings);
@@ -79,15 +81,15 @@ function archiveOf(settings: Settings): ReportArchive {
   return new ReportArchive(open, Object.keys(settings.inventory.clusters));
 }
 
-function unconnected(address: string, cause: NodeJS.ErrnoException): ClientError {
+function createConnectionError(address: string, cause: NodeJS.ErrnoException): ClientError {
   // The files that the connection needs are read before anything is sent.
   if (cause.syscall === 'open' || cause.syscall === 'read') {
     const message = `a file that temporal.tls or temporal.apiKeyFile of the inventory names: ${cause.message}. Correct the path.`;
     return new ClientError('not-allowed', message, { cause });
   }
-  const denial = denialOf(cause);
+  const denial = findDenialMessage(cause);
   if (denial !== null)
-    return new ClientError('not-allowed', `Temporal at ${address} does not allow it (${denial}). ${afterDenial}`, {
+    return new ClientError('not-allowed', `Temporal at ${address} does not allow it (${denial}). ${denialAdvice}`, {
       cause,
     });
   const message =

@@ -68,7 +68,7 @@ function readAgentFile(file: string): unknown {
 }
 
 /** The buckets that the agent may use, according to its own inventory. */
-export interface OwnPlaces {
+export interface AgentBuckets {
   readonly region: string;
   readonly artefactBucket: string;
   /** The bucket for this cluster's etcd snapshots, if any. */
@@ -80,7 +80,7 @@ export interface OwnPlaces {
 }
 
 /** Uses only the agent's own inventory, never a caller's input. Throws ConfigError. */
-export function placesOf({ clusters }: Pick<Inventory, 'clusters'>, cluster: string): OwnPlaces {
+export function getAgentBuckets({ clusters }: Pick<Inventory, 'clusters'>, cluster: string): AgentBuckets {
   const known = Object.hasOwn(clusters, cluster) ? clusters[cluster] : undefined;
   if (known === undefined) {
     throw new ConfigError('the inventory of this host', `has no cluster ${cluster}, which agent.yaml names`, []);

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { fittingSentences } from './config-error.ts';
+import { limitSentences } from './config-error.ts';
 import { explainIssues, type InputProblem } from './explain-issues.ts';
 
 export type CheckedInput =
@@ -11,7 +11,7 @@ export function checkInput(schema: z.ZodType, value: unknown): CheckedInput {
   const outcome = schema.safeParse(value);
   if (outcome.success) return { ok: true, input: outcome.data as Record<string, unknown> };
   const problems = explainIssues(schema, value, outcome.error.issues);
-  return { ok: false, problems, message: fittingSentences(problems.map(sentence)).join(' ') };
+  return { ok: false, problems, message: limitSentences(problems.map(sentence)).join(' ') };
 }
 
 function sentence({ path, given, expected, advice }: InputProblem): string {

@@ -9,14 +9,14 @@ export function closestName(name: string, candidates: readonly string[]): string
   const mayBeNear = (one: string) => one.length <= longest && Math.abs(one.length - name.length) <= allowed;
   let best: { candidate: string; distance: number } | null = null;
   for (const candidate of candidates.filter(mayBeNear)) {
-    const distance = edits(name.toLowerCase(), candidate.toLowerCase());
+    const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (best === null || distance < best.distance) best = { candidate, distance };
   }
   return best !== null && best.distance <= allowed ? best.candidate : null;
 }
 
 /** Optimal string alignment distance: swapping two adjacent characters counts as one edit. */
-function edits(left: string, right: string): number {
+function editDistance(left: string, right: string): number {
   const rows: number[][] = [Array.from({ length: right.length + 1 }, (_, index) => index)];
   const at = (i: number, j: number) => rows[i]?.[j] ?? Number.POSITIVE_INFINITY;
   for (let i = 1; i <= left.length; i += 1) {

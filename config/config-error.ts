@@ -14,7 +14,7 @@ export class ConfigError extends Error {
 
   constructor(file: string, summary: string, problems: readonly LocatedProblem[] = [], options?: ErrorOptions) {
     super(
-      [`${file}: ${summary}`, ...fittingSentences(problems.map((problem) => lines(file, problem)))].join('\n'),
+      [`${file}: ${summary}`, ...limitSentences(problems.map((problem) => lines(file, problem)))].join('\n'),
       options,
     );
     this.file = file;
@@ -31,7 +31,7 @@ function lines(file: string, { path, line, column, given, expected, advice }: Lo
 const longest = 3_600;
 
 /** The sentences that fit the limit (at least one), followed by the number omitted. */
-export function fittingSentences(sentences: readonly string[]): readonly string[] {
+export function limitSentences(sentences: readonly string[]): readonly string[] {
   let length = 0;
   const tooMany = sentences.findIndex((sentence, index) => {
     length += sentence.length + 1;

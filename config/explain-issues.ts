@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { ownValue } from '../lib/objects.ts';
-import { escapedText } from '../lib/shown-text.ts';
+import { escapeInvisible } from '../lib/sanitize.ts';
 import { closestName } from './closest-name.ts';
 
 /** One validation problem in a document or an input. */
@@ -14,15 +14,15 @@ export interface InputProblem {
   readonly advice: string;
 }
 
-const mostProblems = 20;
+const maxProblems = 20;
 const longestName = 100;
 
 type Issue = z.core.$ZodIssue;
 
 /** Converts zod issues into one problem per field. */
 export function explainIssues(schema: z.ZodType, value: unknown, issues: readonly Issue[]): readonly InputProblem[] {
-  const problems = issues.slice(0, mostProblems).flatMap((issue) => explain(schema, value, issue));
-  return problems.slice(0, mostProblems);
+  const problems = issues.slice(0, maxProblems).flatMap((issue) => explain(schema, value, issue));
+  return problems.slice(0, maxProblems);
 }
 
 /** How many problems there are, including those that `explainIssues` leaves out. */
@@ -33,16 +33,16 @@ export function countProblems(issues: readonly Issue[]): number {
 function explain(schema: z.ZodType, value: unknown, issue: Issue): readonly InputProblem[] {
   if (issue.code === 'unrecognized_keys') {
     const allowed = allowedFields(schema, value, issue.path);
-    return issue.keys.slice(0, mostProblems).map((key) => unknownField([...issue.path, key], allowed));
+    return issue.keys.slice(0, maxProblems).map((key) => unknownField([...issue.path, key], allowed));
   }
   const given = at(value, issue.path);
   if (issue.code === 'invalid_key') {
     const expected = issue.issues.map((inner) => inner.message).join(', ');
-    return [problem(issue.path, `the name ${shown(issue.path.at(-1))}`, expected, 'Rename it.')];
+    return [problem(issue.path, `the name ${formatValue(issue.path.at(-1))}`, expected, 'Rename it.')];
   }
   const expected = expectation(issue);
   if (given === undefined) return [problem(issue.path, 'nothing', expected, 'Add the field.')];
-  return [problem(issue.path, shown(given), expected, adviceFor(issue, given))];
+  return [problem(issue.path, formatValue(given), expected, adviceFor(issue, given))];
 }
 
 function unknownField(keys: readonly PropertyKey[], allowed: readonly string[]): InputProblem {
@@ -54,13 +54,13 @@ function unknownField(keys: readonly PropertyKey[], allowed: readonly string[]):
 }
 
 function problem(keys: readonly PropertyKey[], given: string, expected: string, advice: string): InputProblem {
-  return { path: written(keys), keys, given, expected, advice };
+  return { path: formatPath(keys), keys, given, expected, advice };
 }
 
 function expectation(issue: Issue): string {
   switch (issue.code) {
     case 'invalid_type':
-      return article(issue.expected);
+      return describeType(issue.expected);
     case 'invalid_value':
       return issue.values.map((value) => JSON.stringify(value)).join(' or ');
     case 'invalid_union': {
@@ -93,7 +93,7 @@ function adviceFor(issue: Issue, given: unknown): string {
   return 'Correct the value.';
 }
 
-const described: Readonly<Record<string, string>> = {
+const typeNames: Readonly<Record<string, string>> = {
   string: 'a text',
   number: 'a number',
   int: 'a whole number',
@@ -103,15 +103,15 @@ const described: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-function article(type: string): string {
-  return described[type] ?? type;
+function describeType(type: string): string {
+  return typeNames[type] ?? type;
 }
 
 /** The value as JSON, truncated to fit a line. */
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   // Truncate before quoting, to bound the work on a huge string.
   const short = typeof value === 'string' ? value.slice(0, 200) : value;
-  return cut(escapedText(JSON.stringify(short) ?? String(short)), 80);
+  return cut(escapeInvisible(JSON.stringify(short) ?? String(short)), 80);
 }
 
 function cut(text: string, longest: number): string {
@@ -122,10 +122,10 @@ function at(value: unknown, path: readonly PropertyKey[]): unknown {
   return path.reduce<unknown>((inner, key) => field(inner, key), value);
 }
 
-function written(keys: readonly PropertyKey[]): string {
+function formatPath(keys: readonly PropertyKey[]): string {
   return keys.reduce<string>((text, key) => {
     if (typeof key === 'number') return `${text}[${key}]`;
-    const name = escapedText(cut(String(key), longestName));
+    const name = escapeInvisible(cut(String(key), longestName));
     return text === '' ? name : `${text}.${name}`;
   }, '');
 }

@@ -16,25 +16,28 @@ export function isTemplate(text: string): boolean {
 
 /** The distinct labels that a value references, at any depth. */
 export function labelsOf(value: unknown): string[] {
-  const named = textsOf(value).flatMap(({ text }) => [...text.matchAll(place)].map(([, name = '']) => name));
+  const named = listStrings(value).flatMap(({ text }) => [...text.matchAll(place)].map(([, name = '']) => name));
   return [...new Set(named)];
 }
 
 /** Every string in a value, with its path. */
-export function textsOf(value: unknown, keys: readonly PropertyKey[] = []): { text: string; keys: PropertyKey[] }[] {
+export function listStrings(
+  value: unknown,
+  keys: readonly PropertyKey[] = [],
+): { text: string; keys: PropertyKey[] }[] {
   if (typeof value === 'string') return [{ text: value, keys: [...keys] }];
   if (value === null || typeof value !== 'object') return [];
   return Object.entries(value).flatMap(([key, inner]) =>
-    textsOf(inner, [...keys, Array.isArray(value) ? Number(key) : key]),
+    listStrings(inner, [...keys, Array.isArray(value) ? Number(key) : key]),
   );
 }
 
 /**
  * Substitutes labels once, so braces in a label's value stay literal. The caller must supply every referenced label.
  */
-export function filledIn(value: unknown, labels: ReadonlyMap<string, string>): unknown {
+export function fillTemplate(value: unknown, labels: ReadonlyMap<string, string>): unknown {
   if (typeof value === 'string') return value.replaceAll(place, (_, name: string) => labels.get(name) ?? '');
-  if (Array.isArray(value)) return value.map((inner) => filledIn(inner, labels));
+  if (Array.isArray(value)) return value.map((inner) => fillTemplate(inner, labels));
   if (value === null || typeof value !== 'object') return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, filledIn(inner, labels)]));
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, fillTemplate(inner, labels)]));
 }

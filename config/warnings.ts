@@ -1,4 +1,4 @@
-import { shownLine } from '../lib/shown-text.ts';
+import { sanitizeLine } from '../lib/sanitize.ts';
 
 /** A problem with a file that does not stop the command. No field holds a secret. */
 export interface ConfigWarning {
@@ -11,7 +11,7 @@ type WarningHandler = (warning: ConfigWarning) => void;
 
 const reported = new Set<string>();
 let handler: WarningHandler = (warning) => {
-  process.stderr.write(`rekindle: warning: ${shownLine(formatWarning(warning))}\n`);
+  process.stderr.write(`rekindle: warning: ${sanitizeLine(formatWarning(warning))}\n`);
 };
 
 export function formatWarning({ file, problem, fix }: ConfigWarning): string {

@@ -3,7 +3,7 @@
  * planning.
  */
 
-import { fieldsOf, textsOf } from '../lib/objects.ts';
+import { fieldsOf, stringsOf } from '../lib/objects.ts';
 
 /** As in Velero, an empty `included` or `*` means every namespace. */
 export interface NamespaceChoice {
@@ -32,7 +32,7 @@ export interface WantedScope {
 }
 
 /** A backup without these kinds is still complete: they are recreated, or are meaningless in another cluster. */
-const madeAgain: ReadonlySet<string> = new Set([
+const recreatedKinds: ReadonlySet<string> = new Set([
   ...['events', 'nodes', 'endpoints', 'endpointslices', 'replicasets', 'controllerrevisions', 'leases', 'csinodes'],
   ...['volumeattachments', 'backups', 'restores', 'componentstatuses', 'volumesnapshots'],
   ...['volumesnapshotcontents', 'backuprepositories', 'resticrepositories', 'nodemetrics', 'podmetrics'],
@@ -40,16 +40,16 @@ const madeAgain: ReadonlySet<string> = new Set([
 
 /** From the `spec` of a Backup or the `template` of a Schedule. */
 export function backupScope(spec: Readonly<Record<string, unknown>>): BackupScope {
-  const named = [...textsOf(spec.includedResources), ...textsOf(spec.includedNamespaceScopedResources)];
-  const left = [...textsOf(spec.excludedResources), ...textsOf(spec.excludedNamespaceScopedResources)];
-  const withoutVolumes = [...left, ...textsOf(spec.excludedClusterScopedResources)].some((kind) =>
+  const named = [...stringsOf(spec.includedResources), ...stringsOf(spec.includedNamespaceScopedResources)];
+  const left = [...stringsOf(spec.excludedResources), ...stringsOf(spec.excludedNamespaceScopedResources)];
+  const withoutVolumes = [...left, ...stringsOf(spec.excludedClusterScopedResources)].some((kind) =>
     ['*', 'persistentvolumes'].includes(kind === '*' ? kind : plural(kind)),
   );
   const files = spec.defaultVolumesToFsBackup === true || spec.defaultVolumesToRestic === true;
   return {
-    namespaces: { included: textsOf(spec.includedNamespaces), excluded: textsOf(spec.excludedNamespaces) },
+    namespaces: { included: stringsOf(spec.includedNamespaces), excluded: stringsOf(spec.excludedNamespaces) },
     kinds: named.length === 0 || named.includes('*') ? null : named,
-    withoutKinds: left.filter((kind) => !madeAgain.has(plural(kind))),
+    withoutKinds: left.filter((kind) => !recreatedKinds.has(plural(kind))),
     labels: wantedLabels(spec),
     volumes: spec.includeClusterResources !== false && !withoutVolumes && (spec.snapshotVolumes !== false || files),
   };
@@ -67,15 +67,15 @@ function wantedLabels({ labelSelector, orLabelSelectors }: Readonly<Record<strin
   return Array.isArray(orLabelSelectors) && orLabelSelectors.length > 0 ? 'one of several selectors' : null;
 }
 
-export function takesNamespace({ included, excluded }: NamespaceChoice, namespace: string): boolean {
-  if (excluded.some((pattern) => fitsPattern(pattern, namespace))) return false;
-  return included.length === 0 || included.some((pattern) => fitsPattern(pattern, namespace));
+export function includesNamespace({ included, excluded }: NamespaceChoice, namespace: string): boolean {
+  if (excluded.some((pattern) => matchesPattern(pattern, namespace))) return false;
+  return included.length === 0 || included.some((pattern) => matchesPattern(pattern, namespace));
 }
 
 /** Describes the wanted namespaces that the backup lacks; null if it has all of them. */
-export function lackingNamespaces({ namespaces }: BackupScope, wanted: WantedScope): string | null {
+export function describeMissingNamespaces({ namespaces }: BackupScope, wanted: WantedScope): string | null {
   if (wanted.namespaces !== null) {
-    const absent = wanted.namespaces.filter((name) => !takesNamespace(namespaces, name));
+    const absent = wanted.namespaces.filter((name) => !includesNamespace(namespaces, name));
     return absent.length === 0 ? null : `without ${absent.join(', ')}`;
   }
   const { included, excluded } = namespaces;
@@ -85,7 +85,10 @@ export function lackingNamespaces({ namespaces }: BackupScope, wanted: WantedSco
 }
 
 /** Describes what the backup lacks within a namespace; null if it has complete namespaces. */
-export function lackingParts(scope: BackupScope, { resources }: Pick<WantedScope, 'resources'>): string | null {
+export function describeMissingContent(
+  scope: BackupScope,
+  { resources }: Pick<WantedScope, 'resources'>,
+): string | null {
   const { kinds, withoutKinds, labels } = scope;
   const has = (list: readonly string[], kind: string) => list.some((one) => sameKind(one, kind));
   const narrowed = kinds !== null && (resources === null || resources.some((kind) => !has(kinds, kind)));
@@ -119,7 +122,7 @@ function plural(kind: string): string {
  * Matches a name against a Velero namespace glob (`*`, `?`, `[abc]`). The time is bounded by the product of the two
  * lengths for any pattern.
  */
-export function fitsPattern(pattern: string, name: string): boolean {
+export function matchesPattern(pattern: string, name: string): boolean {
   const parts = partsOf(pattern);
   let [part, character] = [0, 0];
   let [star, resume] = [-1, 0];
@@ -128,7 +131,7 @@ export function fitsPattern(pattern: string, name: string): boolean {
     if (wanted === '*') {
       [star, resume] = [part, character];
       part += 1;
-    } else if (wanted !== undefined && takes(wanted, name.charAt(character))) {
+    } else if (wanted !== undefined && matchesCharacter(wanted, name.charAt(character))) {
       part += 1;
       character += 1;
     } else if (star >= 0) {
@@ -150,6 +153,6 @@ function partsOf(pattern: string): readonly string[] {
   return parts;
 }
 
-function takes(part: string, character: string): boolean {
+function matchesCharacter(part: string, character: string): boolean {
   return part === '?' || part === character || (part.length > 1 && part.slice(1, -1).includes(character));
 }

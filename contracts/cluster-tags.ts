@@ -29,7 +29,7 @@ export function clustersOf(tags: Tags): readonly string[] {
  * This cluster's name in tags, if the snapshots of its own volumes all agree on one. `others` are the other clusters
  * of the inventory, whose names Velero leaves on restored volumes.
  */
-export function agreedName(
+export function inferClusterName(
   ofSnapshots: readonly { readonly clusters: readonly string[] }[],
   others: readonly string[],
 ): readonly string[] {

@@ -1,6 +1,6 @@
 /** EBS volume types, and the type and performance that a PVC requests. Pure. */
 
-import { quoted } from '../lib/shell-quote.ts';
+import { quoteAll } from '../lib/shell-quote.ts';
 import { ebsDriver } from './ebs-driver.ts';
 
 /** EC2's limits for a volume type. */
@@ -253,7 +253,7 @@ export function checkAttributes(
     return {
       outcome: 'disproved',
       detail: `${volumeId} has ${shortfalls.join(', ')}, as requested by ${sources.join(' and ')}`,
-      next: `Run: ${modify} --volume-type ${quoted([type])}${iops === null ? '' : ` --iops ${iops}`}${throughput}`,
+      next: `Run: ${modify} --volume-type ${quoteAll([type])}${iops === null ? '' : ` --iops ${iops}`}${throughput}`,
     };
   }
   const state = `${volumeId} is ${describePerformance(actual)}`;

@@ -1,7 +1,7 @@
 import { ownValue } from '../lib/objects.ts';
 
 /** PV finalizers that can be removed once nothing is attached. */
-const ofVolumes: ReadonlySet<string> = new Set([
+const removablePvFinalizers: ReadonlySet<string> = new Set([
   'kubernetes.io/pv-protection',
   'kubernetes.io/pv-controller',
   'external-provisioner.volume.kubernetes.io/finalizer',
@@ -14,12 +14,14 @@ const ofVolumes: ReadonlySet<string> = new Set([
 export const claimProtection = 'kubernetes.io/pvc-protection';
 
 /** Unknown finalizers. A PV that has one is not replaced. */
-export function volumeGuards(finalizers: readonly string[]): readonly string[] {
-  return finalizers.filter((finalizer) => !ofVolumes.has(finalizer) && !finalizer.startsWith('external-attacher/'));
+export function listBlockingPvFinalizers(finalizers: readonly string[]): readonly string[] {
+  return finalizers.filter(
+    (finalizer) => !removablePvFinalizers.has(finalizer) && !finalizer.startsWith('external-attacher/'),
+  );
 }
 
 /** The finalizers that block the deletion of a PVC. */
-export function claimGuards(finalizers: readonly string[]): readonly string[] {
+export function listBlockingPvcFinalizers(finalizers: readonly string[]): readonly string[] {
   return finalizers.filter((finalizer) => finalizer !== claimProtection);
 }
 
@@ -32,7 +34,7 @@ const releases: Readonly<Record<string, string>> = {
 };
 
 /** Advice on how to get the finalizer removed. */
-export function releaseOf(finalizer: string): string {
+export function getFinalizerAdvice(finalizer: string): string {
   return Object.hasOwn(releases, finalizer)
     ? (releases[finalizer] ?? '')
     : 'find out who set it, and take it off by hand';
@@ -53,9 +55,9 @@ export const volumePhases = {
   Failed: 'stuck',
 } as const;
 
-export type VolumeStanding = (typeof volumePhases)[keyof typeof volumePhases];
+export type PvState = (typeof volumePhases)[keyof typeof volumePhases];
 
 /** An unknown phase is treated as stuck. The API server's default is Pending. */
-export function volumeStanding(phase = 'Pending'): VolumeStanding {
-  return ownValue<VolumeStanding>(volumePhases, phase) ?? 'stuck';
+export function getPvState(phase = 'Pending'): PvState {
+  return ownValue<PvState>(volumePhases, phase) ?? 'stuck';
 }

@@ -5,7 +5,7 @@ import * as names from './names.ts';
  * The rules of `names.ts` as zod schemas, for the inventory, inputs and the agent. Workflow code never imports this
  * file.
  */
-function named(rule: names.NameRule, what?: string) {
+function toSchema(rule: names.NameRule, what?: string) {
   const expected = what === undefined ? rule.expected : `${what}: ${rule.expected}`;
   return z
     .string()
@@ -14,32 +14,32 @@ function named(rule: names.NameRule, what?: string) {
 }
 
 /** `what` appears in the error: "a namespace name: lower-case letters, ...". */
-export const label = (what?: string) => named(names.label, what);
-export const subdomain = (what?: string) => named(names.subdomain, what);
+export const label = (what?: string) => toSchema(names.label, what);
+export const subdomain = (what?: string) => toSchema(names.subdomain, what);
 
-export const bucketName = named(names.bucket);
-export const s3Address = named(names.s3Address);
-export const objectKey = named(names.objectKey);
-export const instanceId = named(names.instanceId);
-export const volumeId = named(names.volumeId);
-export const accountId = named(names.accountId);
-export const eksClusterName = named(names.eksClusterName);
-export const roleArn = named(names.roleArn);
-export const externalId = named(names.externalId);
-export const region = named(names.region);
-export const zone = named(names.zone);
-export const anyRegion = named(names.anyRegion);
-export const anyBucket = named(names.anyBucket);
-export const anyAwsId = named(names.anyAwsId);
-export const objectName = named(names.objectName);
-export const memberName = named(names.memberName);
-export const hostName = named(names.hostName);
-export const memberId = named(names.memberId);
-export const autoScalingGroup = named(names.autoScalingGroup);
-export const hostAndPort = named(names.hostAndPort);
-export const httpsEndpoint = named(names.httpsEndpoint);
-export const uuid = named(names.uuid);
-export const sha256 = named(names.sha256);
+export const bucketName = toSchema(names.bucket);
+export const s3Address = toSchema(names.s3Address);
+export const objectKey = toSchema(names.objectKey);
+export const instanceId = toSchema(names.instanceId);
+export const volumeId = toSchema(names.volumeId);
+export const accountId = toSchema(names.accountId);
+export const eksClusterName = toSchema(names.eksClusterName);
+export const roleArn = toSchema(names.roleArn);
+export const externalId = toSchema(names.externalId);
+export const region = toSchema(names.region);
+export const zone = toSchema(names.zone);
+export const anyRegion = toSchema(names.anyRegion);
+export const anyBucket = toSchema(names.anyBucket);
+export const anyAwsId = toSchema(names.anyAwsId);
+export const objectName = toSchema(names.objectName);
+export const memberName = toSchema(names.memberName);
+export const hostName = toSchema(names.hostName);
+export const memberId = toSchema(names.memberId);
+export const autoScalingGroup = toSchema(names.autoScalingGroup);
+export const hostAndPort = toSchema(names.hostAndPort);
+export const httpsEndpoint = toSchema(names.httpsEndpoint);
+export const uuid = toSchema(names.uuid);
+export const sha256 = toSchema(names.sha256);
 
 /** One line of text: trimmed, not empty, without invisible characters. */
 export function line(longest: number, what = 'a text') {

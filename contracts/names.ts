@@ -2,7 +2,7 @@
  * Validation rules for Kubernetes, AWS and etcd names; `name-schemas.ts` has them as zod schemas. Every rule checks
  * the length before the pattern, and every pattern runs in linear time.
  */
-import { showsWhole } from '../lib/shown-text.ts';
+import { isPrintableLine } from '../lib/sanitize.ts';
 
 export interface NameRule {
   /** What is allowed, worded for an error message. */
@@ -235,7 +235,7 @@ function hasControlCharacters(value: string): boolean {
 
 /** One line without control or invisible characters. */
 export function isPlainLine(value: string): boolean {
-  return showsWhole(value);
+  return isPrintableLine(value);
 }
 
 /** Like `isPlainLine`, but allows line breaks and tabs. */

@@ -48,7 +48,7 @@ export function restoreTarget(selection: Selection, backup: string): string {
  * The namespaces, by their names in the backup, that were fully restored. Empty for a partial restore, and if none
  * were named, because a backup need not contain every namespace.
  */
-export function restoredWhole(target: string): readonly string[] {
+export function listFullyRestoredNamespaces(target: string): readonly string[] {
   const [names = '', backup] = target.split(' from backup ');
   return backup === undefined || names === all || names.startsWith(narrowed) ? [] : names.split(', ');
 }

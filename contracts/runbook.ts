@@ -16,7 +16,7 @@ export interface RunbookFiles {
  * - `missing`: none was stored.
  * - `unknown`: the bucket could not be read.
  */
-export interface RunbookStanding {
+export interface RunbookStatus {
   readonly state: 'current' | 'outdated' | 'altered' | 'missing' | 'unknown';
   /** Its location, or the problem and the fix. */
   readonly detail: string;

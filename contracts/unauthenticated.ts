@@ -21,17 +21,17 @@ export function wrapUnauthenticated(wrapped: Wrapped): string {
 }
 
 /** Why a value is not authentic; null if it is, and always null without codec keys. */
-export function distrusted(value: unknown): string | null {
+export function findAuthenticityProblem(value: unknown): string | null {
   return isWrapped(value) ? String(value[field]?.because ?? 'it is not authenticated') : null;
 }
 
 /** Unwraps any value. Only for a scenario's input, which any client may write and which is validated by its schema. */
-export function fromAnybody(value: unknown): unknown {
+export function unwrapAnyValue(value: unknown): unknown {
   return isWrapped(value) ? value[field]?.value : value;
 }
 
 /** Unwraps a value that the codec server encrypted. Only for messages that name their own recovery. */
-export function fromCodecServer(value: unknown): unknown {
+export function unwrapCodecServerValue(value: unknown): unknown {
   return isWrapped(value) && value[field]?.byCodecServer === true ? value[field].value : value;
 }
 

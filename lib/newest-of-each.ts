@@ -1,7 +1,7 @@
 import { RekindleError } from '../errors/rekindle-error.ts';
-import { grouped } from './objects.ts';
+import { groupBy } from './objects.ts';
 
-export interface Keeping<T> {
+export interface NewestOptions<T> {
   /** For example, the volume of a snapshot. */
   groupOf(item: T): string;
   /** ISO 8601; null sorts last. */
@@ -12,23 +12,26 @@ export interface Keeping<T> {
   readonly most: number;
 }
 
-export interface Kept<T> {
+export interface NewestResult<T> {
   /** Newest first. */
   readonly kept: readonly T[];
   readonly omitted: number;
 }
 
 /** Leaves a margin below Temporal's 2 MiB payload limit. */
-const mostBytes = 1_500_000;
+const maxBytes = 1_500_000;
 
 /**
  * Keeps the newest items of each group, so that one large group cannot crowd out the others. Each group keeps at least
  * its best item.
  * @throws RekindleError `answer-too-large` if even those do not fit, because an omitted group would look empty
  */
-export function newestOfEach<T>(items: readonly T[], { groupOf, takenAt, isGood, most }: Keeping<T>): Kept<T> {
+export function newestOfEach<T>(
+  items: readonly T[],
+  { groupOf, takenAt, isGood, most }: NewestOptions<T>,
+): NewestResult<T> {
   const newestFirst = (left: T, right: T) => (takenAt(right) ?? '').localeCompare(takenAt(left) ?? '');
-  const groups = [...grouped(items, groupOf).values()].map((group) => {
+  const groups = [...groupBy(items, groupOf).values()].map((group) => {
     const sorted = group.toSorted(newestFirst);
     const best = sorted.find(isGood) ?? sorted[0];
     return [best as T, ...sorted.slice(0, most).filter((item) => item !== best)];
@@ -38,7 +41,7 @@ export function newestOfEach<T>(items: readonly T[], { groupOf, takenAt, isGood,
   for (let turn = 0; turn <= most; turn += 1) {
     for (const item of groups.flatMap((group) => group.slice(turn, turn + 1)).toSorted(newestFirst)) {
       bytes += Buffer.byteLength(JSON.stringify(item));
-      if (bytes <= mostBytes) kept.push(item);
+      if (bytes <= maxBytes) kept.push(item);
     }
   }
   if (kept.length < groups.length) {

@@ -14,7 +14,7 @@ export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 }
 
 /** The strings in a list. */
-export function textsOf(list: unknown): string[] {
+export function stringsOf(list: unknown): string[] {
   return Array.isArray(list) ? list.filter((entry): entry is string => typeof entry === 'string') : [];
 }
 
@@ -24,7 +24,7 @@ export function ownValue<T>(record: Readonly<Record<string, T>> | null | undefin
 }
 
 /** The items by their key, in order. */
-export function grouped<T, K>(items: readonly T[], keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
+export function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
     const key = keyOf(item);

@@ -4,15 +4,15 @@
  */
 
 /** The expected form, for error messages. */
-export const outgoing =
+export const allowedUrlDescription =
   'an https address (http on this machine) without a password in it, such as https://hooks.example.com/rekindle';
 
-const ownMachine = /^(localhost|127(?:\.\d{1,3}){3}|\[::1\])$/;
+const loopback = /^(localhost|127(?:\.\d{1,3}){3}|\[::1\])$/;
 
-export function isOutgoing(text: string): boolean {
+export function isAllowedUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, hostname, username, password } = new URL(text);
-  const safe = protocol === 'https:' || (protocol === 'http:' && ownMachine.test(hostname));
+  const safe = protocol === 'https:' || (protocol === 'http:' && loopback.test(hostname));
   return safe && username === '' && password === '' && !isLinkLocal(hostname);
 }
 

@@ -5,7 +5,7 @@ export interface ReadableMembers<Value> {
 }
 
 const longestReason = 200;
-const mostTold = 10;
+const maxReported = 10;
 
 /** Converts each item separately, so that a malformed one is reported and does not hide the others. */
 export function readableMembers<Item, Value>(
@@ -23,6 +23,6 @@ export function readableMembers<Item, Value>(
       skipped.push(`${nameOf(item)}: ${reason.slice(0, longestReason)}`);
     }
   }
-  const more = skipped.length - mostTold;
-  return { values, skipped: more > 0 ? [...skipped.slice(0, mostTold), `and ${more} more`] : skipped };
+  const more = skipped.length - maxReported;
+  return { values, skipped: more > 0 ? [...skipped.slice(0, maxReported), `and ${more} more`] : skipped };
 }

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 const mebibyte = 1024 * 1024;
 
 /** Decompression limits in bytes. A few hundred kilobytes of gzip can expand to gigabytes. */
-export const longestUnpacked = {
+export const maxUnpackedBytes = {
   /** Lists and results of a backup of 100,000 objects. */
   list: 256 * mebibyte,
   /** Manifests, keys and definitions that a recovery saved itself. */
@@ -25,7 +25,7 @@ export function unpack(packed: Uint8Array, longest: number): Buffer {
  * Translates stream errors, which can occur long after the request returned. Destroying the result also destroys the
  * source.
  */
-export function receivedParts(source: Readable, translate: (error: unknown) => unknown): Readable {
+export function translateStreamErrors(source: Readable, translate: (error: unknown) => unknown): Readable {
   async function* parts() {
     try {
       yield* source;
@@ -37,7 +37,7 @@ export function receivedParts(source: Readable, translate: (error: unknown) => u
 }
 
 /** Reads a stream into memory. Returns null as soon as it exceeds `longest` bytes. */
-export async function boundedBytes(
+export async function readBounded(
   parts: AsyncIterable<Uint8Array> | null | undefined,
   longest: number,
 ): Promise<Buffer | null> {

@@ -4,9 +4,9 @@
  */
 
 const hidden = '(hidden)';
-const mostCharacters = 500;
+const maxLength = 500;
 /** Redaction comes before truncation, so that no value is cut in half and partly shown. */
-const mostRead = 20_000;
+const maxInputLength = 20_000;
 
 const secretName =
   '(?:value|data|stringdata|password|passwd|pwd|token|secret|api[-_]?key|accesskey|secretaccesskey|authorization|credentials?|private[-_]?key)';
@@ -37,8 +37,8 @@ const rules: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Redacts a message and truncates it to one line of `most` characters. */
-export function vendorMessage(text: string, most = mostCharacters): string {
-  const shown = withoutValues(text.slice(0, mostRead))
+export function vendorMessage(text: string, most = maxLength): string {
+  const shown = withoutValues(text.slice(0, maxInputLength))
     .replace(/[\p{C}\s]+/gu, ' ')
     .trim();
   return shown.length > most ? `${shown.slice(0, most - 1)}…` : shown;

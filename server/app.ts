@@ -4,15 +4,15 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import { JsonError, parseStrictJson } from '../config/files/strict-json.ts';
 import { decodeText, TextFileError } from '../config/files/text-file.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
-import { shownJson, shownLine } from '../lib/shown-text.ts';
+import { sanitizeLine, toDisplayJson } from '../lib/sanitize.ts';
 import { scenarios } from '../workflows/scenarios/index.ts';
 import type { ServerParts } from './api/operation.ts';
-import { type Problem, problemOf } from './api/problem.ts';
+import { type Problem, toProblem } from './api/problem.ts';
 import { operations } from './api/routes/operations.ts';
 import { serveOperation } from './api/serve-operation.ts';
-import { asBearer } from './auth/access.ts';
+import { basicToBearer } from './auth/access.ts';
 import { createRateLimiter, enforceRateLimit, type RateLimiter } from './auth/rate-limiter.ts';
-import { provedCertificate } from './auth/tls.ts';
+import { getVerifiedCertificate } from './auth/tls.ts';
 import { serveConsole } from './console/serve-console.ts';
 
 /** The input limit of the strict JSON parser. */
@@ -34,7 +34,7 @@ export function createServer(parts: ServerParts): FastifyInstance {
     exposeHeadRoutes: false,
     routerOptions: { maxParamLength: 3_000 },
     // For a malformed URL. This runs before any hook, so there is no caller yet.
-    frameworkErrors: (error, _request, reply) => refuse(error, problemOf(error), reply as FastifyReply),
+    frameworkErrors: (error, _request, reply) => sendProblem(error, toProblem(error), reply as FastifyReply),
   }) as FastifyInstance;
 
   const limiter = createRateLimiter(server, {
@@ -53,20 +53,20 @@ export function createServer(parts: ServerParts): FastifyInstance {
     if (api.closing.aborted) reply.header('connection', 'close');
   });
   server.setErrorHandler((error, request, reply) => {
-    const problem = forCaller(request, problemOf(error));
+    const problem = makeRetryableForWebhook(request, toProblem(error));
     // Set before sending, because the audit entry is written on send.
     request.served.code = problem.code;
     if (problem.status === 500) parts.defect(error, request.id);
-    refuse(error, problem, reply);
+    sendProblem(error, problem, reply);
   });
   server.setNotFoundHandler(async (request) => {
-    throw new RekindleError('route-unknown', unknownRoute(request));
+    throw new RekindleError('route-unknown', describeUnknownRoute(request));
   });
   server.removeAllContentTypeParsers();
   server.addContentTypeParser(
     'application/json',
     { parseAs: 'buffer' },
-    async (_request: FastifyRequest, body: string | Buffer) => parsed(body as Buffer),
+    async (_request: FastifyRequest, body: string | Buffer) => parseJsonBody(body as Buffer),
   );
   server.get('/healthz', async () => ({ status: 'ok' }));
   server.get('/readyz', async (_request, reply) => {
@@ -92,7 +92,7 @@ async function authenticate({ access }: ServerParts, limiter: RateLimiter, reque
   const { authorization } = request.headers;
   try {
     request.served.caller = isWebhook(request)
-      ? await access.callerOf(asBearer(authorization), provedCertificate(request.raw.socket))
+      ? await access.callerOf(basicToBearer(authorization), getVerifiedCertificate(request.raw.socket))
       : await access.callerOf(authorization);
   } finally {
     await enforceRateLimit(limiter, request);
@@ -104,20 +104,20 @@ function isWebhook({ routeOptions }: FastifyRequest): boolean {
 }
 
 /** Alertmanager retries after 5xx, but drops a notification after any 4xx, including 429. */
-function forCaller(request: FastifyRequest, problem: Problem): Problem {
+function makeRetryableForWebhook(request: FastifyRequest, problem: Problem): Problem {
   const passes = problem.status === 429 || problem.status === 408;
   return passes && isWebhook(request) ? { ...problem, status: 503 } : problem;
 }
 
-function refuse(error: unknown, problem: Problem, reply: FastifyReply): void {
+function sendProblem(error: unknown, problem: Problem, reply: FastifyReply): void {
   const { waitSeconds } = (error instanceof RekindleError ? error.details : {}) as { readonly waitSeconds?: number };
   if (waitSeconds !== undefined) reply.header('retry-after', `${waitSeconds}`);
   if (problem.status === 401) reply.header('www-authenticate', 'Bearer');
-  reply.code(problem.status).type('application/problem+json').send(shownJson(problem));
+  reply.code(problem.status).type('application/problem+json').send(toDisplayJson(problem));
 }
 
 /** An empty body counts as an empty object, because most bodies are optional. */
-function parsed(body: Buffer): unknown {
+function parseJsonBody(body: Buffer): unknown {
   try {
     const text = decodeText(body, 'the body');
     return text.trim() === '' ? {} : parseStrictJson(text);
@@ -129,22 +129,22 @@ function parsed(body: Buffer): unknown {
   }
 }
 
-function unknownRoute({ method, url }: FastifyRequest): string {
-  const asked = shownLine(`${method} ${url.slice(0, 200)}`);
+function describeUnknownRoute({ method, url }: FastifyRequest): string {
+  const asked = sanitizeLine(`${method} ${url.slice(0, 200)}`);
   const started = method === 'POST' && /^\/v1\/recoveries\/[^/]*$/.test(url);
   return `there is no ${asked}${started ? `; what can be started: ${scenarios.map(({ slug }) => slug).join(', ')}` : ''}`;
 }
 
 /** A request waits at most 10 s for a worker. */
-const lastCallsMs = 15_000;
+const shutdownGraceMs = 15_000;
 /** Time that a new connection has to send its request during shutdown. */
-const lookMs = 100;
+const idleCheckMs = 100;
 
 /**
  * Returns a graceful shutdown function: it stops accepting connections, gives requests in flight 15 s to finish, and
  * closes the rest.
  */
-export function orderlyEnd(server: FastifyInstance): () => Promise<void> {
+export function createGracefulShutdown(server: FastifyInstance): () => Promise<void> {
   const { server: http } = server;
   const connections = new Set<Socket>();
   let underWay = 0;
@@ -163,11 +163,11 @@ export function orderlyEnd(server: FastifyInstance): () => Promise<void> {
     for (const socket of connections) socket.destroy();
   };
   return async () => {
-    const late = setTimeout(closeAll, lastCallsMs);
+    const late = setTimeout(closeAll, shutdownGraceMs);
     // Browsers open connections that they may never use.
     const unused = setInterval(() => {
       if (underWay === 0) closeAll();
-    }, lookMs);
+    }, idleCheckMs);
     try {
       await server.close();
     } finally {

@@ -18,17 +18,17 @@ import { vendorMessage } from '../lib/vendor-message.ts';
 import { AlertStarts } from './alerts/alert-starts.ts';
 import { DeferredStarter } from './alerts/deferred-starter.ts';
 import { DeferredStarts } from './alerts/deferred-starts.ts';
-import { usableRules } from './alerts/rules.ts';
-import { BackupsInTurn } from './api/backups-in-turn.ts';
-import { EndedReports } from './api/ended-reports.ts';
+import { validateAlertRules } from './alerts/rules.ts';
 import { Metrics } from './api/metrics.ts';
-import { Looks } from './api/progress-cache.ts';
+import { ProgressCache } from './api/progress-cache.ts';
+import { ReportCache } from './api/report-cache.ts';
+import { SerialBackupScans } from './api/serial-backup-scans.ts';
 import { StartOnce } from './api/start-once.ts';
-import { Standing } from './api/status-metrics.ts';
-import { createServer, orderlyEnd } from './app.ts';
-import { Access } from './auth/access.ts';
+import { StatusMetrics } from './api/status-metrics.ts';
+import { createGracefulShutdown, createServer } from './app.ts';
+import { Authenticator } from './auth/access.ts';
 import { type AuditEntry, AuditLog } from './auth/audit-log.ts';
-import { Identity } from './auth/identity.ts';
+import { OidcVerifier } from './auth/identity.ts';
 import { ProviderLogin } from './auth/provider-login.ts';
 import { Sessions } from './auth/sessions.ts';
 import { readTls, type TlsFiles } from './auth/tls.ts';
@@ -59,34 +59,36 @@ export async function startServer(
   const colon = address.lastIndexOf(':');
   const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
   if (!isLoopback(host) && tls === null && !behindProxy) {
-    throw unmet(
+    throw createPreconditionError(
       `${host} can be reached by others, who would read every token: give --tls-cert and --tls-key, or --behind-proxy`,
     );
   }
   if (tokensFile === null && identityProvider === null) {
-    throw unmet(
+    throw createPreconditionError(
       'nobody could call: set REKINDLE_API_TOKENS to a file of tokens, or REKINDLE_OIDC_ISSUER and what belongs to it',
     );
   }
   const { inventory } = settings;
   const { inventoryPath } = settings.environment;
-  const alertRules = usableRules(inventory);
+  const alertRules = validateAlertRules(inventory);
   const signer =
     environment.actorKeyFile === null
       ? null
       : readActorSigner(environment.actorKeyFile, inventory.server?.actorKeys ?? []);
   const starts = new StartOnce(client, recoveries, signer);
   const deferredStarts = new DeferredStarts(client, recoveries, inventory, alertRules, signer);
-  const identity = identityProvider === null ? null : new Identity(identityProvider);
-  const access = new Access(tokensFile, identity, (message) => log({ level: 'error', message }));
+  const identity = identityProvider === null ? null : new OidcVerifier(identityProvider);
+  const access = new Authenticator(tokensFile, identity, (message) => log({ level: 'error', message }));
   const served = tls === null ? null : readTls(tls);
   if (access.knowsCertificates && !tls?.clientCaFile) {
-    throw unmet(`${tokensFile} names certificates, which nobody could show: give --client-ca with their authority`);
+    throw createPreconditionError(
+      `${tokensFile} names certificates, which nobody could show: give --client-ca with their authority`,
+    );
   }
   const login = identityProvider?.login ?? null;
   const { consoleUrl } = inventory.notifications ?? {};
   if (login !== null && consoleUrl === undefined && !isLoopback(host)) {
-    throw unmet(
+    throw createPreconditionError(
       'nobody could come back from the login: set notifications.consoleUrl in the inventory to the address of this server',
     );
   }
@@ -95,10 +97,10 @@ export async function startServer(
   const closing = new AbortController();
   const readiness = new ReadinessClient(client, settings.inventory.temporal, recoveries, history);
   const keyFiles = { codec: settings.codecKeyFile, actor: environment.actorKeyFile, tokens: tokensFile };
-  const standing = new Standing({
+  const standing = new StatusMetrics({
     ...{ inventory, recoveries, schedules, readiness },
     certificateEnds: served === null ? null : Date.parse(new X509Certificate(served.cert).validTo) / 1000,
-    keysChanged: () => changeTimes(keyFiles),
+    keysChanged: () => readModificationTimes(keyFiles),
   });
   const server = createServer({
     api: {
@@ -112,11 +114,11 @@ export async function startServer(
       alertRules,
       alertStarts: new AlertStarts(recoveries, starts, deferredStarts),
       deferredStarts,
-      looks: new Looks(recoveries),
-      historyLooks: new Looks(history),
-      endedReports: new EndedReports(history),
+      looks: new ProgressCache(recoveries),
+      historyLooks: new ProgressCache(history),
+      endedReports: new ReportCache(history),
       readiness,
-      backups: new BackupsInTurn(new BackupsClient(client, settings.inventory.temporal, recoveries, history)),
+      backups: new SerialBackupScans(new BackupsClient(client, settings.inventory.temporal, recoveries, history)),
       standing,
       metrics: new Metrics(),
       closing: closing.signal,
@@ -134,17 +136,17 @@ export async function startServer(
         : new ProviderLogin(identityProvider, login, () => consoleUrl ?? url),
     uiAddress: (workflowId) => uiAddress(settings, workflowId),
     proxies: behindProxy ? 1 : 0,
-    audit: (entry) => audited(auditLog, entry),
+    audit: (entry) => writeAuditEntry(auditLog, entry),
     ready: () => recoveries.temporalAnswers(),
-    defect: (error, requestId) => log({ level: 'error', requestId, message: wordsOf(error) }),
+    defect: (error, requestId) => log({ level: 'error', requestId, message: describeError(error) }),
     tls: served,
   });
-  const end = orderlyEnd(server);
+  const end = createGracefulShutdown(server);
   try {
     await server.listen({ host, port: Number(address.slice(colon + 1)) });
   } catch (cause) {
     auditLog.close();
-    throw unmet(
+    throw createPreconditionError(
       `the server cannot listen at ${address} (${(cause as NodeJS.ErrnoException).code ?? 'unknown reason'})`,
     );
   }
@@ -155,7 +157,7 @@ export async function startServer(
     recoveries,
     starts,
     onStarted: ({ workflowId, input }, recordId) =>
-      audited(auditLog, {
+      writeAuditEntry(auditLog, {
         ...{ requestId: recordId, actor: input.requestedBy ?? null, issuer: null, role: null, address: '' },
         ...{ action: 'startDeferred', target: workflowId, outcome: 'done', status: 202, code: null },
       }),
@@ -174,7 +176,7 @@ export async function startServer(
 }
 
 /** Modification times in Unix seconds. Missing files are omitted. */
-function changeTimes(files: Readonly<Record<string, string | null>>): Record<string, number> {
+function readModificationTimes(files: Readonly<Record<string, string | null>>): Record<string, number> {
   const times = Object.entries(files).flatMap(([name, file]): [string, number][] => {
     const found = file === null ? undefined : statSync(file, { throwIfNoEntry: false });
     return found === undefined ? [] : [[name, Math.round(found.mtimeMs / 1000)]];
@@ -183,11 +185,11 @@ function changeTimes(files: Readonly<Record<string, string | null>>): Record<str
 }
 
 /** A failed write is only logged: a full disk must not hide a completed action from the caller, or block a recovery. */
-function audited(auditLog: AuditLog, entry: AuditEntry): void {
+function writeAuditEntry(auditLog: AuditLog, entry: AuditEntry): void {
   try {
     auditLog.write(entry);
   } catch (error) {
-    log({ level: 'error', message: `the audit log cannot be written: ${wordsOf(error)}`, entry });
+    log({ level: 'error', message: `the audit log cannot be written: ${describeError(error)}`, entry });
   }
 }
 
@@ -195,7 +197,7 @@ function log(fields: Readonly<Record<string, unknown>>): void {
   process.stderr.write(`${JSON.stringify({ time: new Date().toISOString(), ...fields })}\n`);
 }
 
-function wordsOf(error: unknown): string {
+function describeError(error: unknown): string {
   return vendorMessage(error instanceof Error ? (error.stack ?? error.message) : String(error));
 }
 
@@ -205,6 +207,6 @@ function uiAddress({ environment, inventory }: Session['settings'], workflowId: 
   return uiUrl === null ? null : `${uiUrl.replace(/\/$/, '')}/${path}`;
 }
 
-function unmet(message: string): RekindleError {
+function createPreconditionError(message: string): RekindleError {
   return new RekindleError('precondition-unmet', message);
 }

@@ -10,7 +10,7 @@ import {
   makeGrpcRetryInterceptor,
 } from '@temporalio/client';
 import type { Settings } from '../config/settings.ts';
-import { connectionOptions, forClient } from './connection-options.ts';
+import { connectionOptions, toClientOptions } from './connection-options.ts';
 import { createDataConverter } from './data-converter.ts';
 
 export interface TemporalClient {
@@ -27,7 +27,7 @@ export async function connectClient(settings: Settings, timeoutMs = 10_000): Pro
   const dataConverter = createDataConverter(settings.codecKeyFile, 'client');
   const calls = new ClosableCalls();
   const connection = Connection.lazy({
-    ...forClient(connectionOptions(temporal)),
+    ...toClientOptions(connectionOptions(temporal)),
     connectTimeout: timeoutMs,
     interceptors: [calls.interceptor],
   });

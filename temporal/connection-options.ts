@@ -38,15 +38,15 @@ function tlsOptions({ serverName, caFile, certFile, keyFile }: NonNullable<Inven
 
 // The worker and the client connect through different libraries. Both must make the same proxy decision.
 
-export function forWorker(options: TemporalConnectionOptions, proxy = readProxy()): NativeConnectionOptions {
-  const tunnel = tunnelOf(options, proxy);
+export function toWorkerOptions(options: TemporalConnectionOptions, proxy = readProxy()): NativeConnectionOptions {
+  const tunnel = findProxyTunnel(options, proxy);
   return tunnel === null ? options : { ...options, proxy: { type: 'http-connect', ...tunnel } };
 }
 
-export function forClient(options: TemporalConnectionOptions, proxy = readProxy()): ConnectionOptions {
+export function toClientOptions(options: TemporalConnectionOptions, proxy = readProxy()): ConnectionOptions {
   // Otherwise gRPC applies its own rules to the proxy variables.
   const direct = { 'grpc.enable_http_proxy': 0 };
-  const tunnel = tunnelOf(options, proxy);
+  const tunnel = findProxyTunnel(options, proxy);
   if (tunnel === null) return { ...options, channelArgs: direct };
   const { targetHost, basicAuth } = tunnel;
   const channelArgs = {
@@ -58,7 +58,7 @@ export function forClient(options: TemporalConnectionOptions, proxy = readProxy(
   return { ...options, address: targetHost, channelArgs };
 }
 
-function tunnelOf({ address, tls }: TemporalConnectionOptions, proxy: OutgoingProxy | null) {
+function findProxyTunnel({ address, tls }: TemporalConnectionOptions, proxy: OutgoingProxy | null) {
   const colon = address.lastIndexOf(':');
   if (tls === undefined || !proxy?.carries(address.slice(0, colon), Number(address.slice(colon + 1)))) return null;
   const { hostname, port, username, password } = proxy.url;
@@ -69,14 +69,14 @@ function tunnelOf({ address, tls }: TemporalConnectionOptions, proxy: OutgoingPr
 /** PERMISSION_DENIED and UNAUTHENTICATED (https://grpc.io/docs/guides/status-codes/). */
 const denials: readonly number[] = [7, 16];
 
-export const afterDenial =
+export const denialAdvice =
   'Check the key in temporal.apiKeyFile and the certificate in temporal.tls of the inventory: one may have expired, or lack the rights.';
 
 /**
  * Temporal's message if it denied the caller, otherwise null. The SDK reports a denial as a connection failure with
  * the status in `cause`.
  */
-export function denialOf(error: unknown): string | null {
+export function findDenialMessage(error: unknown): string | null {
   const status = [error, error instanceof Error ? error.cause : null].find(isGrpcServiceError);
   return status !== undefined && denials.includes(status.code) ? vendorMessage(status.details) : null;
 }

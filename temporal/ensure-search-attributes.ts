@@ -4,7 +4,7 @@ import proto from '@temporalio/proto';
 import { recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 import { quote } from '../lib/shell-quote.ts';
-import { denialOf } from './connection-options.ts';
+import { findDenialMessage } from './connection-options.ts';
 
 const { IndexedValueType } = proto.temporal.api.enums.v1;
 const valueTypes = {
@@ -51,7 +51,7 @@ export async function ensureSearchAttributes(connection: Connection, namespace: 
 /** Finds the attributes that the namespace lacks; throws when one has another type. */
 export async function checkSearchAttributes(connection: Connection, namespace: string): Promise<SearchAttributeCheck> {
   const listed = await connection.operatorService.listSearchAttributes({ namespace }).catch((error: unknown) => {
-    if (denialOf(error) !== null || hasStatus(error, grpc.unimplemented)) return null;
+    if (findDenialMessage(error) !== null || hasStatus(error, grpc.unimplemented)) return null;
     throw error;
   });
   if (listed === null) return { missing: await findMissingByQuery(connection, namespace), isOperatorDenied: true };

@@ -10,7 +10,7 @@ export interface RunOnQueue {
 /** Each check can cost a worker a replay, and running recoveries take priority. */
 const concurrency = 8;
 /** Cache lifetime. The console and `watch` poll every few seconds. */
-const freshMs = 15_000;
+const cacheTtlMs = 15_000;
 /** Results kept by a long-lived server; the oldest are dropped first. */
 const maxResults = 5_000;
 
@@ -29,7 +29,7 @@ export class RunChecker {
     const deadline = Date.now() + budgetMs;
     const checkedAt = ({ runId }: RunOnQueue) => this.#results.get(runId)?.at ?? 0;
     const due = runs
-      .filter((run) => Date.now() - checkedAt(run) > freshMs)
+      .filter((run) => Date.now() - checkedAt(run) > cacheTtlMs)
       .sort((left, right) => checkedAt(left) - checkedAt(right))
       .slice(0, maxChecks)
       .values();

@@ -1,5 +1,5 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { grouped } from '../lib/objects.ts';
+import { groupBy } from '../lib/objects.ts';
 
 /** Vitest's own order, the longest file first, stays within each project. */
 export class FileOrder extends BaseSequencer {
@@ -20,7 +20,7 @@ const stretches: Readonly<Record<string, readonly [from: number, to: number]>> =
 
 /** Pure. */
 export function inTurns<T>(files: readonly T[], projectOf: (file: T) => string): T[] {
-  return [...grouped(files, projectOf)]
+  return [...groupBy(files, projectOf)]
     .flatMap(([project, own]) => {
       const [from, to] = stretches[project] ?? [0, 1];
       return own.map((file, index) => ({ file, at: from + ((to - from) * index) / own.length }));

@@ -5,7 +5,7 @@ import { awsS3Regions } from '../activities/aws/s3/client.ts';
 import { createHostActivities } from '../activities/etcd/agent/activities.ts';
 import { findMissingRestoreFlags } from '../activities/etcd/agent/data/facts.ts';
 import { isHeld, maxHoldMs } from '../activities/etcd/agent/host/restore-hold.ts';
-import { type AgentSettings, childEnvironment, loadAgentSettings, placesOf } from '../config/agent.ts';
+import { type AgentSettings, childEnvironment, getAgentBuckets, loadAgentSettings } from '../config/agent.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { formatWarning, redirectWarnings } from '../config/warnings.ts';
@@ -68,7 +68,7 @@ export async function runAgent(
         userAgent: 'rekindle-agent',
       }),
       sealing: keys,
-      places: placesOf(settings.inventory, agent.cluster),
+      places: getAgentBuckets(settings.inventory, agent.cluster),
     }),
     interceptors: {
       activity: [

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { NativeConnection } from '@temporalio/worker';
 import type { Settings } from '../config/settings.ts';
 import { connectClient, type TemporalClient } from '../temporal/client.ts';
-import { connectionOptions, denialOf, forWorker } from '../temporal/connection-options.ts';
+import { connectionOptions, findDenialMessage, toWorkerOptions } from '../temporal/connection-options.ts';
 import type { Logger } from './logger.ts';
 
 export interface TemporalConnections {
@@ -24,7 +24,7 @@ export async function connect(settings: Settings, logger: Logger, signal?: Abort
       const temporal = await connectClient(settings, Math.max(firstConnectTimeoutMs, 2 * pause));
       try {
         await temporal.connection.workflowService.describeNamespace({ namespace });
-        const native = await NativeConnection.connect(forWorker(connectionOptions(settings.inventory.temporal)));
+        const native = await NativeConnection.connect(toWorkerOptions(connectionOptions(settings.inventory.temporal)));
         return { native, temporal };
       } catch (error) {
         await temporal.close();
@@ -32,7 +32,7 @@ export async function connect(settings: Settings, logger: Logger, signal?: Abort
       }
     } catch (error) {
       const reason = error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error);
-      const denial = denialOf(error);
+      const denial = findDenialMessage(error);
       const what = denial === null ? 'Temporal is not ready' : 'Temporal refuses this API key or certificate';
       logger.warn({ address, namespace, reason: denial ?? reason }, `${what}; trying again in ${pause / 1000} s`);
       await sleep(pause, undefined, signal === undefined ? {} : { signal });

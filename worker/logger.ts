@@ -12,14 +12,14 @@ export function createLogger(level: LogLevel, file: string | null = null): Logge
       level,
       base: null,
       timestamp: pino.stdTimeFunctions.isoTime,
-      formatters: { level: (label) => ({ level: label }), log: withoutHidden },
+      formatters: { level: (label) => ({ level: label }), log: redactFields },
     },
     pino.destination({ dest: file ?? 2, sync: true }),
   );
 }
 
 /** Redacts at any depth. Errors are reduced by `describeError`. */
-export function withoutHidden(fields: Record<string, unknown>): Record<string, unknown> {
+export function redactFields(fields: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
       if (value instanceof Error) return [name, describeError(value)];

@@ -72,7 +72,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     connection: native,
     namespace,
     dataConverter,
-    ...(deployment !== null && { workerDeploymentOptions: ofBuild(deployment) }),
+    ...(deployment !== null && { workerDeploymentOptions: toDeploymentOptions(deployment) }),
     workflowBundle: options.workflowBundle ?? { codePath: builtWorkflows },
     activities: options.activities(settings, temporal),
     interceptors: {
@@ -127,7 +127,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
  * Finite workflows pin themselves to their build (`workflows/engine/pin-to-build.ts`). The others upgrade
  * automatically.
  */
-function ofBuild(version: WorkerDeployment): WorkerDeploymentOptions {
+function toDeploymentOptions(version: WorkerDeployment): WorkerDeploymentOptions {
   return { version, useWorkerVersioning: true, defaultVersioningBehavior: 'AUTO_UPGRADE' };
 }
 

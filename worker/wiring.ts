@@ -26,7 +26,7 @@ import { createNotificationActivities } from '../activities/notifications/activi
 import { outbox } from '../activities/notifications/client.ts';
 import { createRestoreActivities } from '../activities/restore/activities.ts';
 import { tarArchives } from '../activities/restore/archive/client.ts';
-import { KeptContents } from '../activities/restore/archive/read-tarball.ts';
+import { BackupContentCache } from '../activities/restore/archive/read-tarball.ts';
 import { createBackupStoreActivities } from '../activities/restore/cross-cluster/activities.ts';
 import { createCheckpointActivities } from '../activities/storage/checkpoints/activities.ts';
 import { createConfigurationActivities } from '../activities/storage/config-archives/activities.ts';
@@ -89,7 +89,7 @@ export function createAllActivities(
   };
   const restoring = {
     ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys },
-    contents: new KeptContents(tarArchives, { directory: tmpdir() }),
+    contents: new BackupContentCache(tarArchives, { directory: tmpdir() }),
     stores: backupStoresOf(inventory),
     awsClusterName: (name: string) => {
       const cluster = ownValue(inventory.clusters, name);

@@ -51,13 +51,13 @@ export function createInventoryActivities({
       };
     },
     async readBackupPolicy({ cluster, policy }) {
-      return backupPolicy(policy, findCluster(inventory, cluster));
+      return resolveBackupPolicy(policy, findCluster(inventory, cluster));
     },
   };
 }
 
 /** @throws RekindleError `policy-unknown`, which lists the known policies */
-function backupPolicy(name: string, { velero, policies }: Cluster): BackupPolicyFacts {
+function resolveBackupPolicy(name: string, { velero, policies }: Cluster): BackupPolicyFacts {
   const known = policies?.backups ?? {};
   const found = Object.hasOwn(known, name) ? known[name] : undefined;
   const byKasten = ownValue(policies?.kasten ?? {}, name);

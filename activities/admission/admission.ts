@@ -25,13 +25,13 @@ export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given
   const cluster = findCluster(inventory, input.cluster);
   const approval = approvalFor(inventory, input.cluster, slug);
   return {
-    input: { ...input, dryRun: input.dryRun ?? false, approval: stricter(input.approval, approval.mode) },
+    input: { ...input, dryRun: input.dryRun ?? false, approval: chooseStricterApproval(input.approval, approval.mode) },
     settings: {
-      ...settingsOf(inventory, cluster, approval.timeoutSeconds),
+      ...buildRunSettings(inventory, cluster, approval.timeoutSeconds),
       ...getClusterNames(inventory, input.cluster, cluster),
       fourEyes: approval.fourEyes,
       ...(approval.fourEyes && { comparesAccounts: true }),
-      ...proofOf(inventory, approval),
+      ...getProofSettings(inventory, approval),
     },
   };
 }
@@ -48,11 +48,14 @@ function getClusterNames({ clusters }: Inventory, name: string, cluster: Cluster
   };
 }
 
-function proofOf({ server }: Inventory, { requireProof }: Pick<ReturnType<typeof approvalFor>, 'requireProof'>) {
+function getProofSettings(
+  { server }: Inventory,
+  { requireProof }: Pick<ReturnType<typeof approvalFor>, 'requireProof'>,
+) {
   return server === undefined ? {} : { actorKeys: server.actorKeys, requireProof };
 }
 
-function stricter(asked: ApprovalMode | undefined, policy: ApprovalMode): ApprovalMode {
+function chooseStricterApproval(asked: ApprovalMode | undefined, policy: ApprovalMode): ApprovalMode {
   return asked === 'required' ? asked : policy;
 }
 
@@ -64,7 +67,7 @@ export function findCluster(inventory: Inventory, name: string): Cluster {
   throw new RekindleError('unknown-cluster', unknownCluster(name, names), { details: { cluster: name, known: names } });
 }
 
-function settingsOf(inventory: Inventory, cluster: Cluster, approvalTimeoutSeconds: number): RunSettings {
+function buildRunSettings(inventory: Inventory, cluster: Cluster, approvalTimeoutSeconds: number): RunSettings {
   const { recoveryTimeMinutes, recoveryPointMinutes } = cluster.targets;
   return {
     approvalTimeoutSeconds,
@@ -74,9 +77,9 @@ function settingsOf(inventory: Inventory, cluster: Cluster, approvalTimeoutSecon
       recoveryTimeSeconds: recoveryTimeMinutes === undefined ? null : recoveryTimeMinutes * 60,
       recoveryPointSeconds: recoveryPointMinutes === undefined ? null : recoveryPointMinutes * 60,
     },
-    contacts: (cluster.contacts ?? inventory.contacts).map(contactLine),
+    contacts: (cluster.contacts ?? inventory.contacts).map(formatContact),
     ...(inventory.notifications !== undefined && {
-      notifications: notificationsOf(inventory.notifications, cluster.contacts ?? inventory.contacts),
+      notifications: buildNotificationSettings(inventory.notifications, cluster.contacts ?? inventory.contacts),
     }),
     ...(cluster.snapshotCopies !== undefined && { snapshotCopies: cluster.snapshotCopies }),
     checkedNamespaces: [...new Set(cluster.consistencyChecks.map(({ namespace }) => namespace))].sort(),
@@ -84,7 +87,7 @@ function settingsOf(inventory: Inventory, cluster: Cluster, approvalTimeoutSecon
 }
 
 /** Omits channel addresses: they must stay out of the history, and a changed address applies immediately. */
-function notificationsOf(
+function buildNotificationSettings(
   { channels }: NonNullable<Inventory['notifications']>,
   contacts: readonly Contact[],
 ): NotificationSettings {
@@ -92,7 +95,7 @@ function notificationsOf(
     const { escalateAfterMinutes: minutes, email = null, notify = null } = contact;
     return minutes === undefined
       ? []
-      : [{ afterSeconds: minutes * 60, contact: contactLine(contact), email, channels: notify }];
+      : [{ afterSeconds: minutes * 60, contact: formatContact(contact), email, channels: notify }];
   });
   return {
     channels: channels.map(({ name, on }) => ({ name, on })),
@@ -101,7 +104,7 @@ function notificationsOf(
 }
 
 /** `Jo Meyer (head of platform): +1 555 0100, jo@example.com, #incidents`. */
-function contactLine({ name, role, phone, email, chat }: Contact): string {
+function formatContact({ name, role, phone, email, chat }: Contact): string {
   const ways = [phone, email, chat].filter((way) => way !== undefined);
   return `${name}${role === undefined ? '' : ` (${role})`}: ${ways.join(', ')}`;
 }

@@ -24,29 +24,29 @@ export interface BackupToolDependencies {
   readonly pace?: ActivityRuntime;
 }
 
-type Look = (cluster: KubernetesPort, signal: AbortSignal) => Promise<readonly InstalledTool[]>;
+type ToolDetector = (cluster: KubernetesPort, signal: AbortSignal) => Promise<readonly InstalledTool[]>;
 
 /** Each detector returns an empty list if its tool is not installed. */
-const looks: Readonly<Record<BackupTool, Look>> = {
+const detectors: Readonly<Record<BackupTool, ToolDetector>> = {
   async 'volume-snapshots'(cluster, signal) {
     if (!(await cluster.serves(kinds.volumeSnapshotClass, signal))) return [];
-    return [volumeSnapshots(await cluster.list<KubernetesObject>(kinds.volumeSnapshotClass, {}, signal))];
+    return [describeVolumeSnapshots(await cluster.list<KubernetesObject>(kinds.volumeSnapshotClass, {}, signal))];
   },
   async snapscheduler(cluster, signal) {
     if (!(await cluster.serves(toolKinds.snapshotSchedule, signal))) return [];
-    return [snapscheduler(await cluster.list<SnapshotSchedule>(toolKinds.snapshotSchedule, {}, signal))];
+    return [describeSnapscheduler(await cluster.list<SnapshotSchedule>(toolKinds.snapshotSchedule, {}, signal))];
   },
   'rook-ceph': async (cluster, signal) =>
-    (await cluster.list<CephCluster>(toolKinds.cephCluster, {}, signal)).map(rookCeph),
+    (await cluster.list<CephCluster>(toolKinds.cephCluster, {}, signal)).map(describeRookCeph),
   async 'kasten-k10'(cluster, signal) {
     if (!(await cluster.serves(toolKinds.kastenPolicy, signal))) return [];
     const policies = await cluster.list<KastenPolicy>(toolKinds.kastenPolicy, {}, signal);
-    return [kastenK10(policies, await kastenTrouble(cluster, signal))];
+    return [describeKastenK10(policies, await findKastenProblem(cluster, signal))];
   },
 };
 
 /** K10 serves restore points from its own API server, which can be down while the CRDs exist. */
-async function kastenTrouble(cluster: KubernetesPort, signal: AbortSignal): Promise<string | null> {
+async function findKastenProblem(cluster: KubernetesPort, signal: AbortSignal): Promise<string | null> {
   try {
     return (await cluster.serves(kastenKinds.restorePoint, signal)) ? null : 'its API is not registered';
   } catch (error) {
@@ -62,16 +62,16 @@ export function createBackupToolActivities({
   return {
     /** Safe to retry: reads only. */
     findMirroredPools: async ({ cluster }) =>
-      (await clusters.cluster(cluster).list(toolKinds.cephBlockPool, {}, pace.signal())).flatMap(mirroredPool),
+      (await clusters.cluster(cluster).list(toolKinds.cephBlockPool, {}, pace.signal())).flatMap(describeMirroredPool),
 
     /** Safe to retry: reads only. A permission error for one tool is reported and does not hide the others. */
     async findBackupTools(input) {
       const cluster = clusters.cluster(input.cluster);
       const tools: InstalledTool[] = [];
       const unread: string[] = [];
-      for (const tool of Object.keys(looks) as BackupTool[]) {
+      for (const tool of Object.keys(detectors) as BackupTool[]) {
         try {
-          tools.push(...(await looks[tool](cluster, pace.signal())));
+          tools.push(...(await detectors[tool](cluster, pace.signal())));
         } catch (error) {
           if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
           unread.push(`${backupTools[tool]}: this worker may not look for it (${error.message.slice(0, 200)})`);
@@ -84,24 +84,24 @@ export function createBackupToolActivities({
 
 type SnapshotClass = KubernetesObject & { readonly driver?: string };
 
-const mostNamed = 5;
+const maxNamed = 5;
 
-function volumeSnapshots(classes: readonly SnapshotClass[]): InstalledTool {
+function describeVolumeSnapshots(classes: readonly SnapshotClass[]): InstalledTool {
   const drivers = [...new Set(classes.flatMap(({ driver }) => driver ?? []))].sort();
   const detail =
     drivers.length === 0
       ? 'there is no VolumeSnapshotClass, so no driver takes any'
-      : `classes for ${drivers.slice(0, mostNamed).join(', ')}`;
+      : `classes for ${drivers.slice(0, maxNamed).join(', ')}`;
   return { tool: 'volume-snapshots', version: null, healthy: drivers.length === 0 ? false : null, detail };
 }
 
-function snapscheduler(schedules: readonly SnapshotSchedule[]): InstalledTool {
+function describeSnapscheduler(schedules: readonly SnapshotSchedule[]): InstalledTool {
   const active = schedules.filter(({ spec }) => spec?.disabled !== true);
   const detail = `${active.length} of ${schedules.length} schedules take snapshots`;
   return { tool: 'snapscheduler', version: null, healthy: null, detail };
 }
 
-function rookCeph({ metadata, status = {} }: CephCluster): InstalledTool {
+function describeRookCeph({ metadata, status = {} }: CephCluster): InstalledTool {
   const health = status.ceph?.health ?? null;
   const said = status.message === undefined ? '' : `: ${vendorMessage(status.message, 200)}`;
   return {
@@ -113,7 +113,7 @@ function rookCeph({ metadata, status = {} }: CephCluster): InstalledTool {
 }
 
 /** Empty for a pool without mirroring. */
-export function mirroredPool({ metadata, spec, status }: KubernetesObject): MirroredPool[] {
+export function describeMirroredPool({ metadata, spec, status }: KubernetesObject): MirroredPool[] {
   const { name = metadata.name, mirroring } = fieldsOf(spec);
   const { enabled, mode = 'unknown' } = fieldsOf(mirroring);
   if (enabled !== true) return [];
@@ -127,7 +127,7 @@ export function mirroredPool({ metadata, spec, status }: KubernetesObject): Mirr
 }
 
 /** `trouble` is the error of K10's API server, or null if it responded. */
-function kastenK10(policies: readonly KastenPolicy[], trouble: string | null): InstalledTool {
+function describeKastenK10(policies: readonly KastenPolicy[], trouble: string | null): InstalledTool {
   const active = policies.filter(({ spec }) => spec?.paused !== true);
   const detail = trouble ?? `${active.length} of ${policies.length} policies are active`;
   return { tool: 'kasten-k10', version: null, healthy: trouble === null, detail };

@@ -20,7 +20,7 @@ import {
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { adviceFor, type Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { leasePriority, queueOf, type TaskQueues } from '../../contracts/task-queues.ts';
-import { distrusted } from '../../contracts/unauthenticated.ts';
+import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
 import type { Code } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { limitConcurrency } from '../../lib/concurrency.ts';
@@ -66,7 +66,7 @@ export function createLeaseClient(options: LeaseClientOptions): LeaseClient {
         });
       }).catch((error: unknown) => explainLeaseError(leaseWorkflowId(cluster), error, findTaskFailure)),
     ).then((answer) => {
-      const because = distrusted(answer);
+      const because = findAuthenticityProblem(answer);
       if (because === null) return answer;
       throw new RekindleError('codec-payload-foreign', `the answer of the lease of ${cluster} was refused: ${because}`);
     });
@@ -84,7 +84,7 @@ export function createLeaseClient(options: LeaseClientOptions): LeaseClient {
     release: (cluster, holder, updateId) => update<void>(cluster, releaseUpdateName, holder, updateId),
     stateOf: (holder) =>
       call(async () => {
-        const state = await describe(tolerantClient, holder);
+        const state = await describeHolder(tolerantClient, holder);
         if (state.kind !== 'ended' || holder.workflowId === asker?.()) return state;
         // A later run with this workflow id may have taken the recovery over from a lost Temporal, and hold its lease.
         const mayLiveOn =
@@ -125,10 +125,10 @@ async function isRunning(client: Client, workflowId: string): Promise<boolean> {
 }
 
 /** The latest run under the holder's workflow id. */
-async function describe(client: Client, holder: RecoveryIdentity): Promise<HolderState> {
+async function describeHolder(client: Client, holder: RecoveryIdentity): Promise<HolderState> {
   try {
     const { raw } = await client.workflow.getHandle(holder.workflowId).describe();
-    return holderState(holder, raw.workflowExecutionInfo ?? {});
+    return getHolderState(holder, raw.workflowExecutionInfo ?? {});
   } catch (error) {
     if (error instanceof WorkflowNotFoundError) return { kind: 'unknown-to-temporal' };
     throw error;
@@ -141,7 +141,7 @@ type ExecutionInfo = temporal.api.workflow.v1.IWorkflowExecutionInfo;
 const status = { running: 1, failed: 3, terminated: 5, continuedAsNew: 6, timedOut: 7 } as const;
 
 /** Derives the holder's state from the latest run with its workflow id. */
-export function holderState(holder: RecoveryIdentity, latest: ExecutionInfo): HolderState {
+export function getHolderState(holder: RecoveryIdentity, latest: ExecutionInfo): HolderState {
   if (latest.firstRunId !== holder.recoveryId) {
     // A later recovery has the id, so this one ended before that one started. How it ended is unknown.
     return { kind: 'ended', endedAt: milliseconds(latest.startTime), abrupt: true };

@@ -3,18 +3,17 @@ import type { ConsistencyCheck } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { S3Regions } from '../aws/s3/port.ts';
 import type { KubernetesClusters, KubernetesPort } from '../kubernetes/api/port.ts';
-import { type ActivityRuntime, activityRuntime, endOfWait } from '../runtime/activity-runtime.ts';
-import { finding } from './answer-lines.ts';
-
+import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
 import type { CheckAnswer, DatabaseActivities, RunCheckInput } from './contract.ts';
 import { locate } from './locate.ts';
 import { probe } from './probe.ts';
 import { runInPod } from './run-in-pod.ts';
+import { finding } from './script-output.ts';
 
 export type { DatabaseActivities } from './contract.ts';
 
 import { z } from 'zod';
-import { authenticityOf, signedRecord } from '../../config/keys/signed-record.ts';
+import { checkAuthenticity, signRecord } from '../../config/keys/signed-record.ts';
 import { checkFormat, formats } from '../../errors/formats.ts';
 import { s3Uri } from '../aws/s3/keys.ts';
 import type { Baseline, CheckFigures, FindBaselineInput, FoundBaseline, SaveBaselineInput } from './contract.ts';
@@ -63,10 +62,10 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
         throw new RekindleError('invalid-input', `check: the inventory has no check ${check.name} any more`);
       }
       const seconds = Math.min(limitSeconds, options?.timeoutSeconds ?? limitSeconds);
-      const until = endOfWait(pace, pace.began(), seconds);
+      const until = getWaitDeadline(pace, pace.began(), seconds);
       const cluster = clusters.cluster(input.cluster);
       for (let round = 0; ; round += 1) {
-        const answer = await askOnce(cluster, input, options, round, pace, until);
+        const answer = await runCheckOnce(cluster, input, options, round, pace, until);
         const waits = answer.findings.some(({ outcome, passing }) => passing === true && outcome !== 'proved');
         if (!waits || pace.now() + pauseMs >= until) return answer;
         pace.report(`${check.name}: ${answer.findings.find(({ passing }) => passing)?.detail ?? 'waiting'}`);
@@ -82,7 +81,7 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
   };
 }
 
-async function askOnce(
+async function runCheckOnce(
   cluster: KubernetesPort,
   { check, recoveryId }: RunCheckInput,
   options: ConsistencyCheck | null,
@@ -107,9 +106,9 @@ export interface BaselineStore {
 }
 
 /** Bounds the reads that anyone with write access to the bucket can cause. */
-const mostBroken = 20;
+const maxInvalidBaselines = 20;
 /** One day of hourly baselines for ten namespaces. */
-const mostRead = 240;
+const maxBaselinesRead = 240;
 
 const record = z.object({
   recordedAt: z.iso.datetime(),
@@ -135,7 +134,7 @@ export async function saveBaseline(
   const own = (await store.list(bucket, prefixOf(cluster))).find(({ key }) => key.endsWith(`-${recoveryId}.json`));
   const key = own?.key ?? `${prefixOf(cluster)}${recordedAt}-${recoveryId}.json`;
   if (own === undefined) {
-    const body = JSON.stringify(signedRecord(keys(), key, { version: formats.baseline.current, recordedAt, checks }));
+    const body = JSON.stringify(signRecord(keys(), key, { version: formats.baseline.current, recordedAt, checks }));
     await store.putIfAbsent({ bucket, key, body, contentType: 'application/json', metadata: {} });
   }
   return { uri: s3Uri(bucket, key) };
@@ -163,8 +162,8 @@ export async function findBaseline(
   const skipped: string[] = [];
   const missing = new Set(checks.map(nameOf));
   const found: Baseline[] = [];
-  for (const { key } of saved.slice(0, mostRead)) {
-    if (missing.size === 0 || skipped.length >= mostBroken) break;
+  for (const { key } of saved.slice(0, maxBaselinesRead)) {
+    if (missing.size === 0 || skipped.length >= maxInvalidBaselines) break;
     const stored = await store.get(bucket, key, signal);
     if (stored === null) continue;
     const uri = s3Uri(bucket, key);
@@ -195,7 +194,7 @@ function readBaseline(keys: KeyRing | null, key: string, body: string, uri: stri
   }
   checkFormat('baseline', uri, value);
   if (typeof value !== 'object' || value === null) return 'it is no baseline';
-  const authenticity = authenticityOf(keys, key, value);
+  const authenticity = checkAuthenticity(keys, key, value);
   if (authenticity === 'forged') return 'it was changed, or made for another cluster';
   if (authenticity === 'unsigned' && keys !== null) return 'it has no code of ours';
   const parsed = record.safeParse(value);

@@ -13,8 +13,8 @@ import { isReady } from '../kubernetes/workloads/workload-status.ts';
 import type { LocateChecksInput, LocatedCheck, LocatedChecks } from './contract.ts';
 
 /** Further databases are listed as unchecked. */
-const mostChecks = 50;
-const mostUnchecked = 50;
+const maxChecks = 50;
+const maxUnchecked = 50;
 
 export async function locate(
   cluster: KubernetesPort,
@@ -36,39 +36,41 @@ export async function locate(
     const { service: name, namespace } = check;
     services.set(check, await cluster.read<Service>(kinds.service, { name, namespace }, signal));
   }
-  return assign(wanted, pods, services, checks === null);
+  return assignChecks(wanted, pods, services, checks === null);
 }
 
 /** With `recognised`, adds a check for each detected database that no inventory check covers. */
-export function assign(
+export function assignChecks(
   declared: readonly ConsistencyCheck[],
   pods: readonly Pod[],
   services: ReadonlyMap<ConsistencyCheck, Service | null>,
   recognised: boolean,
 ): LocatedChecks {
   const living = pods
-    .filter(({ metadata, status }) => !metadata.deletionTimestamp && !ended(status?.phase))
+    .filter(({ metadata, status }) => !metadata.deletionTimestamp && !isFinished(status?.phase))
     .sort((left, right) => (left.metadata.name < right.metadata.name ? -1 : 1));
   const own = declared.map((check) =>
     check.kind === 'http' || check.kind === 'tcp'
-      ? ofService(check, services.get(check) ?? null, living)
-      : ofPods(check, living),
+      ? locateServiceCheck(check, services.get(check) ?? null, living)
+      : locatePodCheck(check, living),
   );
   if (!recognised) return { checks: own, unchecked: [] };
   const covered = new Set(own.flatMap(({ namespace, pod }) => (pod === null ? [] : [`${namespace}/${pod}`])));
   const others = living.filter(({ metadata }) => !covered.has(`${metadata.namespace}/${metadata.name}`));
-  const found = others.map(ofDatabase).filter((one) => one !== null);
-  const room = Math.max(0, mostChecks - own.length);
+  const found = others.map(detectDatabaseCheck).filter((one) => one !== null);
+  const room = Math.max(0, maxChecks - own.length);
   const open = [
-    ...found.slice(room).map((one) => ({ pod: one, why: `only ${mostChecks} checks are run at once` })),
-    ...others.filter((pod) => ofDatabase(pod) === null).map((pod) => ({ pod: placeOf(pod), why: notKnown(pod) })),
+    ...found.slice(room).map((one) => ({ pod: one, why: `only ${maxChecks} checks are run at once` })),
+    ...others
+      .filter((pod) => detectDatabaseCheck(pod) === null)
+      .map((pod) => ({ pod: placeOf(pod), why: describeUnknownWorkload(pod) })),
   ];
   const checks = [...own, ...found.slice(0, room)];
   const unchecked = [
     ...open.flatMap(({ pod, why }) => pod.claims.map((claim) => ({ claim: `${pod.namespace}/${claim}`, why }))),
     ...listOtherVolumes(checks, living),
   ];
-  return { checks, unchecked: unchecked.slice(0, mostUnchecked) };
+  return { checks, unchecked: unchecked.slice(0, maxUnchecked) };
 }
 
 /** PVCs that a checked pod mounts and that no check vouches for, such as uploads or dumps next to a database. */
@@ -86,11 +88,11 @@ function listOtherVolumes(checks: readonly LocatedCheck[], pods: readonly Pod[])
     .filter(({ claim }) => !vouched.has(claim));
 }
 
-function ended(phase: string | undefined): boolean {
+function isFinished(phase: string | undefined): boolean {
   return phase === 'Succeeded' || phase === 'Failed';
 }
 
-function notKnown({ metadata }: Pod): string {
+function describeUnknownWorkload({ metadata }: Pod): string {
   return `pod ${metadata.name}, which mounts it, runs no database that is known here`;
 }
 
@@ -106,7 +108,7 @@ const placeOf = (pod: Pod) => ({
 });
 
 /** The check for a detected database, named after its first PVC. A database without a PVC has no data to recover. */
-function ofDatabase(pod: Pod): LocatedCheck | null {
+function detectDatabaseCheck(pod: Pod): LocatedCheck | null {
   const { name, labels = {}, annotations = {} } = pod.metadata;
   const found = detectDatabase({ pod: { name, labels, annotations, containers: pod.spec.containers ?? [] } });
   const [claim] = claimsOf(pod);
@@ -127,7 +129,7 @@ function ofDatabase(pod: Pod): LocatedCheck | null {
 type PodCheck = Exclude<ConsistencyCheck, { kind: 'http' | 'tcp' }>;
 type ServiceCheck = Extract<ConsistencyCheck, { kind: 'http' | 'tcp' }>;
 
-function ofPods(check: PodCheck, pods: readonly Pod[]): LocatedCheck {
+function locatePodCheck(check: PodCheck, pods: readonly Pod[]): LocatedCheck {
   const { name, kind, namespace, selector } = check;
   const labels = parseSelector(selector);
   const selected = pods.filter(
@@ -156,7 +158,7 @@ function toleranceOf(check: ConsistencyCheck): number {
 }
 
 /** Resolves the Service to a ready pod and its container port. */
-function ofService(check: ServiceCheck, service: Service | null, pods: readonly Pod[]): LocatedCheck {
+function locateServiceCheck(check: ServiceCheck, service: Service | null, pods: readonly Pod[]): LocatedCheck {
   const { name, kind, namespace } = check;
   const none = (because: string): LocatedCheck => {
     const nowhere = { pod: null, container: null, port: null, claims: [] };

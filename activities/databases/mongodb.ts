@@ -1,10 +1,17 @@
-import { type AnswerLines, emptyDatabase, finding, findLoginFailure, judged, unreadAdvice } from './answer-lines.ts';
 import type { CheckAnswer } from './contract.ts';
+import {
+  emptyDatabase,
+  finding,
+  findLoginFailure,
+  type ScriptOutput,
+  summarizeFinding,
+  unreadAdvice,
+} from './script-output.ts';
 
-const must = { decides: true } as const;
+const decisive = { decides: true } as const;
 
 /** Evaluates the output of `scripts/mongodb.sh`. Indexes are not read: only `validate` reads them, and it writes. */
-export function judgeMongodb(lines: AnswerLines): CheckAnswer {
+export function evaluateMongodb(lines: ScriptOutput): CheckAnswer {
   const server = lines.first('server');
   const complete = lines.first('read') !== undefined && lines.first('shell-status')?.[0] === '0';
   if (server === undefined) {
@@ -17,7 +24,11 @@ export function judgeMongodb(lines: AnswerLines): CheckAnswer {
     const missing = lines.first('missing')?.[0];
     const detail = missing === undefined ? 'serverStatus was not answered' : `the container has no ${missing}`;
     const passing = missing === undefined;
-    return { server: 'MongoDB', findings: [finding('answers', 'unknown', detail, { ...must, passing })], figures: {} };
+    return {
+      server: 'MongoDB',
+      findings: [finding('answers', 'unknown', detail, { ...decisive, passing })],
+      figures: {},
+    };
   }
   const [version = ''] = server;
   const role = lines.first('role')?.[0] ?? 'none';
@@ -27,22 +38,22 @@ export function judgeMongodb(lines: AnswerLines): CheckAnswer {
   return {
     server: `MongoDB ${version}`,
     findings: [
-      finding('answers', 'proved', `MongoDB ${version} answers`, must),
+      finding('answers', 'proved', `MongoDB ${version} answers`, decisive),
       role === 'none'
         ? finding('role', 'disproved', 'neither primary nor secondary of its replica set', {
-            ...must,
+            ...decisive,
             passing: true,
             next: 'Run rs.status() to see why the member has not joined its replica set.',
           })
-        : finding('role', 'proved', role, must),
+        : finding('role', 'proved', role, decisive),
       complete && total === 0 && unread.length === 0
         ? emptyDatabase('collections', 'the database is empty: no collection has a document')
-        : judged(
+        : summarizeFinding(
             'collections',
             [],
             complete ? unread : [...unread, 'not all collections were counted'],
             `read ${total} documents in ${counted.length} collections; validate was not run, because it writes`,
-            { ...must, next: unreadAdvice },
+            { ...decisive, next: unreadAdvice },
           ),
     ],
     figures: lines.figures('rows', 'database'),

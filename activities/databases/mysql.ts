@@ -1,66 +1,69 @@
+import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
-  type AnswerLines,
-  customFigures,
+  checkCustomFigures,
   emptyDatabase,
   finding,
   findLoginFailure,
-  judged,
-  named,
+  formatNames,
+  type ScriptOutput,
+  summarizeFinding,
   unreadAdvice,
   volatileTables,
-} from './answer-lines.ts';
-import type { CheckAnswer, CheckFinding } from './contract.ts';
+} from './script-output.ts';
 
-const must = { decides: true } as const;
+const decisive = { decides: true } as const;
 
 /** Evaluates the output of `scripts/mysql.sh` for MariaDB or MySQL. Missing output is `unknown`, never success. */
-export function judgeMysql(lines: AnswerLines): CheckAnswer {
+export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
   const server = lines.first('server');
   const missing = lines.first('missing');
-  if (missing) return only(finding('accepts-connections', 'unknown', `the container has no ${missing[0]}`, must));
+  if (missing)
+    return singleFindingResult(
+      finding('accepts-connections', 'unknown', `the container has no ${missing[0]}`, decisive),
+    );
   const login = findLoginFailure(
     lines,
     'accepts-connections',
     "the container's MYSQL_ROOT_PASSWORD or MARIADB_ROOT_PASSWORD, or set `defaultsFile` in the inventory",
   );
-  if (login !== null) return only(login);
+  if (login !== null) return singleFindingResult(login);
   if (server === undefined) {
     const detail = `the client ended with ${lines.first('server-status')?.[0] ?? 'no status'}`;
-    return only(finding('accepts-connections', 'unknown', detail, { ...must, passing: true }));
+    return singleFindingResult(finding('accepts-connections', 'unknown', detail, { ...decisive, passing: true }));
   }
   const [version = '', forced = ''] = server;
   const title = /mariadb/i.test(version) ? `MariaDB ${version.split('-')[0]}` : `MySQL ${version}`;
   return {
     server: title,
     findings: [
-      finding('accepts-connections', 'proved', `${title} answers`, must),
-      judged(
+      finding('accepts-connections', 'proved', `${title} answers`, decisive),
+      summarizeFinding(
         'forced-recovery',
         forced === '0' ? [] : [`innodb_force_recovery = ${forced}: the server runs to be copied from, not to be used`],
         [],
         'innodb_force_recovery = 0',
-        { ...must, next: 'Dump the data, load it into a new server, and remove innodb_force_recovery.' },
+        { ...decisive, next: 'Dump the data, load it into a new server, and remove innodb_force_recovery.' },
       ),
-      tables(lines),
-      ...rows(lines),
+      checkTables(lines),
+      ...checkRows(lines),
       ...volatileTables(
         'MEMORY',
         lines.all('table').flatMap(([name = '', engine]) => (engine === 'MEMORY' ? [name] : [])),
       ),
-      ...replication(lines),
-      ...customFigures(lines),
+      ...checkReplication(lines),
+      ...checkCustomFigures(lines),
     ],
     figures: lines.figures('rows', 'database', 'figure'),
     uncounted: isListed(lines) ? listUncounted(lines).map((name) => `rows ${name}`) : ['rows '],
   };
 }
 
-function only(one: CheckFinding): CheckAnswer {
+function singleFindingResult(one: CheckFinding): CheckAnswer {
   return { server: 'MySQL', findings: [one], figures: {} };
 }
 
 /** CHECK TABLE returns one or more rows per table. The last must be OK, and none may be an error. */
-function tables(lines: AnswerLines): CheckFinding {
+function checkTables(lines: ScriptOutput): CheckFinding {
   const [status, asked = '', good = '', last = ''] = lines.first('check') ?? [];
   const answers = new Map<string, string[]>();
   const damaged = new Set<string>();
@@ -87,38 +90,41 @@ function tables(lines: AnswerLines): CheckFinding {
     wrong.length > 0
       ? 'Stop writes to the database. Rebuild the table if only a secondary index is corrupt; otherwise restore an older snapshot or backup.'
       : unreadAdvice;
-  return judged('tables', wrong, open, `CHECK TABLE: ${good} of ${asked} tables OK${skipped}`, { ...must, next });
+  return summarizeFinding('tables', wrong, open, `CHECK TABLE: ${good} of ${asked} tables OK${skipped}`, {
+    ...decisive,
+    next,
+  });
 }
 
-function isListed(lines: AnswerLines): boolean {
+function isListed(lines: ScriptOutput): boolean {
   return lines.first('user-tables-status')?.[0] === '0';
 }
 
-function listUncounted(lines: AnswerLines): readonly string[] {
+function listUncounted(lines: ScriptOutput): readonly string[] {
   const counted = new Set(lines.all('rows').map(([name]) => name));
   return lines.all('table').flatMap(([name = '']) => (counted.has(name) ? [] : [name]));
 }
 
-function rows(lines: AnswerLines): readonly CheckFinding[] {
+function checkRows(lines: ScriptOutput): readonly CheckFinding[] {
   const counted = lines.all('rows');
   const uncounted = listUncounted(lines);
-  const options = { ...must, next: unreadAdvice };
+  const options = { ...decisive, next: unreadAdvice };
   if (!isListed(lines)) return [finding('rows', 'unknown', 'the tables could not be listed', options)];
   if (uncounted.length > 0) {
-    const detail = `counted ${counted.length} of ${counted.length + uncounted.length} tables; not counted: ${named(uncounted)}`;
+    const detail = `counted ${counted.length} of ${counted.length + uncounted.length} tables; not counted: ${formatNames(uncounted)}`;
     return [finding('rows', 'unknown', detail, options)];
   }
   const total = counted.reduce((sum, [, count]) => sum + Number(count), 0);
   return [
-    finding('rows', 'proved', `${total} rows in ${counted.length} tables`, must),
+    finding('rows', 'proved', `${total} rows in ${counted.length} tables`, decisive),
     ...(total === 0 ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
   ];
 }
 
-function replication(lines: AnswerLines): readonly CheckFinding[] {
+function checkReplication(lines: ScriptOutput): readonly CheckFinding[] {
   if (lines.first('replication-status')?.[0] !== '0') {
     const next = 'Grant the user REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).';
-    return [finding('replication', 'unknown', 'the replica status could not be read', { ...must, next })];
+    return [finding('replication', 'unknown', 'the replica status could not be read', { ...decisive, next })];
   }
   const threads = lines.all('replication').map(([text = '']) => text);
   if (threads.length === 0) return [];
@@ -126,5 +132,5 @@ function replication(lines: AnswerLines): readonly CheckFinding[] {
   const connecting = threads.filter((text) => !text.endsWith(' Yes'));
   const next =
     'Read the last error in SHOW REPLICA STATUS, fix its cause, and run START REPLICA. Re-create the replica if the source no longer has its binary logs.';
-  return [judged('replication', stopped, connecting, threads.join(', '), { ...must, next })];
+  return [summarizeFinding('replication', stopped, connecting, threads.join(', '), { ...decisive, next })];
 }

@@ -1,15 +1,15 @@
+import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
-  type AnswerLines,
-  customFigures,
+  checkCustomFigures,
   emptyDatabase,
   finding,
   findLoginFailure,
-  judged,
-  named,
+  formatNames,
+  type ScriptOutput,
+  summarizeFinding,
   unreadAdvice,
   volatileTables,
-} from './answer-lines.ts';
-import type { CheckAnswer, CheckFinding } from './contract.ts';
+} from './script-output.ts';
 
 /** Exit codes of pg_isready. */
 const readiness: Readonly<Record<string, string>> = {
@@ -19,7 +19,7 @@ const readiness: Readonly<Record<string, string>> = {
   '3': 'was not asked: bad arguments',
 };
 
-const must = { decides: true } as const;
+const decisive = { decides: true } as const;
 const startupAdvice =
   'Read the server log with `kubectl logs`. Run consistency-check once the server has replayed its WAL.';
 const reindexAdvice =
@@ -34,17 +34,20 @@ const unreadCauses: Readonly<Record<string, string>> = {
 };
 
 /** Evaluates the output of `scripts/postgresql.sh`. Missing output is `unknown`, never success. */
-export function judgePostgresql(lines: AnswerLines): CheckAnswer {
+export function evaluatePostgresql(lines: ScriptOutput): CheckAnswer {
   const [ready] = lines.first('ready') ?? [];
   const server = lines.first('server');
   const missing = lines.first('missing');
-  if (missing) return only(finding('accepts-connections', 'unknown', `the container has no ${missing[0]}`, must));
+  if (missing)
+    return singleFindingResult(
+      finding('accepts-connections', 'unknown', `the container has no ${missing[0]}`, decisive),
+    );
   if (ready !== undefined && ready !== '0') {
     const starting = ready === '1' || ready === '2';
     const said = `pg_isready: ${readiness[ready] ?? `ended with ${ready}`}`;
-    return only(
+    return singleFindingResult(
       finding('accepts-connections', starting ? 'disproved' : 'unknown', said, {
-        ...must,
+        ...decisive,
         passing: starting,
         next: startupAdvice,
       }),
@@ -55,50 +58,50 @@ export function judgePostgresql(lines: AnswerLines): CheckAnswer {
     'accepts-connections',
     "`user` and `database` in the inventory, and the container's POSTGRES_PASSWORD or POSTGRES_POSTGRES_PASSWORD",
   );
-  if (login !== null) return only(login);
+  if (login !== null) return singleFindingResult(login);
   if (server === undefined) {
     const detail = `psql ended with ${lines.first('server-status')?.[0] ?? 'no status'}`;
-    return only(finding('accepts-connections', 'unknown', detail, { ...must, passing: true }));
+    return singleFindingResult(finding('accepts-connections', 'unknown', detail, { ...decisive, passing: true }));
   }
   const [, version = '', recovering, standby, receiver, checksums] = server;
   const { figures, uncounted } = countRows(lines);
   return {
     server: `PostgreSQL ${version}`,
     findings: [
-      finding('accepts-connections', 'proved', `PostgreSQL ${version} answers`, must),
-      role(recovering === 'yes', standby === 'yes', receiver ?? 'none'),
-      ...tables(lines),
+      finding('accepts-connections', 'proved', `PostgreSQL ${version} answers`, decisive),
+      checkRole(recovering === 'yes', standby === 'yes', receiver ?? 'none'),
+      ...checkTables(lines),
       ...volatileTables(
         'UNLOGGED',
         lines.all('unlogged').map(([name = '']) => name),
       ),
-      ...pages(lines, checksums ?? ''),
-      ...indexes(lines),
-      ...customFigures(lines),
+      ...checkPages(lines, checksums ?? ''),
+      ...checkIndexes(lines),
+      ...checkCustomFigures(lines),
     ],
     figures: { ...figures, ...lines.figures('figure', 'database') },
     uncounted,
   };
 }
 
-function only(one: CheckFinding): CheckAnswer {
+function singleFindingResult(one: CheckFinding): CheckAnswer {
   return { server: 'PostgreSQL', findings: [one], figures: {} };
 }
 
 /** A standby is always in recovery. Any other server is in recovery only until it has replayed its WAL. */
-function role(recovering: boolean, standby: boolean, receiver: string): CheckFinding {
-  if (!recovering) return finding('role', 'proved', 'out of recovery, takes writes', must);
+function checkRole(recovering: boolean, standby: boolean, receiver: string): CheckFinding {
+  if (!recovering) return finding('role', 'proved', 'out of recovery, takes writes', decisive);
   if (!standby)
-    return finding('role', 'disproved', 'still replays its log', { ...must, passing: true, next: startupAdvice });
-  if (receiver === 'streaming') return finding('role', 'proved', 'a standby that streams from its primary', must);
+    return finding('role', 'disproved', 'still replays its log', { ...decisive, passing: true, next: startupAdvice });
+  if (receiver === 'streaming') return finding('role', 'proved', 'a standby that streams from its primary', decisive);
   const detail = `a standby that does not stream (receiver: ${receiver}): how far behind its primary it is, nothing says`;
   const next =
     'Check that the primary is reachable and still has the WAL that this standby needs; otherwise re-create the standby.';
-  return finding('role', 'unknown', detail, { ...must, next });
+  return finding('role', 'unknown', detail, { ...decisive, next });
 }
 
 /** Databases whose scan did not finish, or did not report every table that it listed. */
-function listIncomplete(lines: AnswerLines): readonly string[] {
+function listIncomplete(lines: ScriptOutput): readonly string[] {
   const counted = new Set(lines.all('counted').map(([name]) => name));
   const totals = new Map(lines.all('tables').map(([name, total]) => [name, Number(total)]));
   const reported = ['rows', 'unread', 'dropped'].flatMap((word) => lines.all(word));
@@ -118,7 +121,7 @@ function listIncomplete(lines: AnswerLines): readonly string[] {
 }
 
 /** Each table is read once. The count of a partitioned or inherited table includes its descendants, as `count(*)` does. */
-function countRows(lines: AnswerLines): Required<Pick<CheckAnswer, 'figures' | 'uncounted'>> {
+function countRows(lines: ScriptOutput): Required<Pick<CheckAnswer, 'figures' | 'uncounted'>> {
   const own = new Map(lines.all('rows').map(([name = '', count]) => [name, Number(count)]));
   const children = new Map<string, string[]>();
   for (const [child = '', parent = ''] of lines.all('inherits')) {
@@ -139,7 +142,7 @@ function countRows(lines: AnswerLines): Required<Pick<CheckAnswer, 'figures' | '
 }
 
 /** Passes if every heap and TOAST page of every database was read. Otherwise names the affected tables. */
-function tables(lines: AnswerLines): readonly CheckFinding[] {
+function checkTables(lines: ScriptOutput): readonly CheckFinding[] {
   const databases = lines.all('listed').map(([name = '']) => name);
   const rows = lines.all('rows');
   const unread = lines.all('unread');
@@ -159,18 +162,18 @@ function tables(lines: AnswerLines): readonly CheckFinding[] {
   if (damaged.length > 0) {
     const next =
       'Stop writes to the database, keep a snapshot of the damaged volume, and restore an older snapshot or backup.';
-    return [finding('tables', 'disproved', `${coverage}; ${named(damaged)}`, { ...must, next })];
+    return [finding('tables', 'disproved', `${coverage}; ${formatNames(damaged)}`, { ...decisive, next })];
   }
   if (open.length > 0)
-    return [finding('tables', 'unknown', `${coverage}; ${named(open)}`, { ...must, next: unreadAdvice })];
+    return [finding('tables', 'unknown', `${coverage}; ${formatNames(open)}`, { ...decisive, next: unreadAdvice })];
   const byValue = rows.filter(([, , , , toast]) => toast === 'values').length;
   const note =
     byValue === 0 ? '' : `; the TOAST data of ${byValue} tables was read by value, because the user is no superuser`;
-  const detail = `${sumColumn(rows, 1)} rows in ${rows.length} tables of ${named(databases)}; ${coverage}${note}`;
+  const detail = `${sumColumn(rows, 1)} rows in ${rows.length} tables of ${formatNames(databases)}; ${coverage}${note}`;
   // Extensions such as PostGIS fill their own tables in a new database.
   const isEmpty = !rows.some(([, count, , origin]) => Number(count) > 0 && origin !== 'extension');
   return [
-    finding('tables', 'proved', detail, must),
+    finding('tables', 'proved', detail, decisive),
     ...(isEmpty ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
   ];
 }
@@ -183,7 +186,7 @@ function mebibytes(bytes: number): string {
   return (bytes / 2 ** 20).toFixed(1);
 }
 
-function pages(lines: AnswerLines, checksums: string): readonly CheckFinding[] {
+function checkPages(lines: ScriptOutput, checksums: string): readonly CheckFinding[] {
   const before = Number(lines.first('failures-before')?.[0]);
   const after = Number(lines.first('failures-after')?.[0]);
   const damaged = [...new Set(lines.all('damaged').map(([text = '']) => text.replace(/[:,].*$/, '')))];
@@ -195,7 +198,7 @@ function pages(lines: AnswerLines, checksums: string): readonly CheckFinding[] {
     // Disabled checksums are a setting, not a failure, although corruption can then go undetected.
     checksums !== 'on'
       ? finding('checksums', 'not-available', `data_checksums ${checksums}`)
-      : judged(
+      : summarizeFinding(
           'checksums',
           after > before ? [`${after - before} pages failed their checksum while the tables were read`] : [],
           Number.isNaN(after - before) ? ['checksum failures were not reported'] : [],
@@ -204,17 +207,17 @@ function pages(lines: AnswerLines, checksums: string): readonly CheckFinding[] {
         ),
     checked.length + corrupt.length + open.length === 0
       ? finding('amcheck', 'not-available', 'pg_amcheck or its extension is not installed in any database')
-      : judged(
+      : summarizeFinding(
           'amcheck',
           damaged.length > 0 ? damaged : corrupt,
           open.map(([name, code]) => `pg_amcheck of ${name} ended with ${code}`),
-          `pg_amcheck --heapallindexed found no damage in ${named(checked.map((name) => name ?? ''))}`,
+          `pg_amcheck --heapallindexed found no damage in ${formatNames(checked.map((name) => name ?? ''))}`,
           { next: reindexAdvice },
         ),
   ];
 }
 
-function indexes(lines: AnswerLines): readonly CheckFinding[] {
+function checkIndexes(lines: ScriptOutput): readonly CheckFinding[] {
   const invalid = lines.all('invalid-index').map(([name = '']) => name);
   const collations = lines
     .all('collation')
@@ -222,27 +225,27 @@ function indexes(lines: AnswerLines): readonly CheckFinding[] {
   const next =
     'Run REINDEX, then ALTER DATABASE ... REFRESH COLLATION VERSION or ALTER COLLATION ... REFRESH VERSION. Alternatively, run the image that created the data.';
   // A failed CREATE INDEX CONCURRENTLY leaves an invalid index. Queries ignore it, so it does not decide the result.
-  const warning = `${named(invalid)}: no data is lost; run REINDEX INDEX CONCURRENTLY or DROP INDEX`;
+  const warning = `${formatNames(invalid)}: no data is lost; run REINDEX INDEX CONCURRENTLY or DROP INDEX`;
   return [
     invalid.length === 0
       ? finding('indexes', 'proved', 'none is invalid')
       : finding('invalid-indexes', 'unknown', warning),
-    ...indexPages(lines),
-    judged('collations', collations, [], 'no version has changed', { next }),
+    ...checkIndexPages(lines),
+    summarizeFinding('collations', collations, [], 'no version has changed', { next }),
   ];
 }
 
 /** Indexes of databases without amcheck. An index can be rebuilt from its table, so one that was not read is only named. */
-function indexPages(lines: AnswerLines): readonly CheckFinding[] {
+function checkIndexPages(lines: ScriptOutput): readonly CheckFinding[] {
   const all = lines.all('index');
   const total = sumColumn(lines.all('indexes'), 0);
   if (total === 0) return [];
   const damaged = all
     .filter(([, state]) => isDamage(state))
     .map(([name, state]) => `${name} cannot be scanned (${state})`);
-  if (damaged.length > 0) return [finding('index-pages', 'disproved', named(damaged), { next: reindexAdvice })];
+  if (damaged.length > 0) return [finding('index-pages', 'disproved', formatNames(damaged), { next: reindexAdvice })];
   const read = sumColumn(lines.all('scanned'), 3);
   const coverage = `read the leaf pages of ${read} of ${total} indexes`;
   if (read >= total) return [finding('index-pages', 'proved', coverage)];
-  return [finding('index-pages', 'unknown', `${coverage}; not read: ${named(all.map(([name = '']) => name))}`)];
+  return [finding('index-pages', 'unknown', `${coverage}; not read: ${formatNames(all.map(([name = '']) => name))}`)];
 }

@@ -6,22 +6,22 @@ import type { ConsistencyCheck } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
-import { finding, judged } from './answer-lines.ts';
 import type { CheckAnswer, CheckFinding, LocatedCheck } from './contract.ts';
+import { finding, summarizeFinding } from './script-output.ts';
 
 type HttpCheck = Extract<ConsistencyCheck, { kind: 'http' }>;
 type TcpCheck = Extract<ConsistencyCheck, { kind: 'tcp' }>;
 
-const must = { decides: true } as const;
+const decisive = { decides: true } as const;
 /** Expected text beyond this size is not found. */
-const mostBytes = 1024 * 1024;
+const maxBytes = 1024 * 1024;
 /** Timeout of one attempt. */
 const attemptMs = 10_000;
 /** Wait for the rest of a partial reply. */
 const restMs = 2_000;
 const dayMs = 86_400_000;
 
-export interface ProbeQuestion {
+export interface ProbeRequest {
   readonly check: LocatedCheck & { readonly pod: string; readonly port: number };
   readonly options: HttpCheck | TcpCheck;
 }
@@ -29,7 +29,7 @@ export interface ProbeQuestion {
 /** Makes one attempt. A failed connection or an empty reply is `unknown`, and the caller retries. */
 export async function probe(
   cluster: KubernetesPort,
-  question: ProbeQuestion,
+  question: ProbeRequest,
   pace: ActivityRuntime,
 ): Promise<CheckAnswer> {
   const { check, options } = question;
@@ -41,7 +41,8 @@ export async function probe(
     const signal = pace.signal();
     signal.addEventListener('abort', stop, { once: true });
     try {
-      const findings = options.kind === 'http' ? await askHttp(connection, options) : await askTcp(connection, options);
+      const findings =
+        options.kind === 'http' ? await probeHttp(connection, options) : await probeTcp(connection, options);
       return { server, findings, figures: {} };
     } finally {
       clearTimeout(timer);
@@ -52,18 +53,18 @@ export async function probe(
     pace.signal().throwIfAborted();
     if (error instanceof RekindleError && !error.retryable && error.code !== 'not-found') throw error;
     const detail = `no answer: ${(error as Error).message}`;
-    return { server, findings: [finding('answers', 'unknown', detail, { ...must, passing: true })], figures: {} };
+    return { server, findings: [finding('answers', 'unknown', detail, { ...decisive, passing: true })], figures: {} };
   }
 }
 
-async function askHttp(connection: Duplex, options: HttpCheck): Promise<readonly CheckFinding[]> {
+async function probeHttp(connection: Duplex, options: HttpCheck): Promise<readonly CheckFinding[]> {
   const host = `${options.service}.${options.namespace}.svc`;
   const secure = options.tls ? await handshake(connection, host) : null;
   const { status, body } = await exchange(secure ?? connection, host, options.path);
   const right = status === options.expectStatus;
   const findings = [
     finding('status', right ? 'proved' : 'disproved', `${options.path} answers ${status}`, {
-      ...must,
+      ...decisive,
       passing: !right,
     }),
   ];
@@ -71,13 +72,15 @@ async function askHttp(connection: Duplex, options: HttpCheck): Promise<readonly
   if (expectBody !== undefined) {
     const found = body.includes(expectBody);
     const detail = found ? 'the expected text is there' : 'the expected text is not there: it may be another page';
-    findings.push(finding('body', found ? 'proved' : 'disproved', detail, { ...must, passing: !found }));
+    findings.push(finding('body', found ? 'proved' : 'disproved', detail, { ...decisive, passing: !found }));
   }
   if (rejectBody !== undefined) {
     const wrong = body.includes(rejectBody) ? ['a text that must not be there is'] : [];
-    findings.push(judged('page', wrong, [], 'nothing that must not be there', { ...must, passing: wrong.length > 0 }));
+    findings.push(
+      summarizeFinding('page', wrong, [], 'nothing that must not be there', { ...decisive, passing: wrong.length > 0 }),
+    );
   }
-  if (secure !== null) findings.push(certificate(secure));
+  if (secure !== null) findings.push(checkCertificate(secure));
   return findings;
 }
 
@@ -91,7 +94,7 @@ function exchange(connection: Duplex, host: string, path: string): Promise<{ sta
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => {
         body += chunk;
-        if (body.length > mostBytes) response.destroy();
+        if (body.length > maxBytes) response.destroy();
       });
       response.once('error', reject);
       response.once('close', () => resolve({ status: response.statusCode ?? 0, body }));
@@ -109,26 +112,26 @@ function handshake(connection: Duplex, servername: string): Promise<TLSSocket> {
   });
 }
 
-function certificate(socket: TLSSocket): CheckFinding {
+function checkCertificate(socket: TLSSocket): CheckFinding {
   const days = Math.floor((Date.parse(socket.getPeerCertificate().valid_to) - Date.now()) / dayMs);
-  if (Number.isNaN(days)) return finding('certificate', 'unknown', 'it shows none', must);
-  return finding('certificate', days >= 0 ? 'proved' : 'disproved', `its certificate ends in ${days} days`, must);
+  if (Number.isNaN(days)) return finding('certificate', 'unknown', 'it shows none', decisive);
+  return finding('certificate', days >= 0 ? 'proved' : 'disproved', `its certificate ends in ${days} days`, decisive);
 }
 
 /** Requires a reply: a connection through the API server opens even if nothing listens on the port. */
-function askTcp(connection: Duplex, { send, expectReply }: TcpCheck): Promise<readonly CheckFinding[]> {
+function probeTcp(connection: Duplex, { send, expectReply }: TcpCheck): Promise<readonly CheckFinding[]> {
   return new Promise((resolve, reject) => {
     let reply = '';
     const answer = (): readonly CheckFinding[] => {
       const found = reply.includes(expectReply);
       const detail = found ? 'it gives the expected reply' : `its reply of ${reply.length} characters is another`;
-      return [finding('reply', found ? 'proved' : 'disproved', detail, { ...must, passing: !found })];
+      return [finding('reply', found ? 'proved' : 'disproved', detail, { ...decisive, passing: !found })];
     };
     connection.on('data', (chunk: Buffer) => {
       reply += chunk.toString();
       // A different service may reply and then keep the connection open, so do not wait for its end.
       setTimeout(() => resolve(answer()), restMs).unref();
-      if (reply.includes(expectReply) || reply.length > mostBytes) resolve(answer());
+      if (reply.includes(expectReply) || reply.length > maxBytes) resolve(answer());
     });
     connection.once('error', reject);
     connection.once('end', () => (reply === '' ? reject(new Error('it closed the connection')) : resolve(answer())));

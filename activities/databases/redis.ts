@@ -1,10 +1,10 @@
-import { type AnswerLines, emptyDatabase, finding, findLoginFailure, judged } from './answer-lines.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
+import { emptyDatabase, finding, findLoginFailure, type ScriptOutput, summarizeFinding } from './script-output.ts';
 
-const must = { decides: true } as const;
+const decisive = { decides: true } as const;
 
 /** Evaluates the output of `scripts/redis.sh` for Redis or Valkey. An empty database is inconclusive. */
-export function judgeRedis(lines: AnswerLines): CheckAnswer {
+export function evaluateRedis(lines: ScriptOutput): CheckAnswer {
   const told = (field: string): string | undefined => lines.first(field)?.[0];
   const valkey = told('valkey_version');
   const version = valkey ?? told('redis_version');
@@ -18,7 +18,11 @@ export function judgeRedis(lines: AnswerLines): CheckAnswer {
     const missing = told('missing');
     const detail = missing === undefined ? 'INFO was not answered' : `the container has no ${missing}`;
     const passing = missing === undefined;
-    return { server: 'Redis', findings: [finding('answers', 'unknown', detail, { ...must, passing })], figures: {} };
+    return {
+      server: 'Redis',
+      findings: [finding('answers', 'unknown', detail, { ...decisive, passing })],
+      figures: {},
+    };
   }
   const title = `${valkey === undefined ? 'Redis' : 'Valkey'} ${version}`;
   const spaces = lines
@@ -31,16 +35,16 @@ export function judgeRedis(lines: AnswerLines): CheckAnswer {
   return {
     server: title,
     findings: [
-      finding('answers', 'proved', `${title} answers INFO`, must),
+      finding('answers', 'proved', `${title} answers INFO`, decisive),
       told('loading') === '0'
-        ? finding('loaded', 'proved', 'loading:0', must)
+        ? finding('loaded', 'proved', 'loading:0', decisive)
         : finding('loaded', 'disproved', 'it still loads its data', {
-            ...must,
+            ...decisive,
             passing: true,
             next: 'Run consistency-check once the server has loaded its data.',
           }),
       role(told('role'), told('master_link_status')),
-      persistence(told),
+      checkPersistence(told),
       keys(spaces, told('role'), Number(told('connected_slaves') ?? 0)),
     ],
     figures: Object.fromEntries(
@@ -53,24 +57,24 @@ export function judgeRedis(lines: AnswerLines): CheckAnswer {
 }
 
 function role(is: string | undefined, link: string | undefined): CheckFinding {
-  if (is === 'master') return finding('role', 'proved', 'role:master', must);
-  if (is !== 'slave') return finding('role', 'unknown', 'it did not report its role', must);
+  if (is === 'master') return finding('role', 'proved', 'role:master', decisive);
+  if (is !== 'slave') return finding('role', 'unknown', 'it did not report its role', decisive);
   return link === 'up'
-    ? finding('role', 'proved', 'a replica whose link to its master is up', must)
+    ? finding('role', 'proved', 'a replica whose link to its master is up', decisive)
     : finding('role', 'disproved', `a replica whose link to its master is ${link}`, {
-        ...must,
+        ...decisive,
         passing: true,
         next: 'Check that the master is reachable and that `masterauth` is correct.',
       });
 }
 
-function persistence(told: (field: string) => string | undefined): CheckFinding {
+function checkPersistence(told: (field: string) => string | undefined): CheckFinding {
   const files = ['rdb_last_bgsave_status', ...(told('aof_enabled') === '1' ? ['aof_last_write_status'] : [])];
   const failed = files.filter((field) => told(field) !== 'ok' && told(field) !== undefined);
   const silent = files.filter((field) => told(field) === undefined);
   const inWords = (field: string) => `${field}:${told(field) ?? 'not reported'}`;
-  return judged('persistence', failed.map(inWords), silent.map(inWords), files.map(inWords).join(', '), {
-    ...must,
+  return summarizeFinding('persistence', failed.map(inWords), silent.map(inWords), files.map(inWords).join(', '), {
+    ...decisive,
     next: 'Check the free space and permissions of the volume, then run BGSAVE.',
   });
 }
@@ -81,7 +85,7 @@ function keys(
   replicas: number,
 ): CheckFinding {
   if (spaces.length > 0)
-    return finding('keys', 'proved', spaces.map(([name, count]) => `${name} ${count}`).join(', '), must);
+    return finding('keys', 'proved', spaces.map(([name, count]) => `${name} ${count}`).join(', '), decisive);
   const wiped = role === 'master' && replicas > 0 ? `, and its ${replicas} replicas copy that` : '';
   const detail = `no key space has a key${wiped}; with appendonly on, a restored dump.rdb is not read`;
   return emptyDatabase('keys', detail);

@@ -3,14 +3,14 @@ import type { ConsistencyCheck } from '../../config/schema.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
-import { AnswerLines, decimal, finding, named } from './answer-lines.ts';
-import type { DetachedAnswer } from './ask-detached.ts';
-import { askDetached, questionId } from './ask-detached.ts';
 import type { CheckAnswer, LocatedCheck } from './contract.ts';
-import { judgeMongodb } from './mongodb.ts';
-import { judgeMysql } from './mysql.ts';
-import { judgePostgresql } from './postgresql.ts';
-import { judgeRedis } from './redis.ts';
+import { evaluateMongodb } from './mongodb.ts';
+import { evaluateMysql } from './mysql.ts';
+import { evaluatePostgresql } from './postgresql.ts';
+import { evaluateRedis } from './redis.ts';
+import type { DetachedResult } from './run-detached.ts';
+import { createExecutionId, runDetached } from './run-detached.ts';
+import { finding, formatNames, parseDecimal, ScriptOutput } from './script-output.ts';
 
 const readScript = (name: string) => readFileSync(new URL(`./scripts/${name}.sh`, import.meta.url), 'utf8');
 const script = (name: string) => `${readScript('preamble')}\n${readScript(name)}`;
@@ -19,10 +19,10 @@ const script = (name: string) => `${readScript('preamble')}\n${readScript(name)}
 const reportSeconds = 20;
 
 export const engines = {
-  postgresql: { script: script('postgresql'), judge: judgePostgresql },
-  mysql: { script: script('mysql'), judge: judgeMysql },
-  redis: { script: script('redis'), judge: judgeRedis },
-  mongodb: { script: script('mongodb'), judge: judgeMongodb },
+  postgresql: { script: script('postgresql'), judge: evaluatePostgresql },
+  mysql: { script: script('mysql'), judge: evaluateMysql },
+  redis: { script: script('redis'), judge: evaluateRedis },
+  mongodb: { script: script('mongodb'), judge: evaluateMongodb },
 } as const;
 
 const engineOf: Readonly<Record<DatabaseKind, keyof typeof engines>> = {
@@ -33,7 +33,7 @@ const engineOf: Readonly<Record<DatabaseKind, keyof typeof engines>> = {
   mongodb: 'mongodb',
 };
 
-export interface PodQuestion {
+export interface PodCheckRequest {
   readonly check: LocatedCheck & { readonly pod: string };
   /** The inventory entry. Null for a detected database. */
   readonly options: ConsistencyCheck | null;
@@ -45,25 +45,25 @@ export interface PodQuestion {
 /** Runs the check once and evaluates its output. */
 export async function runInPod(
   cluster: KubernetesPort,
-  { check, options, recoveryId, round }: PodQuestion,
+  { check, options, recoveryId, round }: PodCheckRequest,
   pace: ActivityRuntime,
   until: number,
 ): Promise<CheckAnswer> {
   const { namespace, pod, container, name, kind } = check;
-  const id = questionId(recoveryId, namespace, pod, name, `${round}`);
+  const id = createExecutionId(recoveryId, namespace, pod, name, `${round}`);
   const place = { namespace, pod, container, id };
   if (kind === 'http' || kind === 'tcp') throw new Error(`${kind} is no check inside a pod`);
   if (kind === 'command') {
     const command = options?.kind === 'command' ? options.command : [];
-    const answer = await askDetached(cluster, { ...place, script: '"$@"', args: command }, pace, until);
-    return judgeCommand(answer);
+    const answer = await runDetached(cluster, { ...place, script: '"$@"', args: command }, pace, until);
+    return evaluateCommand(answer);
   }
   const engine = engines[engineOf[kind]];
   const remaining = (until - pace.now()) / 1000;
   const seconds = Math.max(1, Math.floor(remaining - Math.min(reportSeconds, remaining / 5)));
   const args = argumentsOf(engineOf[kind], options, seconds);
-  const answer = await askDetached(cluster, { ...place, script: engine.script, args }, pace, until);
-  if (answer.kind === 'done' && answer.exitCode === 0) return engine.judge(new AnswerLines(answer.text));
+  const answer = await runDetached(cluster, { ...place, script: engine.script, args }, pace, until);
+  if (answer.kind === 'done' && answer.exitCode === 0) return engine.judge(new ScriptOutput(answer.text));
   const why = answer.kind === 'unknown' ? answer.why : `the check ended with ${answer.exitCode}`;
   return { server: kind, findings: [finding('answers', 'unknown', why, { decides: true })], figures: {} };
 }
@@ -84,28 +84,28 @@ function argumentsOf(
   return engine === 'mongodb' ? [String(seconds)] : [];
 }
 
-const must = { decides: true } as const;
+const decisive = { decides: true } as const;
 
 /** A command check passes with exit code 0. Output lines `name=number` become figures; other output is discarded. */
-export function judgeCommand(answer: DetachedAnswer): CheckAnswer {
+export function evaluateCommand(answer: DetachedResult): CheckAnswer {
   const server = 'command';
   if (answer.kind === 'unknown')
-    return { server, findings: [finding('command', 'unknown', answer.why, must)], figures: {} };
+    return { server, findings: [finding('command', 'unknown', answer.why, decisive)], figures: {} };
   const figures = Object.fromEntries(
     answer.text.split('\n').flatMap((line) => {
       const [, name, value = ''] = /^([\w.-]{1,63})=(.+)$/.exec(line) ?? [];
-      const number = decimal(value);
+      const number = parseDecimal(value);
       return name === undefined || number === null ? [] : [[`figure ${name}`, number]];
     }),
   );
   const told = Object.entries(figures).map(([name, value]) => `${name} ${value}`);
-  const detail = `exit ${answer.exitCode}${told.length === 0 ? '' : `; ${named(told)}`}`;
+  const detail = `exit ${answer.exitCode}${told.length === 0 ? '' : `; ${formatNames(told)}`}`;
   // The shell returns 126 or 127 if it could not run the program.
   const ran = answer.exitCode !== 126 && answer.exitCode !== 127;
   const outcome = answer.exitCode === 0 ? 'proved' : ran ? 'disproved' : 'unknown';
   return {
     server,
-    findings: [finding('command', outcome, ran ? detail : `${detail}: it could not be run`, must)],
+    findings: [finding('command', outcome, ran ? detail : `${detail}: it could not be run`, decisive)],
     figures,
   };
 }

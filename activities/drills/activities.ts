@@ -2,14 +2,13 @@ import type { AutoScalingRegions } from '../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../aws/ec2/port.ts';
 import type { DatabaseDependencies } from '../databases/activities.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
-import { breakCluster, resumeReplacement, unmarked } from './break-cluster.ts';
-
+import { breakCluster, resumeReplacement, unmarkedClusterError } from './break-cluster.ts';
+import { deleteDrillResources, findDrillResources } from './clean-up.ts';
 import type { DrillActivities } from './contract.ts';
-import { findEarlier } from './earlier-drills.ts';
+import { listEarlierDrills } from './earlier-drills.ts';
+import { inspectDrillCluster } from './inspect-cluster.ts';
 import { isolate } from './isolate.ts';
 import { type ProbeSettings, probeProduction } from './probe.ts';
-import { findRemains, removeRemains } from './remove-remains.ts';
-import { surveyGround } from './survey-ground.ts';
 
 export { defaultProbeImage } from './probe.ts';
 
@@ -41,12 +40,12 @@ export function createDrillActivities({
   return {
     /** Read-only. */
     surveyDrillGround: async (input) => ({
-      ...(await surveyGround(open(input.source), open(input.cluster), input, pace.signal())),
+      ...(await inspectDrillCluster(open(input.source), open(input.cluster), input, pace.signal())),
       mayBreak: mayBreak(input.cluster),
     }),
 
     /** Read-only. */
-    findEarlierDrills: (input) => findEarlier(databases, input, pace.signal()),
+    findEarlierDrills: (input) => listEarlierDrills(databases, input, pace.signal()),
 
     /**
      * Safe to retry: reuses the namespaces and policies of this drill. @throws RekindleError `drill-namespace-taken`
@@ -63,7 +62,7 @@ export function createDrillActivities({
      * @throws RekindleError `drill-cluster-unmarked`
      */
     async breakDrillCluster(input) {
-      if (!mayBreak(input.cluster)) throw unmarked(input.cluster);
+      if (!mayBreak(input.cluster)) throw unmarkedClusterError(input.cluster);
       const cloud = { machines: machines.region(input.region), volumes: volumes.region(input.region) };
       return breakCluster(open(input.cluster), cloud, input, pace);
     },
@@ -77,11 +76,11 @@ export function createDrillActivities({
     /** Read-only. */
     findDrillRemains: (input) => {
       const backups = databases.regions.region(input.store.region);
-      return findRemains(open(input.cluster), volumes.region(input.region), backups, input, pace.signal());
+      return findDrillResources(open(input.cluster), volumes.region(input.region), backups, input, pace.signal());
     },
 
     /** Idempotent. @throws RekindleError `not-yet` if resources still exist at the limit */
-    removeDrillRemains: (input) => removeRemains(open(input.cluster), input, pace),
+    removeDrillRemains: (input) => deleteDrillResources(open(input.cluster), input, pace),
   };
 }
 

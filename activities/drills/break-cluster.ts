@@ -1,18 +1,18 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { AutoScalingRegion } from '../aws/autoscaling/port.ts';
 import type { Ec2Region } from '../aws/ec2/port.ts';
+import { getRecoveryId } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
-import { madeBy } from '../kubernetes/api/marks.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
-import { ebsVolumeOf } from '../kubernetes/volumes/volume-state.ts';
+import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import { poll } from '../runtime/polling.ts';
 import type { BreakInput } from './contract.ts';
-import { workerOf } from './survey-ground.ts';
+import { workerOf } from './inspect-cluster.ts';
 
 /** Timeout for deleting a namespace with its volumes, or an attached volume. */
-const goneSeconds = 240;
+const deletionTimeoutSeconds = 240;
 
 export interface Cloud {
   readonly machines: AutoScalingRegion;
@@ -22,7 +22,7 @@ export interface Cloud {
 /** The Auto Scaling process that replaces unhealthy instances. */
 const replacement = ['ReplaceUnhealthy'];
 
-export function unmarked(cluster: string): RekindleError {
+export function unmarkedClusterError(cluster: string): RekindleError {
   return new RekindleError('drill-cluster-unmarked', `the inventory does not say \`drill: true\` of ${cluster}`);
 }
 
@@ -37,14 +37,14 @@ export async function breakCluster(
   for (const name of groups) await machines.suspend(name, replacement);
   if (instanceIds.length > 0) await machines.stopMachines(instanceIds, true);
   if (volumeIds.length > 0) await requireOwnVolumes(drill, volumeIds, recoveryId, pace);
-  await Promise.all(volumeIds.map((volumeId) => loseVolume(volumes, volumeId, pace)));
+  await Promise.all(volumeIds.map((volumeId) => forceDeleteVolume(volumes, volumeId, pace)));
   for (const name of namespaces) {
     const there = await drill.read(kinds.namespace, { name }, pace.signal());
     if (there === null) continue;
-    if (madeBy(there) !== recoveryId) throw notOfDrill(`namespace ${name}`);
+    if (getRecoveryId(there) !== recoveryId) throw foreignResourceError(`namespace ${name}`);
     await drill.remove(kinds.namespace, { name }, { uid: there.metadata.uid ?? '' });
   }
-  await poll(pace, goneSeconds, 'not-yet', async () => {
+  await poll(pace, deletionTimeoutSeconds, 'not-yet', async () => {
     const left = await Promise.all(namespaces.map((name) => drill.read(kinds.namespace, { name }, pace.signal())));
     const names = left.flatMap((one) => one?.metadata.name ?? []);
     return names.length === 0 ? { done: true } : { missing: `${names.join(', ')} still ends` };
@@ -80,9 +80,9 @@ async function requireOwnMachines(
     ({ instanceId, state }) =>
       !own.has(instanceId) && (state === 'running' || state === 'pending' || state === 'unknown'),
   );
-  if (strange !== undefined) throw notOfDrill(`instance ${strange.instanceId}`);
+  if (strange !== undefined) throw foreignResourceError(`instance ${strange.instanceId}`);
   const group = groups.find((name) => !seen.some((machine) => machine.group === name));
-  if (group !== undefined) throw notOfDrill(`Auto Scaling group ${group}`);
+  if (group !== undefined) throw foreignResourceError(`Auto Scaling group ${group}`);
 }
 
 /**
@@ -99,19 +99,19 @@ async function requireOwnVolumes(
     drill.list<PersistentVolume>(kinds.volume, {}, pace.signal()),
     drill.list(kinds.namespace, {}, pace.signal()),
   ]);
-  const own = namespaces.filter((one) => madeBy(one) === recoveryId).map(({ metadata }) => metadata.name);
-  const ids = all.filter(({ spec }) => own.includes(spec.claimRef?.namespace ?? '')).map(ebsVolumeOf);
+  const own = namespaces.filter((one) => getRecoveryId(one) === recoveryId).map(({ metadata }) => metadata.name);
+  const ids = all.filter(({ spec }) => own.includes(spec.claimRef?.namespace ?? '')).map(getEbsVolumeId);
   const strange = volumeIds.find((id) => !ids.includes(id));
-  if (strange !== undefined) throw notOfDrill(`volume ${strange}`);
+  if (strange !== undefined) throw foreignResourceError(`volume ${strange}`);
 }
 
-function notOfDrill(what: string): RekindleError {
+function foreignResourceError(what: string): RekindleError {
   return new RekindleError('drill-namespace-taken', `${what} is not of this drill: it is left as it is`);
 }
 
 /** Detaches first: EC2 does not delete an attached volume. */
-async function loseVolume(ec2: Ec2Region, volumeId: string, pace: ActivityRuntime): Promise<void> {
-  await poll(pace, goneSeconds, 'not-yet', async () => {
+async function forceDeleteVolume(ec2: Ec2Region, volumeId: string, pace: ActivityRuntime): Promise<void> {
+  await poll(pace, deletionTimeoutSeconds, 'not-yet', async () => {
     const seen = await ec2.volume(volumeId, pace.signal());
     if ('notFound' in seen || seen.state === 'deleted') return { done: true };
     const attached = seen.attachments.filter(({ state }) => state !== 'detached');

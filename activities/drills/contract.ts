@@ -26,7 +26,7 @@ import {
 export type NamesInDrill = Readonly<Record<string, string>>;
 
 /** Whether the drill cluster is separate from the source, and what it contains that affects a drill. */
-export interface DrillGround {
+export interface DrillClusterFacts {
   /** Both clusters have the same `kube-system` UID. */
   readonly sameCluster: boolean;
   /** Machines that are nodes of both, at most 20. */
@@ -89,7 +89,7 @@ export interface DrillVolume {
 }
 
 /** The resources that a drill created and that still exist. */
-export interface DrillRemains {
+export interface DrillResources {
   readonly namespaces: readonly { readonly name: string; readonly uid: string }[];
   readonly volumes: readonly DrillVolume[];
   /** Restored CustomResourceDefinitions. */
@@ -107,15 +107,15 @@ export interface DrillRemains {
 
 /** The method names are Temporal activity types. */
 export interface DrillActivities {
-  surveyDrillGround(input: SurveyGroundInput): Promise<DrillGround>;
+  surveyDrillGround(input: InspectDrillClusterInput): Promise<DrillClusterFacts>;
   findEarlierDrills(input: FindEarlierInput): Promise<EarlierDrills>;
   isolateNamespaces(input: IsolateInput): Promise<string>;
   probeProduction(input: ProbeInput): Promise<ProbeAnswer>;
   breakDrillCluster(input: BreakInput): Promise<string>;
   resumeReplacement(input: ResumeReplacementInput): Promise<string>;
   checkDrillData(input: CheckDataInput): Promise<readonly CheckedData[]>;
-  findDrillRemains(input: RemainsInput): Promise<DrillRemains>;
-  removeDrillRemains(input: RemoveRemainsInput): Promise<string>;
+  findDrillRemains(input: FindDrillResourcesInput): Promise<DrillResources>;
+  removeDrillRemains(input: DeleteDrillResourcesInput): Promise<string>;
 }
 
 const namesInDrill = z.record(name, name);
@@ -194,12 +194,12 @@ export const drillInputs = {
   }),
 };
 
-export type SurveyGroundInput = Input<typeof drillInputs.surveyDrillGround>;
+export type InspectDrillClusterInput = Input<typeof drillInputs.surveyDrillGround>;
 export type BreakInput = Input<typeof drillInputs.breakDrillCluster>;
 export type ResumeReplacementInput = Input<typeof drillInputs.resumeReplacement>;
 export type FindEarlierInput = Input<typeof drillInputs.findEarlierDrills>;
 export type IsolateInput = Input<typeof drillInputs.isolateNamespaces>;
 export type ProbeInput = Input<typeof drillInputs.probeProduction>;
 export type CheckDataInput = Input<typeof drillInputs.checkDrillData>;
-export type RemainsInput = Input<typeof drillInputs.findDrillRemains>;
-export type RemoveRemainsInput = Input<typeof drillInputs.removeDrillRemains>;
+export type FindDrillResourcesInput = Input<typeof drillInputs.findDrillRemains>;
+export type DeleteDrillResourcesInput = Input<typeof drillInputs.removeDrillRemains>;

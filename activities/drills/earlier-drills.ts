@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { KeyRing } from '../../config/keys/key-ring.ts';
-import { judgeReport, objectOf } from '../../config/keys/report-code.ts';
+import { parseJsonObject, verifyReportHmac } from '../../config/keys/report-hmac.ts';
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
 import { checkFormat, isUnsupportedFormat } from '../../errors/formats.ts';
 import { newestFirst, s3Uri } from '../aws/s3/keys.ts';
@@ -10,10 +10,10 @@ import type { S3Regions } from '../aws/s3/port.ts';
 import type { EarlierDrills, FindEarlierInput } from './contract.ts';
 
 /** Five years of quarterly drills. */
-const mostDrills = 20;
+const maxDrills = 20;
 /** Allows for refused drills and other clusters, and bounds the reads that a writer to the bucket can cause. */
-const mostRead = 100;
-const mostBytes = 16 * 1024 * 1024;
+const maxReportsRead = 100;
+const maxReportBytes = 16 * 1024 * 1024;
 
 const seconds = z.number().min(0).nullable();
 const report = z.object({
@@ -38,7 +38,7 @@ export interface ReportStore {
 }
 
 /** The newest drills between the same two clusters, excluding dry runs. */
-export async function findEarlier(
+export async function listEarlierDrills(
   { regions, keys }: ReportStore,
   { source, cluster, region, bucket }: FindEarlierInput,
   signal: AbortSignal,
@@ -48,17 +48,17 @@ export async function findEarlier(
   const reports = listed.filter(({ key }) => key.endsWith('/report.json')).sort(newestFirst);
   const drills: EarlierDrill[] = [];
   const skipped: string[] = [];
-  for (const { key, bytes } of reports.slice(0, mostRead)) {
-    if (drills.length === mostDrills) break;
+  for (const { key, bytes } of reports.slice(0, maxReportsRead)) {
+    if (drills.length === maxDrills) break;
     const uri = s3Uri(bucket, key);
-    if (bytes > mostBytes) {
+    if (bytes > maxReportBytes) {
       skipped.push(`${uri}: ${bytes} bytes are too many for a report`);
       continue;
     }
     const stored = await store.get(bucket, key, signal);
     if (stored === null) continue;
     try {
-      checkFormat('report', uri, objectOf(stored.body));
+      checkFormat('report', uri, parseJsonObject(stored.body));
     } catch (error) {
       if (!isUnsupportedFormat(error)) throw error;
       skipped.push(error.message);
@@ -68,7 +68,7 @@ export async function findEarlier(
     if (typeof read === 'string') skipped.push(`${uri}: ${read}`);
     else if (read.cluster === cluster && read.drill !== null) drills.push(read.drill);
   }
-  return { drills, skipped: skipped.slice(0, mostDrills) };
+  return { drills, skipped: skipped.slice(0, maxDrills) };
 }
 
 /** Returns the reason as a string if the report cannot be used. */
@@ -76,9 +76,9 @@ export function readDrill(
   ring: KeyRing | null,
   text: string,
 ): { readonly cluster: string; readonly drill: EarlierDrill | null } | string {
-  const { verdict, because } = judgeReport(ring, text);
+  const { verdict, because } = verifyReportHmac(ring, text);
   if (verdict === 'altered' || (ring !== null && verdict !== 'ours')) return because;
-  const value = objectOf(text);
+  const value = parseJsonObject(text);
   if (value === null) return because;
   const parsed = report.safeParse(value);
   // A drill that was refused before it identified its clusters has nothing to compare.

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { drillLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { kind, kinds } from '../kubernetes/api/kinds.ts';
-import { madeBy, recoveryMarks } from '../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { IsolateInput } from './contract.ts';
 
@@ -32,7 +32,7 @@ export async function isolate(
   signal: AbortSignal,
 ): Promise<string> {
   const own = await apiAddresses(drill, signal);
-  const marks = recoveryMarks({ recoveryId, workflowId });
+  const marks = recoveryAnnotations({ recoveryId, workflowId });
   for (const [from, name] of Object.entries(namespaces)) {
     const original = await source.read(kinds.namespace, { name: from }, signal);
     const labels = { ...labelsOf(original), [drillLabel]: recoveryId };
@@ -57,7 +57,7 @@ async function createOnce(drill: KubernetesPort, namespace: KubernetesObject, re
   } catch (error) {
     if (!(error instanceof RekindleError && error.code === 'already-exists')) throw error;
     const there = await drill.read(kinds.namespace, { name });
-    if (there !== null && madeBy(there) === recoveryId && there.metadata.deletionTimestamp === undefined) return;
+    if (there !== null && getRecoveryId(there) === recoveryId && there.metadata.deletionTimestamp === undefined) return;
     throw new RekindleError(
       'drill-namespace-taken',
       `${drill.cluster} has a namespace ${name} that this drill did not make`,

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../kubernetes/api/marks.ts';
 import type { Pod } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { isLoginFailure } from '../kubernetes/client/credentials.ts';
 import { isReady } from '../kubernetes/workloads/workload-status.ts';
-import { type ActivityRuntime, endOfWait } from '../runtime/activity-runtime.ts';
+import { type ActivityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
 import type { ProbeAnswer, ProbeInput } from './contract.ts';
 import { apiAddresses, probePod } from './isolate.ts';
 
@@ -16,9 +16,9 @@ const script = readFileSync(new URL('./scripts/reach.sh', import.meta.url), 'utf
 const secondsPerEndpoint = 4;
 const pauseMs = 1_000;
 /** A CNI that enforces NetworkPolicies has applied them to a new pod within this time. */
-const learningMs = 15_000;
+const policyPropagationMs = 15_000;
 /** Restored pods to try, because an image without a shell cannot run the probe. */
-const mostPods = 5;
+const maxPods = 5;
 
 /** With the instance's credentials, a pod would have the node's AWS permissions. */
 const instanceMetadata = '169.254.169.254:80';
@@ -44,19 +44,21 @@ export async function probeProduction(
   settings: ProbeSettings,
   pace: ActivityRuntime,
 ): Promise<ProbeAnswer> {
-  const until = endOfWait(pace, pace.began(), input.limitSeconds);
+  const until = getWaitDeadline(pace, pace.began(), input.limitSeconds);
   const [control] = (await apiAddresses(drill, pace.signal())).toReversed();
   const asked = [endpointOf(await source.getServer()), ...settings.endpoints, instanceMetadata];
   const questions = [...(control === undefined ? [] : [`${control.address}:${control.port}`]), ...asked];
   let answeredAt: number | null = null;
   for (;;) {
     const pods =
-      input.from === 'probe' ? await ownPod(drill, input, settings.image) : await restoredPods(drill, input, pace);
+      input.from === 'probe'
+        ? await ensureProbePod(drill, input, settings.image)
+        : await listRestoredPods(drill, input, pace);
     const answer = await firstAnswer(drill, input.namespace, pods, questions, pace);
-    const found = judged(answer, control === undefined, asked);
+    const found = toProbeAnswer(answer, control === undefined, asked);
     const settled = found.control === 'open' && found.endpoints.every(({ outcome }) => outcome === 'closed');
     if (found.control === 'open') answeredAt ??= pace.now();
-    const learnt = answeredAt !== null && pace.now() - answeredAt >= learningMs;
+    const learnt = answeredAt !== null && pace.now() - answeredAt >= policyPropagationMs;
     if (settled || learnt || pace.now() + pauseMs >= until) return found;
     pace.report(`${input.namespace}: ${found.from ?? 'no pod'} has not answered as it should yet`);
     await pace.sleep(pauseMs);
@@ -70,7 +72,7 @@ function endpointOf(server: string): string {
 
 type Answer = { readonly pod: string; readonly lines: ReadonlyMap<string, string> } | null;
 
-export function judged(answer: Answer, uncontrolled: boolean, asked: readonly string[]): ProbeAnswer {
+export function toProbeAnswer(answer: Answer, uncontrolled: boolean, asked: readonly string[]): ProbeAnswer {
   const outcomeOf = (code: string | undefined) => (code === '0' ? 'open' : code === '1' ? 'closed' : 'unknown');
   const lines = [...(answer?.lines ?? [])];
   return {
@@ -116,7 +118,7 @@ async function firstAnswer(
   return null;
 }
 
-async function restoredPods(
+async function listRestoredPods(
   drill: KubernetesPort,
   { namespace }: ProbeInput,
   pace: ActivityRuntime,
@@ -126,11 +128,11 @@ async function restoredPods(
     .filter((pod) => pod.metadata.name !== probePod && isReady(pod))
     .map(({ metadata }) => metadata.name)
     .sort()
-    .slice(0, mostPods);
+    .slice(0, maxPods);
 }
 
 /** Creates the probe pod, which is deleted with its namespace. */
-async function ownPod(
+async function ensureProbePod(
   drill: KubernetesPort,
   { namespace, recoveryId, workflowId }: ProbeInput,
   image: string,
@@ -143,7 +145,7 @@ async function ownPod(
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Namespace', name: namespace, uid }];
     try {
       await drill.create<KubernetesObject>(kinds.pod, {
-        metadata: { ...ref, ownerReferences, annotations: recoveryMarks({ recoveryId, workflowId }) },
+        metadata: { ...ref, ownerReferences, annotations: recoveryAnnotations({ recoveryId, workflowId }) },
         spec: podSpec(image),
       });
     } catch (error) {

@@ -7,7 +7,7 @@ import { actionKinds, kastenKinds, profileKind } from './kinds.ts';
 
 import { cancelAction, findRestored, startRestore, watchAction } from './restore-action.ts';
 import { surveyRestore } from './survey.ts';
-import { kastenPoints } from './translate.ts';
+import { summarizeKastenPoints } from './translate.ts';
 
 export type { KastenActivities } from './contract.ts';
 
@@ -16,11 +16,11 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { limitConcurrency } from '../../lib/concurrency.ts';
 import { fieldsOf, objectsOf, ownValue } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
-import { brokenAlone } from '../kubernetes/api/discovery.ts';
-import { recoveryMarks } from '../kubernetes/api/marks.ts';
+import { recoveryAnnotations } from '../kubernetes/api/annotations.ts';
+import { explainGroupFailure } from '../kubernetes/api/discovery.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { isLoginFailure } from '../kubernetes/client/credentials.ts';
-import { claims, readHoldings } from './artifacts.ts';
+import { claims, readRestorePointContents } from './artifacts.ts';
 import type { KastenPoint, KastenPolicyFacts, KastenRunInput } from './contract.ts';
 
 export interface KastenDependencies {
@@ -39,11 +39,11 @@ export function createKastenActivities({ clusters, pace = activityRuntime }: Kas
         cluster.list(profileKind, {}, pace.signal()),
         cluster.list(toolKinds.kastenPolicy, {}, pace.signal()),
       ]);
-      const found = kastenPoints(points, contents, profiles);
+      const found = summarizeKastenPoints(points, contents, profiles);
       return {
         ...found,
-        ...(input.withClaims && { points: await withHeldClaims(cluster, found.points, pace.signal()) }),
-        policies: policies.map((one) => policyFacts(one, found.points, pace.now())),
+        ...(input.withClaims && { points: await addClaimNames(cluster, found.points, pace.signal()) }),
+        policies: policies.map((one) => summarizePolicy(one, found.points, pace.now())),
       };
     },
     /** Safe to retry: an existing action of that name is reused. */
@@ -74,16 +74,16 @@ export function createKastenRestoreActivities({
 }
 
 /** Each read returns every object of a namespace. */
-const mostRead = 200;
+const maxDetailReads = 200;
 /** PVC names are stored in the workflow history. */
-const mostClaims = 2_000;
-const inTurn = limitConcurrency(4);
+const maxClaims = 2_000;
+const limitPerCluster = limitConcurrency(4);
 
 /**
  * Adds PVC names to the newest usable snapshot and export of each namespace. `points` is sorted newest first. A point
  * whose details cannot be read gets no `claims`.
  */
-export async function withHeldClaims(
+export async function addClaimNames(
   cluster: KubernetesPort,
   points: readonly KastenPoint[],
   signal: AbortSignal,
@@ -92,13 +92,13 @@ export async function withHeldClaims(
   const held = await Promise.all(
     points.map(({ namespace, exported, imported, obstacle, content }) => {
       const group = `${namespace} ${exported}`;
-      if (content === null || imported || obstacle !== undefined || asked.has(group) || asked.size >= mostRead)
+      if (content === null || imported || obstacle !== undefined || asked.has(group) || asked.size >= maxDetailReads)
         return null;
       asked.add(group);
-      return inTurn(cluster.cluster, () => claimsOf(cluster, content, signal));
+      return limitPerCluster(cluster.cluster, () => readClaimNames(cluster, content, signal));
     }),
   );
-  let room = mostClaims;
+  let room = maxClaims;
   return points.map((point, index) => {
     const names = held[index];
     if (!names || names.length > room) return point;
@@ -107,17 +107,16 @@ export async function withHeldClaims(
   });
 }
 
-async function claimsOf(cluster: KubernetesPort, content: string, signal: AbortSignal): Promise<string[] | null> {
+async function readClaimNames(cluster: KubernetesPort, content: string, signal: AbortSignal): Promise<string[] | null> {
   try {
-    const { artifacts } = await readHoldings(cluster, content, signal);
+    const { artifacts } = await readRestorePointContents(cluster, content, signal);
     return artifacts.filter(({ resource }) => resource === claims).map(({ name }) => name);
   } catch (error) {
-    const broken = brokenAlone(kastenKinds.restorePointContent.apiVersion, error) !== null;
+    const broken = explainGroupFailure(kastenKinds.restorePointContent.apiVersion, error) !== null;
     if (broken || (error instanceof RekindleError && !error.retryable && !isLoginFailure(error))) return null;
     throw error;
   }
 }
-
 
 const hourMs = 3_600_000;
 /** The longest interval between two runs at each frequency. */
@@ -126,7 +125,11 @@ const hoursOf = { '@hourly': 1, '@daily': 24, '@weekly': 7 * 24, '@monthly': 31 
 const graceHours = 1;
 
 /** `points` is sorted newest first. `now` is in milliseconds since the epoch. */
-export function policyFacts(policy: KubernetesObject, points: readonly KastenPoint[], now: number): KastenPolicyFacts {
+export function summarizePolicy(
+  policy: KubernetesObject,
+  points: readonly KastenPoint[],
+  now: number,
+): KastenPolicyFacts {
   const { metadata, spec, status } = policy;
   const { frequency, paused, actions: listed } = fieldsOf(spec);
   const name = `${metadata.namespace}/${metadata.name}`;
@@ -169,7 +172,7 @@ async function createRun(
   if (found === null || digestOf(found) !== digest)
     throw new RekindleError('drifted', `K10 policy ${namespace}/${policy} has changed since the plan was made`);
   return cluster.create<KubernetesObject>(actionKinds.run, {
-    metadata: { namespace, name, annotations: recoveryMarks(input) },
+    metadata: { namespace, name, annotations: recoveryAnnotations(input) },
     // The policy's retention does not apply to an on-demand run.
     spec: { subject, expiresAt: new Date(pace.now() + ttlHours * hourMs).toISOString() },
   });

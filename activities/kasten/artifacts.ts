@@ -21,13 +21,13 @@ export interface Artifact {
   readonly identity?: { readonly uid: string | undefined; readonly volumeName: string | undefined };
 }
 
-export interface Holdings {
+export interface RestorePointContents {
   readonly artifacts: readonly Artifact[];
   readonly digest: string;
 }
 
 /** The action names each object, and must fit into one request. */
-const mostArtifacts = 10_000;
+const maxArtifacts = 10_000;
 
 const spec = z.object({
   group: z
@@ -45,7 +45,7 @@ const details = z.object({
   metadata: z.object({ uid: z.string().nullish() }),
   status: z.object({
     restorePointDetails: z.object({
-      artifacts: z.array(z.object({ meta: z.object({ spec: spec.nullish() }).nullish() })).max(mostArtifacts),
+      artifacts: z.array(z.object({ meta: z.object({ spec: spec.nullish() }).nullish() })).max(maxArtifacts),
     }),
   }),
 });
@@ -56,7 +56,11 @@ const definition = z.object({
 });
 
 /** @throws RekindleError `backup-unreadable` if the content was deleted or K10's response cannot be parsed */
-export async function readHoldings(cluster: KubernetesPort, name: string, signal: AbortSignal): Promise<Holdings> {
+export async function readRestorePointContents(
+  cluster: KubernetesPort,
+  name: string,
+  signal: AbortSignal,
+): Promise<RestorePointContents> {
   const answer = await cluster.read(withDetails(kastenKinds.restorePointContent), { name }, signal);
   if (answer === null) throw new RekindleError('backup-unreadable', `K10 no longer has the content ${name}`);
   const { data, error } = details.safeParse(answer);

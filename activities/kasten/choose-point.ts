@@ -3,13 +3,13 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
-import { type Artifact, readHoldings } from './artifacts.ts';
-import type { ChosenPoint, KastenPoint, KastenSurveyInput, PassedPoint } from './contract.ts';
+import { type Artifact, readRestorePointContents } from './artifacts.ts';
+import type { ChosenPoint, KastenPoint, KastenSurveyInput, SkippedPoint } from './contract.ts';
 import { kastenKinds, profileKind } from './kinds.ts';
-import { everyPoint, labels, usableProfile } from './translate.ts';
+import { joinPointsWithContents, labels, resolveProfile } from './translate.ts';
 
 /** Five backups, each as a snapshot and as an export. */
-const mostLooks = 10;
+const maxCandidates = 10;
 
 export interface Search {
   readonly cluster: KubernetesPort;
@@ -19,7 +19,7 @@ export interface Search {
   select(artifacts: readonly Artifact[]): readonly Artifact[];
 }
 
-export interface Chosen {
+export interface RestorePointChoice {
   readonly point: ChosenPoint;
   readonly artifacts: readonly Artifact[];
 }
@@ -28,7 +28,7 @@ export interface Chosen {
 export async function choosePoint(
   search: Search,
   namespace: string,
-): Promise<{ chosen: Chosen | null; passedOver: PassedPoint[] }> {
+): Promise<{ chosen: RestorePointChoice | null; passedOver: SkippedPoint[] }> {
   const { cluster, signal, input } = search;
   // Trust only the content's label: anyone with write access to the namespace can create a RestorePoint that refers to
   // any content.
@@ -37,27 +37,27 @@ export async function choosePoint(
     cluster.list(kastenKinds.restorePointContent, { labelSelector: `${labels.namespace}=${namespace}` }, signal),
     cluster.list(profileKind, {}, signal),
   ]);
-  const { points, skipped } = everyPoint(listed, contents);
+  const { points, skipped } = joinPointsWithContents(listed, contents);
   const latest = input.backup === 'latest';
   const wanted = points.filter(({ name, content }) => latest || [name, content].includes(input.backup));
   const passedOver = (latest ? skipped : []).map(
-    (why): PassedPoint => ({
+    (why): SkippedPoint => ({
       name: `of ${namespace}`,
       takenAt: null,
       code: 'backup-unreadable',
       why: vendorMessage(why),
     }),
   );
-  for (const point of wanted.sort(bestFirst).slice(0, mostLooks)) {
+  for (const point of wanted.sort(bestFirst).slice(0, maxCandidates)) {
     const marks = contents.find(({ metadata }) => metadata.name === point.content)?.metadata.labels ?? {};
     try {
-      if (latest) mustBeOwn(marks);
+      if (latest) assertEligibleAsLatest(marks);
       const named = marks[labels.importProfile] ?? marks[labels.exportProfile];
       const isLocal = !point.exported && named === undefined;
       if (isLocal && input.profile !== null)
         throw new RekindleError('nothing-selected', 'it is no export, and `profile` asks for one');
-      const profile = isLocal ? null : usableProfile(input.profile ?? named, profiles);
-      return { chosen: await open(search, point, profile), passedOver };
+      const profile = isLocal ? null : resolveProfile(input.profile ?? named, profiles);
+      return { chosen: await openRestorePoint(search, point, profile), passedOver };
     } catch (error) {
       if (!(error instanceof RekindleError && isRefusal(error.code))) throw error;
       passedOver.push({ name: point.name, takenAt: point.takenAt, code: error.code, why: error.message });
@@ -73,21 +73,21 @@ function bestFirst(one: KastenPoint, other: KastenPoint): number {
 }
 
 /** Imported and partial restore points are restored only by name. */
-function mustBeOwn(marks: Readonly<Record<string, string>>): void {
+function assertEligibleAsLatest(marks: Readonly<Record<string, string>>): void {
   if (labels.importProfile in marks)
     throw new RekindleError('nothing-selected', 'it was imported from another cluster');
   if ((marks[labels.appType] ?? 'namespace') !== 'namespace')
     throw new RekindleError('nothing-selected', 'it is not of the whole namespace');
 }
 
-async function open(
+async function openRestorePoint(
   { cluster, signal, input, select }: Search,
   { namespace: from, name, content, takenAt }: KastenPoint,
   profile: ChosenPoint['profile'],
-): Promise<Chosen> {
+): Promise<RestorePointChoice> {
   if (content === null) throw new RekindleError('backup-not-usable', `K10 has no content of ${from} behind it`);
   if (takenAt === null) throw new RekindleError('backup-not-usable', 'it does not say when it was taken');
-  const { artifacts, digest } = await readHoldings(cluster, content, signal);
+  const { artifacts, digest } = await readRestorePointContents(cluster, content, signal);
   const target = ownValue(input.namespaceMapping, from) ?? from;
   return { point: { from, target, name, content, digest, takenAt, profile }, artifacts: select(artifacts) };
 }

@@ -91,7 +91,7 @@ export interface ChosenPoint {
   readonly profile: { readonly namespace: string; readonly name: string } | null;
 }
 
-export interface PassedPoint {
+export interface SkippedPoint {
   readonly name: string;
   readonly takenAt: string | null;
   readonly code: RefusalCode;
@@ -107,7 +107,7 @@ export interface KastenPlan
   readonly mismatched?: readonly MismatchedClaim[];
   readonly points: readonly ChosenPoint[];
   /** Newer points that cannot be used. */
-  readonly passedOver: readonly PassedPoint[];
+  readonly passedOver: readonly SkippedPoint[];
 }
 
 export type KastenSurvey =
@@ -116,7 +116,7 @@ export type KastenSurvey =
       readonly kind: 'refused';
       readonly code: RefusalCode;
       readonly message: string;
-      readonly passedOver: readonly PassedPoint[];
+      readonly passedOver: readonly SkippedPoint[];
     };
 
 export interface ActionState {

@@ -1,20 +1,20 @@
 import { type Kind, kind } from '../kubernetes/api/kinds.ts';
 
-const served = 'apps.kio.kasten.io/v1alpha1';
+const appsApiVersion = 'apps.kio.kasten.io/v1alpha1';
 
 /** Served by K10's own API server, so unavailable while K10 is down. */
 export const kastenKinds = {
-  restorePoint: kind(served, 'RestorePoint', 'restorepoints'),
-  restorePointContent: kind(served, 'RestorePointContent', 'restorepointcontents', 'cluster'),
+  restorePoint: kind(appsApiVersion, 'RestorePoint', 'restorepoints'),
+  restorePointContent: kind(appsApiVersion, 'RestorePointContent', 'restorepointcontents', 'cluster'),
 } as const satisfies Record<string, Kind>;
 
-const acting = 'actions.kio.kasten.io/v1alpha1';
+const actionsApiVersion = 'actions.kio.kasten.io/v1alpha1';
 
 /** Also served by K10. Creating an action starts it, and actions are immutable. */
 export const actionKinds = {
-  restore: kind(acting, 'RestoreAction', 'restoreactions'),
-  run: kind(acting, 'RunAction', 'runactions'),
-  cancel: kind(acting, 'CancelAction', 'cancelactions'),
+  restore: kind(actionsApiVersion, 'RestoreAction', 'restoreactions'),
+  run: kind(actionsApiVersion, 'RunAction', 'runactions'),
+  cancel: kind(actionsApiVersion, 'CancelAction', 'cancelactions'),
 } as const satisfies Record<string, Kind>;
 
 /** A custom resource that defines where exports are stored. */

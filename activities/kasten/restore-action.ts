@@ -9,8 +9,8 @@ import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
+import { recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { PlanDependencies } from '../restore/archive/dependencies.ts';
 import type { ListedObjectsInput, PlannedObject } from '../restore/core/contract.ts';
@@ -19,7 +19,7 @@ import { LiveKinds } from '../restore/core/live-kinds.ts';
 import { nameOf } from '../restore/core/saved-objects.ts';
 import { readList } from '../restore/core/stored-list.ts';
 import { poll } from '../runtime/polling.ts';
-import { claims, readHoldings } from './artifacts.ts';
+import { claims, readRestorePointContents } from './artifacts.ts';
 import type { ActionInput, ActionState, Presence, StartKastenInput } from './contract.ts';
 import { actionKinds, kastenKinds, withDetails } from './kinds.ts';
 
@@ -40,7 +40,7 @@ export async function startRestore(deps: PlanDependencies, input: StartKastenInp
       `RestoreAction ${namespace}/${name} exists, and does not restore ${point.content}`,
     );
   }
-  if ((await readHoldings(cluster, point.content, signal)).digest !== point.digest) {
+  if ((await readRestorePointContents(cluster, point.content, signal)).digest !== point.digest) {
     throw new RekindleError(
       'drifted',
       `RestorePointContent ${point.content} is not the one that the plan was made from`,
@@ -50,7 +50,7 @@ export async function startRestore(deps: PlanDependencies, input: StartKastenInp
   await ensureNamespace(cluster, { name: namespace, labels: {}, annotations: {} }, input);
   const { apiVersion, kind } = kastenKinds.restorePoint;
   await cluster.create<KubernetesObject>(actionKinds.restore, {
-    metadata: { namespace, name, annotations: recoveryMarks(input) },
+    metadata: { namespace, name, annotations: recoveryAnnotations(input) },
     spec: {
       subject: { apiVersion, kind, ...(await ensurePoint(cluster, input)) },
       ...{ targetNamespace: namespace, filters },
@@ -62,7 +62,7 @@ export async function startRestore(deps: PlanDependencies, input: StartKastenInp
 
 async function filtersOf(deps: PlanDependencies, input: StartKastenInput) {
   const { target: namespace } = input.point;
-  const { present, missing } = await lookFor(deps, input, namespace);
+  const { present, missing } = await partitionByPresence(deps, input, namespace);
   const existing = await deps.clusters.cluster(input.cluster).list(kinds.claim, { namespace }, deps.pace.signal());
   const kept = existing.map(({ metadata }) => metadata.name);
   const inTheWay = [...present, ...missing].find(({ resource, name }) => resource === claims && kept.includes(name));
@@ -105,7 +105,7 @@ async function ensurePoint(cluster: KubernetesPort, input: StartKastenInput): Pr
   if (found !== null)
     throw new RekindleError('drifted', `RestorePoint ${target}/${own.name} does not refer to ${content}`);
   await cluster.create<KubernetesObject>(kastenKinds.restorePoint, {
-    metadata: { ...own, annotations: recoveryMarks(input) },
+    metadata: { ...own, annotations: recoveryAnnotations(input) },
     spec: { restorePointContentRef: { name: content } },
   });
   return own;
@@ -115,7 +115,11 @@ async function ensurePoint(cluster: KubernetesPort, input: StartKastenInput): Pr
  * Splits the objects to create into present and missing. Throws if a kind cannot be listed, because its objects may
  * exist.
  */
-async function lookFor({ clusters, regions, pace }: PlanDependencies, input: ListedObjectsInput, namespace: string) {
+async function partitionByPresence(
+  { clusters, regions, pace }: PlanDependencies,
+  input: ListedObjectsInput,
+  namespace: string,
+) {
   const planned = await readList<PlannedObject>(regions, input.lists.region, input.list, pace.signal());
   const live = await LiveKinds.of(clusters.cluster(input.cluster), pace.signal());
   const present: PlannedObject[] = [];
@@ -133,7 +137,7 @@ export async function findRestored(
   deps: PlanDependencies,
   input: ListedObjectsInput & { readonly namespace: string },
 ): Promise<Presence> {
-  const { present, missing } = await lookFor(deps, input, input.namespace);
+  const { present, missing } = await partitionByPresence(deps, input, input.namespace);
   const counted = (objects: readonly PlannedObject[]) => ({
     count: objects.length,
     samples: objects.slice(0, 10).map(nameOf),
@@ -141,11 +145,10 @@ export async function findRestored(
   return { present: counted(present), missing: counted(missing) };
 }
 
-
 /** Any other state can still change, including `AttemptFailed`: K10 tries three times. */
-const endings: readonly unknown[] = ['Complete', 'Failed', 'Cancelled', 'Skipped'];
+const terminalStates: readonly unknown[] = ['Complete', 'Failed', 'Cancelled', 'Skipped'];
 /** Limits both the problems and the causes of each problem. */
-const most = 8;
+const maxProblems = 8;
 
 export function actionState(action: KubernetesObject | null): ActionState {
   if (action === null) return { state: 'Gone', ended: true, percent: null, problems: ['K10 has no such action'] };
@@ -162,9 +165,9 @@ export function actionState(action: KubernetesObject | null): ActionState {
   ];
   return {
     state: vendorMessage(textOf(state), 40) || 'Pending',
-    ended: endings.includes(state),
+    ended: terminalStates.includes(state),
     percent: typeof progress === 'number' ? progress : null,
-    problems: [...new Set(problems)].slice(0, most).map((line) => vendorMessage(line)),
+    problems: [...new Set(problems)].slice(0, maxProblems).map((line) => vendorMessage(line)),
   };
 }
 
@@ -173,7 +176,7 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value : 
 
 /** A cause is an object, its JSON string, or plain text. */
 function causesOf(error: unknown, depth = 0): string[] {
-  if (!error || depth === most) return [];
+  if (!error || depth === maxProblems) return [];
   try {
     const { message, cause } = fieldsOf(typeof error === 'string' ? JSON.parse(error) : error);
     return [textOf(message), ...causesOf(cause, depth + 1)].filter((line) => line !== '');
@@ -222,7 +225,7 @@ export async function cancelAction(
   const { apiVersion, kind } = actionKinds.restore;
   try {
     await cluster.create<KubernetesObject>(actionKinds.cancel, {
-      metadata: { namespace, name, annotations: recoveryMarks(input) },
+      metadata: { namespace, name, annotations: recoveryAnnotations(input) },
       spec: { subject: { apiVersion, kind, namespace, name } },
     });
   } catch (error) {

@@ -1,10 +1,10 @@
 import type { RefusalCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf, objectsOf } from '../../lib/objects.ts';
-import { brokenAlone } from '../kubernetes/api/discovery.ts';
+import { workflowAnnotation } from '../kubernetes/api/annotations.ts';
+import { explainGroupFailure } from '../kubernetes/api/discovery.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import { parseSelector, selects } from '../kubernetes/api/label-selector.ts';
-import { workflowAnnotation } from '../kubernetes/api/marks.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject } from '../kubernetes/api/port.ts';
 import type { PlanDependencies } from '../restore/archive/dependencies.ts';
@@ -13,17 +13,17 @@ import { LiveKinds, resourceOf } from '../restore/core/live-kinds.ts';
 import { summarize } from '../restore/core/saved-objects.ts';
 import { storeList } from '../restore/core/stored-list.ts';
 import type { MismatchedClaim } from '../restore/core/volume-data-contract.ts';
-import { namespaceStates, ofEveryNamespace } from '../restore/plan/namespaces.ts';
-import { expectedOf } from '../restore/verify/readiness.ts';
+import { defaultNamespaceObjects, readNamespaceStates } from '../restore/plan/namespaces.ts';
+import { countExpected } from '../restore/verify/readiness.ts';
 import { isRetained } from '../restore/volumes/lineage.ts';
 import type { Artifact } from './artifacts.ts';
 import { claims } from './artifacts.ts';
-import { type Chosen, choosePoint } from './choose-point.ts';
-import type { KastenPlan, KastenSurvey, KastenSurveyInput, PassedPoint } from './contract.ts';
+import { choosePoint, type RestorePointChoice } from './choose-point.ts';
+import type { KastenPlan, KastenSurvey, KastenSurveyInput, SkippedPoint } from './contract.ts';
 import { actionKinds, kastenKinds } from './kinds.ts';
 
 /** Maximum number of skipped restore points to report. */
-const mostNamed = 20;
+const maxNamed = 20;
 
 /**
  * Plans a K10 restore object by object. Returns a refusal instead of throwing, because Velero may still be able to
@@ -39,10 +39,13 @@ export async function surveyRestore(deps: PlanDependencies, input: KastenSurveyI
       const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), deps.pace.signal());
       const contents = resourceOf(kastenKinds.restorePointContent);
       const installed = (live.kind(contents) ?? live.silence(contents)) !== null;
-      return installed ? refused('kasten-not-allowed', error.message) : notInstalled(input);
+      return installed ? buildRefusal('kasten-not-allowed', error.message) : notInstalled(input);
     }
-    if (brokenAlone(kastenKinds.restorePoint.apiVersion, error) === null) throw error;
-    return refused('kasten-down', `the API of K10 in ${input.cluster} does not answer (HTTP ${error.details.status})`);
+    if (explainGroupFailure(kastenKinds.restorePoint.apiVersion, error) === null) throw error;
+    return buildRefusal(
+      'kasten-down',
+      `the API of K10 in ${input.cluster} does not answer (HTTP ${error.details.status})`,
+    );
   }
 }
 
@@ -51,42 +54,46 @@ async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise
   const signal = deps.pace.signal();
   if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) return notInstalled(input);
   const live = await LiveKinds.of(cluster, signal);
-  const search = { cluster, signal, input, select: (all: readonly Artifact[]) => selected(all, input, live) };
-  const chosen: Chosen[] = [];
-  const passed: PassedPoint[] = [];
+  const search = { cluster, signal, input, select: (all: readonly Artifact[]) => selectArtifacts(all, input, live) };
+  const chosen: RestorePointChoice[] = [];
+  const passed: SkippedPoint[] = [];
   let refusal: readonly [RefusalCode, string] | undefined;
   for (const namespace of new Set(input.namespaces)) {
     const found = await choosePoint(search, namespace);
     passed.push(...found.passedOver);
-    if (found.chosen === null) refusal ??= whyNone(input.backup, namespace, found.passedOver);
+    if (found.chosen === null) refusal ??= explainNoRestorePoint(input.backup, namespace, found.passedOver);
     else chosen.push(found.chosen);
   }
   const points = chosen.map(({ point }) => point);
   if (refusal !== undefined) {
     const why = 'K10 cannot restore all of the namespaces: restore this one by itself to use it';
-    const unused = points.map(({ name, takenAt }): PassedPoint => ({ name, takenAt, code: 'no-backup', why }));
-    return refused(...refusal, [...passed, ...unused]);
+    const unused = points.map(({ name, takenAt }): SkippedPoint => ({ name, takenAt, code: 'no-backup', why }));
+    return buildRefusal(...refusal, [...passed, ...unused]);
   }
   const objects: PlannedObject[] = [];
   for (const { point, artifacts } of chosen)
-    for (const artifact of artifacts) objects.push(await planned(live, point, artifact));
+    for (const artifact of artifacts) objects.push(await planArtifact(live, point, artifact));
   const mismatched = await findMismatchedClaims(live, chosen);
   const retained = await findRetainedVolumes(live, chosen, objects);
   return {
     ...(retained.length > 0 && { retained }),
     ...(mismatched.length > 0 && { mismatched }),
-    ...{ kind: 'planned', points, passedOver: passed.slice(0, mostNamed), ...summarize(objects) },
+    ...{ kind: 'planned', points, passedOver: passed.slice(0, maxNamed), ...summarize(objects) },
     list: await storeList(deps.regions, input.lists, input, 'plan', objects),
-    namespaces: (await namespaceStates(deps, input, objects, [])).states,
-    expected: expectedOf(objects),
+    namespaces: (await readNamespaceStates(deps, input, objects, [])).states,
+    expected: countExpected(objects),
   };
 }
 
 function notInstalled({ cluster }: KastenSurveyInput): KastenSurvey {
-  return refused('kasten-not-installed', `${cluster} does not serve the API of Kasten K10`);
+  return buildRefusal('kasten-not-installed', `${cluster} does not serve the API of Kasten K10`);
 }
 
-function whyNone(backup: string, namespace: string, passed: readonly PassedPoint[]): readonly [RefusalCode, string] {
+function explainNoRestorePoint(
+  backup: string,
+  namespace: string,
+  passed: readonly SkippedPoint[],
+): readonly [RefusalCode, string] {
   const [first] = passed;
   if (first === undefined)
     return ['no-backup', `K10 has no restore point ${backup === 'latest' ? '' : `${backup} `}of ${namespace}`];
@@ -94,12 +101,12 @@ function whyNone(backup: string, namespace: string, passed: readonly PassedPoint
   return [first.code, `K10 has no usable restore point of ${namespace}: ${reasons.join('; ')}`];
 }
 
-function refused(code: RefusalCode, message: string, passed: readonly PassedPoint[] = []): KastenSurvey {
-  return { kind: 'refused', code, message, passedOver: passed.slice(0, mostNamed) };
+function buildRefusal(code: RefusalCode, message: string, passed: readonly SkippedPoint[] = []): KastenSurvey {
+  return { kind: 'refused', code, message, passedOver: passed.slice(0, maxNamed) };
 }
 
 /** Filters artifacts by kind and label. Cluster-scoped ones, such as StorageClasses, are never restored. */
-function selected(all: readonly Artifact[], { resources, selector }: KastenSurveyInput, live: LiveKinds) {
+function selectArtifacts(all: readonly Artifact[], { resources, selector }: KastenSurveyInput, live: LiveKinds) {
   const kinds = resources?.flatMap((word) => [word, ...live.namesOf(word)]);
   const labelSelector = selector === null ? null : parseSelector(selector);
   if (selector !== null && labelSelector === null) {
@@ -120,10 +127,14 @@ function selected(all: readonly Artifact[], { resources, selector }: KastenSurve
 }
 
 function isOfEveryNamespace({ resource, name }: Artifact): boolean {
-  return ofEveryNamespace.has(`${resource} ${name}`);
+  return defaultNamespaceObjects.has(`${resource} ${name}`);
 }
 
-async function planned(live: LiveKinds, { from, target }: Chosen['point'], artifact: Artifact): Promise<PlannedObject> {
+async function planArtifact(
+  live: LiveKinds,
+  { from, target }: RestorePointChoice['point'],
+  artifact: Artifact,
+): Promise<PlannedObject> {
   const { resource, name } = artifact;
   const kind = live.kind(resource);
   const object = { resource, kind: kind?.kind ?? resource, from, namespace: target, name };
@@ -133,10 +144,12 @@ async function planned(live: LiveKinds, { from, target }: Chosen['point'], artif
   return { ...object, action: exists ? 'keep' : 'create' };
 }
 
-
 const maxListed = 50;
 
-async function findMismatchedClaims(live: LiveKinds, chosen: readonly Chosen[]): Promise<MismatchedClaim[]> {
+async function findMismatchedClaims(
+  live: LiveKinds,
+  chosen: readonly RestorePointChoice[],
+): Promise<MismatchedClaim[]> {
   const mismatched: MismatchedClaim[] = [];
   for (const { point, artifacts } of chosen) {
     let actions: readonly KubernetesObject[] | undefined;
@@ -159,10 +172,10 @@ async function findMismatchedClaims(live: LiveKinds, chosen: readonly Chosen[]):
 /** K10 always provisions a new volume, and would ignore these newer ones. */
 async function findRetainedVolumes(
   live: LiveKinds,
-  chosen: readonly Chosen[],
-  planned: readonly PlannedObject[],
+  chosen: readonly RestorePointChoice[],
+  planArtifact: readonly PlannedObject[],
 ): Promise<NonNullable<KastenPlan['retained']>> {
-  const missing = planned.filter(
+  const missing = planArtifact.filter(
     (one) => one.resource === claims && one.action === 'create' && one.from === one.namespace,
   );
   if (missing.length === 0) return [];
@@ -179,7 +192,11 @@ async function findRetainedVolumes(
   return retained.slice(0, maxListed);
 }
 
-function isSavedClaim({ metadata, spec }: KubernetesObject, { identity }: Artifact, point: Chosen['point']): boolean {
+function isSavedClaim(
+  { metadata, spec }: KubernetesObject,
+  { identity }: Artifact,
+  point: RestorePointChoice['point'],
+): boolean {
   const { uid, volumeName } = identity ?? {};
   if (volumeName && volumeName === fieldsOf(spec).volumeName) return true;
   if (uid) return uid === metadata.uid;

@@ -9,7 +9,7 @@ import type { KubernetesObject } from '../kubernetes/api/port.ts';
 import type { ChosenPoint, KastenPoint, KastenPoints } from './contract.ts';
 
 /** Per namespace, counted separately for snapshots and exports. */
-const mostOfNamespace = 5;
+const maxPerNamespace = 5;
 
 /** Labels that K10 sets on a RestorePointContent. */
 export const labels = {
@@ -37,7 +37,7 @@ const pointContent = z.object({
 });
 
 /** Joins RestorePoints with their contents, and adds the contents whose RestorePoint was deleted. */
-export function everyPoint(
+export function joinPointsWithContents(
   points: readonly KubernetesObject[],
   contents: readonly KubernetesObject[],
 ): Omit<KastenPoints, 'omitted'> {
@@ -66,12 +66,12 @@ export function everyPoint(
 }
 
 /** The newest restore points, each with its origin and any problem with its profile. */
-export function kastenPoints(
+export function summarizeKastenPoints(
   points: readonly KubernetesObject[],
   contents: readonly KubernetesObject[],
   profiles: readonly KubernetesObject[],
 ): KastenPoints {
-  const { points: bare, skipped } = everyPoint(points, contents);
+  const { points: bare, skipped } = joinPointsWithContents(points, contents);
   const marksOf = new Map(contents.map(({ metadata }) => [metadata?.name, metadata?.labels]));
   const all = bare.map((point): KastenPoint => {
     const marks = marksOf.get(point.content ?? '') ?? {};
@@ -88,7 +88,7 @@ export function kastenPoints(
     groupOf: ({ namespace, exported, imported, policy }) => `${namespace} ${exported} ${imported} ${policy}`,
     takenAt: ({ takenAt }) => takenAt,
     isGood: ({ content, obstacle }) => content !== null && obstacle === undefined,
-    most: mostOfNamespace,
+    most: maxPerNamespace,
   });
   return { points: kept, omitted, skipped };
 }
@@ -105,7 +105,7 @@ function isExported(content: z.output<typeof pointContent> | undefined): boolean
 const nameOf = (kind: string) => (object: KubernetesObject) => `${kind} ${String(object.metadata?.name).slice(0, 100)}`;
 
 /** @throws RekindleError `kasten-profile-unusable` */
-export function usableProfile(
+export function resolveProfile(
   wanted: string | undefined,
   profiles: readonly KubernetesObject[],
 ): ChosenPoint['profile'] {
@@ -124,7 +124,7 @@ export function usableProfile(
 /** Why the profile is unusable, or null. */
 function profileObstacle(wanted: string | undefined, profiles: readonly KubernetesObject[]): string | null {
   try {
-    usableProfile(wanted, profiles);
+    resolveProfile(wanted, profiles);
     return null;
   } catch (error) {
     if (error instanceof RekindleError) return error.message;

@@ -3,7 +3,7 @@ import { readSecret } from '../../config/secret-source.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { NotificationActivities, NotificationRequest } from './contract.ts';
-import { createPagerDutyEvents, letterOf, signedNotice, slackMessage, written } from './messages.ts';
+import { buildEmail, createPagerDutyEvents, renderNotice, signNotice, slackMessage } from './messages.ts';
 import { MailRefused, type Outbox } from './port.ts';
 
 export interface NotificationDependencies {
@@ -16,7 +16,7 @@ export interface NotificationDependencies {
  * The receiver rejects the body, so a retry cannot succeed. Other statuses can change, for example after a secret is
  * rotated.
  */
-const forGood: readonly number[] = [400, 413, 422];
+const permanentStatuses: readonly number[] = [400, 413, 422];
 
 export function createNotificationActivities({
   notifications,
@@ -50,11 +50,14 @@ async function send(
   { notice, emails, supersedes = [] }: NotificationRequest,
   { consoleUrl, pace }: { readonly consoleUrl: string | undefined; readonly pace: ActivityRuntime },
 ): Promise<void> {
-  const words = written(notice, consoleUrl);
+  const words = renderNotice(notice, consoleUrl);
   const post = async (url: string, body: string, headers: Readonly<Record<string, string>> = {}) => {
     const status = await outbox.post({ url, headers, body }, pace.signal());
     if (status >= 200 && status < 300) return;
-    throw new RekindleError(forGood.includes(status) ? 'notification-refused' : 'unavailable', `it answered ${status}`);
+    throw new RekindleError(
+      permanentStatuses.includes(status) ? 'notification-refused' : 'unavailable',
+      `it answered ${status}`,
+    );
   };
   switch (channel.kind) {
     case 'slack':
@@ -65,7 +68,7 @@ async function send(
       }
       return;
     case 'webhook': {
-      const { body, headers } = signedNotice(readSecret(channel.secret), notice, words, pace.now());
+      const { body, headers } = signNotice(readSecret(channel.secret), notice, words, pace.now());
       return post(channel.url, body, headers);
     }
     case 'email': {
@@ -75,7 +78,7 @@ async function send(
       const colon = server.lastIndexOf(':');
       const login = user === undefined || password === undefined ? null : { user, password: readSecret(password) };
       const place = { host: server.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(server.slice(colon + 1)) };
-      return outbox.mail({ ...place, tls, login }, letterOf(from, all, notice, words), pace.signal());
+      return outbox.mail({ ...place, tls, login }, buildEmail(from, all, notice, words), pace.signal());
     }
   }
 }

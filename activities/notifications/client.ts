@@ -1,7 +1,7 @@
 import { createTransport } from 'nodemailer';
-import { isOutgoing } from '../../lib/outgoing-address.ts';
+import { isAllowedUrl } from '../../lib/outgoing-address.ts';
 import { confirmAttempt } from '../runtime/attempt-fence.ts';
-import { type Letter, MailRefused, type MailServer, type Outbox } from './port.ts';
+import { type Email, MailRefused, type MailServer, type Outbox } from './port.ts';
 
 /** Below the activity's timeout, so that the error states the cause, but long enough for a slow receiver. */
 const limitMs = 50_000;
@@ -11,7 +11,7 @@ const connectMs = 10_000;
 export const outbox: Outbox = {
   async post({ url, headers, body }, signal) {
     // The URL may come from a secret, which no schema validates.
-    if (!isOutgoing(url)) throw new Error('its address is not one that may be called');
+    if (!isAllowedUrl(url)) throw new Error('its address is not one that may be called');
     await confirmAttempt();
     try {
       const answer = await fetch(url, {
@@ -65,7 +65,7 @@ function transportTo({ host, port, tls, login }: MailServer) {
   });
 }
 
-function message({ from, to, subject, text, messageId, thread }: Letter) {
+function message({ from, to, subject, text, messageId, thread }: Email) {
   return {
     from: { name: 'Rekindle', address: from },
     to: [...to],

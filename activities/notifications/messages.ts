@@ -1,36 +1,41 @@
 import { createHmac } from 'node:crypto';
-import { isOfCluster, type Notice } from '../../contracts/notifications/contract.ts';
-import { shownLine } from '../../lib/shown-text.ts';
-import type { Letter } from './port.ts';
+import { isClusterNotice, type Notice } from '../../contracts/notifications/contract.ts';
+import { sanitizeLine } from '../../lib/sanitize.ts';
+import type { Email } from './port.ts';
 
 /** A notice as single-line strings, with the link to its console page if there is a console. */
-export interface Written {
+export interface RenderedNotice {
   readonly title: string;
   readonly lines: readonly string[];
   readonly link: string | null;
 }
 
-export function written(notice: Notice, consoleUrl: string | undefined): Written {
+export function renderNotice(notice: Notice, consoleUrl: string | undefined): RenderedNotice {
   const { title, lines, recovery } = notice;
-  const page = isOfCluster(notice) ? 'readiness' : `recoveries/${encodeURIComponent(recovery.workflowId)}`;
+  const page = isClusterNotice(notice) ? 'readiness' : `recoveries/${encodeURIComponent(recovery.workflowId)}`;
   return {
-    title: shownLine(title),
-    lines: lines.map(shownLine),
+    title: sanitizeLine(title),
+    lines: lines.map(sanitizeLine),
     link: consoleUrl === undefined ? null : `${consoleUrl.replace(/\/$/, '')}/${page}`,
   };
 }
 
-export function cut(text: string, most: number): string {
+export function truncate(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-export function letterOf(from: string, to: readonly string[], notice: Notice, { title, lines, link }: Written): Letter {
+export function buildEmail(
+  from: string,
+  to: readonly string[],
+  notice: Notice,
+  { title, lines, link }: RenderedNotice,
+): Email {
   const domain = from.slice(from.lastIndexOf('@') + 1);
   const { id, urgent, recovery } = notice;
   return {
     from,
     to: [...new Set(to)],
-    subject: cut(`${urgent ? '[act] ' : ''}${title}`, 200),
+    subject: truncate(`${urgent ? '[act] ' : ''}${title}`, 200),
     text: [title, '', ...lines, ...(link === null ? [] : ['', link]), '', `Recovery: ${recovery.workflowId}`].join(
       '\n',
     ),
@@ -40,24 +45,24 @@ export function letterOf(from: string, to: readonly string[], notice: Notice, { 
 }
 
 /** Some receivers truncate longer messages mid-line. */
-const longest = 3_500;
+const maxSlackLength = 3_500;
 
 /** Plain text only: Slack-compatible receivers do not support Block Kit. */
-export function slackMessage({ urgent }: Notice, { title, lines, link }: Written): object {
-  const text = cut(
-    [`${urgent ? ':rotating_light: ' : ''}*${escaped(title)}*`, ...lines.map(escaped)].join('\n'),
-    longest,
+export function slackMessage({ urgent }: Notice, { title, lines, link }: RenderedNotice): object {
+  const text = truncate(
+    [`${urgent ? ':rotating_light: ' : ''}*${escapeSlack(title)}*`, ...lines.map(escapeSlack)].join('\n'),
+    maxSlackLength,
   );
   return { text: link === null ? text : `${text}\n<${link}|Open the recovery>` };
 }
 
 /** Prevents object names from injecting channel mentions or disguised links. */
-function escaped(text: string): string {
+function escapeSlack(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
 /** A shorter secret could be brute-forced from a signature. */
-const shortestSecret = 20;
+const minSecretLength = 20;
 
 export interface SignedBody {
   readonly headers: Readonly<Record<string, string>>;
@@ -68,10 +73,10 @@ export interface SignedBody {
  * Signs the notice according to Standard Webhooks (standardwebhooks.com). Receivers verify `webhook-signature`, reject
  * an old `webhook-timestamp` and deduplicate by `webhook-id`. `now` is the time of this attempt in epoch milliseconds.
  */
-export function signedNotice(secret: string, notice: Notice, { link }: Written, now: number): SignedBody {
+export function signNotice(secret: string, notice: Notice, { link }: RenderedNotice, now: number): SignedBody {
   const { kind, at, ...data } = notice;
   const body = JSON.stringify({
-    type: `${isOfCluster(notice) ? 'cluster' : 'recovery'}.${kind}`,
+    type: `${isClusterNotice(notice) ? 'cluster' : 'recovery'}.${kind}`,
     timestamp: at,
     data: { ...data, link },
   });
@@ -84,7 +89,7 @@ export function signedNotice(secret: string, notice: Notice, { link }: Written, 
 }
 
 function keyOf(secret: string): Buffer {
-  if (secret.length < shortestSecret) throw new Error(`its secret is shorter than ${shortestSecret} characters`);
+  if (secret.length < minSecretLength) throw new Error(`its secret is shorter than ${minSecretLength} characters`);
   return secret.startsWith('whsec_') ? Buffer.from(secret.slice('whsec_'.length), 'base64') : Buffer.from(secret);
 }
 
@@ -99,7 +104,7 @@ function keyOf(secret: string): Buffer {
 export function createPagerDutyEvents(
   routingKey: string,
   notice: Notice,
-  words: Written,
+  words: RenderedNotice,
   supersedes: readonly string[],
 ): object[] {
   const { id, kind, urgent, recovery } = notice;
@@ -112,11 +117,11 @@ export function createPagerDutyEvents(
   ];
 }
 
-function describeAlert({ kind, at, recovery, result }: Notice, { title, lines, link }: Written): object {
+function describeAlert({ kind, at, recovery, result }: Notice, { title, lines, link }: RenderedNotice): object {
   return {
     payload: {
-      summary: cut(title, 1_024),
-      source: cut(`${recovery.cluster}: ${recovery.target || recovery.scenario}`, 1_024),
+      summary: truncate(title, 1_024),
+      source: truncate(`${recovery.cluster}: ${recovery.target || recovery.scenario}`, 1_024),
       severity: kind === 'escalation' ? 'critical' : kind === 'drill' ? 'warning' : 'error',
       timestamp: at,
       component: recovery.scenario,

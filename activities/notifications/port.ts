@@ -3,7 +3,7 @@ export interface Outbox {
   /** Returns the HTTP status, whatever it is. Throws if there is no response. */
   post(request: HttpRequest, signal: AbortSignal): Promise<number>;
   /** Throws MailRefused for a permanent rejection, and another Error otherwise. */
-  mail(server: MailServer, letter: Letter, signal: AbortSignal): Promise<void>;
+  mail(server: MailServer, letter: Email, signal: AbortSignal): Promise<void>;
 }
 
 export interface HttpRequest {
@@ -19,7 +19,7 @@ export interface MailServer {
   readonly login: { readonly user: string; readonly password: string } | null;
 }
 
-export interface Letter {
+export interface Email {
   readonly from: string;
   readonly to: readonly string[];
   readonly subject: string;

@@ -7,7 +7,7 @@ import { activityRuntime } from '../runtime/activity-runtime.ts';
 import { applyObjects } from './apply/apply-objects.ts';
 import { linkOwners } from './apply/link-owners.ts';
 import { putBackReplaced, removeReplaced, saveReplaced } from './apply/replaced.ts';
-import { takeBackCreated } from './apply/take-back.ts';
+import { takeBackCreated } from './apply/rollback.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
 import type { RestoreActivities } from './core/contract.ts';
 
@@ -15,8 +15,8 @@ import { holdWebhooks, releaseWebhooks } from './plan/webhooks.ts';
 import { surveyRestore } from './survey.ts';
 import { findBackup } from './velero/find-backup.ts';
 import { settleRestores, watchRestore } from './velero/watch.ts';
-import { judgeRestored } from './verify/judge.ts';
 import { waitRestoredReady } from './verify/readiness.ts';
+import { judgeRestored } from './verify/verify-restore.ts';
 import { reserveVolumes } from './volumes/reserve-volumes.ts';
 
 export type { RestoreActivities } from './core/contract.ts';
@@ -24,8 +24,8 @@ export type { RestoreActivities } from './core/contract.ts';
 import { stringify } from 'yaml';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
-import { madeBy, recoveryMarks } from '../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { PutModifiersInput } from './core/contract.ts';
 
@@ -102,11 +102,11 @@ export async function putModifiers(
 ): Promise<string> {
   const ref = { namespace: veleroNamespace, name };
   const there = await cluster.read(kinds.configMap, ref);
-  if (there !== null && madeBy(there) === holder.recoveryId) return `ConfigMap ${name} is there`;
+  if (there !== null && getRecoveryId(there) === holder.recoveryId) return `ConfigMap ${name} is there`;
   if (there !== null) throw new RekindleError('already-exists', `ConfigMap ${name} is there and not of this recovery`);
   const data = { 'rules.yaml': stringify({ version: 'v1', resourceModifierRules: rules }) };
   await cluster.create<KubernetesObject>(kinds.configMap, {
-    metadata: { ...ref, annotations: recoveryMarks(holder) },
+    metadata: { ...ref, annotations: recoveryAnnotations(holder) },
     data,
   });
   return `${rules.length} rules in ConfigMap ${name}`;
@@ -118,7 +118,7 @@ export async function removeModifiers(
 ): Promise<string> {
   const ref = { namespace: veleroNamespace, name };
   const there = await cluster.read(kinds.configMap, ref);
-  if (there === null || madeBy(there) !== recoveryId) return `no ConfigMap ${name} of this recovery`;
+  if (there === null || getRecoveryId(there) !== recoveryId) return `no ConfigMap ${name} of this recovery`;
   await cluster.remove(kinds.configMap, ref, { uid: there.metadata.uid ?? '' });
   return `ConfigMap ${name} is taken away`;
 }

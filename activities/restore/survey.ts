@@ -4,44 +4,44 @@ import { parseSelector } from '../kubernetes/api/label-selector.ts';
 import { parseResults } from '../velero/api/results.ts';
 import { backupSummary } from '../velero/api/translate.ts';
 import { parseNativeSnapshots, parseVolumeInfos } from '../velero/api/volume-infos.ts';
-import { shareOut } from './apply/choose-engines.ts';
+import { assignEngines } from './apply/choose-engines.ts';
 import { dryRunCreations } from './apply/dry-run.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
 import { openSaved, type SavedBackup } from './archive/open-saved.ts';
 import type { PlannedObject, RestoreSurvey, SurveyInput } from './core/contract.ts';
 import { LiveKinds } from './core/live-kinds.ts';
-import { isCustomResource, type SavedObject, savedByPlan, summarize } from './core/saved-objects.ts';
+import { indexSavedObjects, isCustomResource, type SavedObject, summarize } from './core/saved-objects.ts';
 import { storeList } from './core/stored-list.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
-import { claimFindings } from './plan/claim-findings.ts';
-import { nodePortFindings } from './plan/created-object.ts';
-import { lostDefinitions } from './plan/definitions.ts';
+import { findClaimProblems } from './plan/claim-findings.ts';
+import { checkNodePorts } from './plan/created-object.ts';
+import { findMissingCrds } from './plan/definitions.ts';
 import { listExpectations } from './plan/expectations.ts';
 import { surveyGitOps } from './plan/gitops.ts';
 import { findDependents, findSideEffects, isHeldBack, isHeldBackInCopy, summarizeHeldBack } from './plan/held-back.ts';
-import { changingActions, emptyNamespaces, namespaceStates } from './plan/namespaces.ts';
+import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
 import { planObjects } from './plan/plan-objects.ts';
 import { buildExclusionRules, selectObjects } from './plan/select-objects.ts';
-import { deadWebhooks } from './plan/webhooks.ts';
-import { passedOver } from './transform/left-alone.ts';
+import { findUnreachableWebhooks } from './plan/webhooks.ts';
 import { readModifiers } from './transform/modifiers.ts';
 import { type PrepareContext, wantsStatus } from './transform/prepare-object.ts';
-import { type RestoredVolumes, restoredVolumes } from './transform/volumes.ts';
+import { getVeleroSkipReason } from './transform/skipped-objects.ts';
+import { classifyVolumes, type RestoredVolumes } from './transform/volumes.ts';
 import { findUnusedOptions, type GivenOptions } from './unused-options.ts';
 import {
-  demandUploader,
+  assertUploaderSupported,
   fileVolumes,
+  findDataMoverProblems,
+  findSeparatedClaims,
   kopiaCopies,
-  missingMovers,
   movedVolumes,
-  separated,
 } from './velero/file-volumes.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
-import { expectedOf, findMissingPods, getsData } from './verify/readiness.ts';
+import { countExpected, findMissingPods, getsData } from './verify/readiness.ts';
 import { ClaimPlan } from './volumes/plan-claims.ts';
 
-const mostErrors = 20;
-const mostFindings = 50;
+const maxErrors = 20;
+const maxFindings = 50;
 
 /** Reads the backup and the cluster, and plans every object. Writes only the stored lists. */
 export async function surveyRestore(deps: RestoreDependencies, input: SurveyInput): Promise<RestoreSurvey> {
@@ -73,7 +73,7 @@ export async function planSaved(
     );
   }
   const live = await LiveKinds.of(cluster, signal);
-  const includedResources = input.resources === null ? null : chosenKinds(input.resources, live, saved);
+  const includedResources = input.resources === null ? null : resolveSelectedKinds(input.resources, live, saved);
   const restoreStatus = input.restoreStatus && statusKinds(input.restoreStatus, live, saved);
   const chosen = selectObjects(saved, { namespaces: input.namespaces, resources: includedResources, labelSelector });
   const allowed = deps.allowedCustomResources?.(input.cluster) ?? [];
@@ -82,13 +82,13 @@ export async function planSaved(
     input.holdBack
       ? isHeldBack(resource, allowed)
       : copied.includes(namespace ?? '') && isHeldBackInCopy(resource, allowed);
-  const finishedKinds = fullNames('includeFinished', input.includeFinished ?? [], live, saved);
+  const finishedKinds = resolveResourceNames('includeFinished', input.includeFinished ?? [], live, saved);
   // A Job is never included for its status: the Job controller starts its pods before the status is written.
   const includesFinished = ({ resource, object }: SavedObject) =>
     finishedKinds.has(resource) ||
     (isCustomResource(resource) && wantsStatus(resource, object, { restoreStatus: restoreStatus ?? [] }));
   const restored = chosen.filter((one) => !holdsBack(one));
-  const definitions = await lostDefinitions(restored, saved, live);
+  const definitions = await findMissingCrds(restored, saved, live);
   const selected = [...new Set([...chosen, ...definitions])];
   const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
   const claims = await ClaimPlan.create(deps, input, {
@@ -108,8 +108,8 @@ export async function planSaved(
   const pause = createYielder();
   await pause();
   const { veleroVersion: version = '' } = input;
-  demandUploader(planned, { infos, file: `BackupVolumeInfos of ${input.backup}`, version });
-  const { objects, share } = await shareOut(
+  assertUploaderSupported(planned, { infos, file: `BackupVolumeInfos of ${input.backup}`, version });
+  const { objects, share } = await assignEngines(
     cluster,
     { ...input, ownVolumes, ...(restoreStatus && { restoreStatus }) },
     planned,
@@ -126,21 +126,24 @@ export async function planSaved(
     ...{ namespaceMapping: input.namespaceMapping, resources: includedResources },
   });
   const changed = objects.filter(({ action }) => changingActions.has(action));
-  const { states, labels } = await namespaceStates(deps, input, objects, saved);
+  const { states, labels } = await readNamespaceStates(deps, input, objects, saved);
   const remapped = Object.keys(input.namespaceMapping).length > 0;
   const { zones } = input;
-  const { findings, withData } = await claimFindings(cluster, saved, objects, methods, { remapped, zones, signal });
+  const { findings, withData } = await findClaimProblems(cluster, saved, objects, methods, { remapped, zones, signal });
   await pause();
   const list = await storeList(regions, input.lists, input, 'plan', objects);
   await pause();
   const files = fileVolumes(objects, infos, input.backup);
   const uploaded = [...files, ...movedVolumes(objects, infos, input.backup)];
-  const obstacles = [...separated(files), ...(await missingMovers(live, uploaded, input.veleroNamespace, location))];
+  const obstacles = [
+    ...findSeparatedClaims(files),
+    ...(await findDataMoverProblems(live, uploaded, input.veleroNamespace, location)),
+  ];
   const { errors } = parseResults(results, `BackupResults of ${input.backup}`);
   const heldBack = summarizeHeldBack(objects, findDependents(chosen, allowed, holdsBack));
   const expectations = await listExpectations(objects, saved);
   const missingPods = changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations) : undefined;
-  const savedOf = savedByPlan(saved, input.namespaceMapping);
+  const savedOf = indexSavedObjects(saved, input.namespaceMapping);
   const isCopied = ({ resource, from }: PlannedObject) => copied.includes(from ?? '') && isHeldBack(resource, allowed);
   const sideEffects = await findSideEffects(objects, savedOf, isCopied);
   const veleroExclusions = buildExclusionRules(objects, (object) => {
@@ -148,7 +151,7 @@ export async function planSaved(
     if (excludedResources.includes(resource) || (action === 'keep' && input.existing === 'keep')) return false;
     const isVeleroKind = !share?.direct || share.kinds.some((kind) => kind.resource === resource);
     const one = savedOf(object);
-    return isVeleroKind && one !== undefined && passedOver(one) === null;
+    return isVeleroKind && one !== undefined && getVeleroSkipReason(one) === null;
   });
   const createOnlyResources = listCreateOnlyResources(objects, input).filter((one) => !excludedResources.includes(one));
   const gitOps = await surveyGitOps({ cluster, live, savedOf }, objects, input.existing);
@@ -167,7 +170,7 @@ export async function planSaved(
     backupErrors: [
       ...damaged.map((file) => `${file} of the backup is damaged`),
       ...errors.map(({ namespace, text }) => (namespace === null ? text : `${namespace}: ${text}`)),
-    ].slice(0, mostErrors),
+    ].slice(0, maxErrors),
     ...summarize(objects),
     list,
     namespaces: states,
@@ -177,26 +180,26 @@ export async function planSaved(
     ...(restoreStatus && { restoreStatus }),
     unservedKinds: [...new Set(objects.flatMap(({ action, resource }) => (action === 'unserved' ? resource : [])))],
     definitions: definitions.length,
-    nodePorts: await nodePortFindings(objects, saved, live),
-    emptyNamespaces: emptyNamespaces(input.namespaces, saved, chosen),
-    silences: live.silences().slice(0, mostErrors),
-    webhooks: await deadWebhooks(cluster, changed, labels, signal, expectations),
-    claims: findings.slice(0, mostFindings),
+    nodePorts: await checkNodePorts(objects, saved, live),
+    emptyNamespaces: findEmptyNamespaces(input.namespaces, saved, chosen),
+    silences: live.silences().slice(0, maxErrors),
+    webhooks: await findUnreachableWebhooks(cluster, changed, labels, signal, expectations),
+    claims: findings.slice(0, maxFindings),
     claimsWithData: withData + objects.filter((one) => one.action !== 'create' && getsData(one)).length,
     ...(claimData !== undefined && { claimData }),
     ...(unusedOptions.length > 0 && { unusedOptions }),
-    ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, mostErrors) }),
+    ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, maxErrors) }),
     ...(input.listFiles && { files: kopiaCopies(files, backupSummary(backup).storageLocation) }),
-    expected: expectedOf(objects),
+    expected: countExpected(objects),
     ...(share !== undefined && { engines: share }),
-    ...(ownVolumes && volumesToMake(objects, selected, claims, infos, input.backup)),
+    ...(ownVolumes && listVolumesToCreate(objects, selected, claims, infos, input.backup)),
     ...(input.validate === 'server' && {
       dryRuns: await dryRunCreations(objects, {
         cluster,
         live,
         pace,
         saved,
-        context: dryRunContext(input, restoredVolumes(saved, volumes)),
+        context: dryRunContext(input, classifyVolumes(saved, volumes)),
       }),
     }),
   };
@@ -231,7 +234,7 @@ function dryRunContext(
 }
 
 /** The volumes to create for PVCs that get new PVs. */
-function volumesToMake(
+function listVolumesToCreate(
   planned: readonly PlannedObject[],
   selected: readonly SavedObject[],
   claims: ClaimPlan,
@@ -247,22 +250,22 @@ function volumesToMake(
   const all = claims
     .completeVolumes(snapshotVolumes(selected, snapshots))
     .filter(({ volume }) => created.has(volume.metadata.name));
-  return { volumes: all.slice(0, mostFindings), volumeCount: all.length };
+  return { volumes: all.slice(0, maxFindings), volumeCount: all.length };
 }
 
-function chosenKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): string[] {
-  const names = fullNames('resources', words, live, saved);
+function resolveSelectedKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): string[] {
+  const names = resolveResourceNames('resources', words, live, saved);
   // A PVC without its PV would stay Pending forever.
   if (names.has('persistentvolumeclaims')) names.add('persistentvolumes');
   return [...names].sort();
 }
 
 function statusKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): readonly string[] {
-  return words.includes('*') ? ['*'] : [...fullNames('restoreStatus', words, live, saved)].sort();
+  return words.includes('*') ? ['*'] : [...resolveResourceNames('restoreStatus', words, live, saved)].sort();
 }
 
 /** A name can also refer to a kind in the backup that the cluster does not serve. */
-function fullNames(
+function resolveResourceNames(
   field: string,
   words: readonly string[],
   live: LiveKinds,

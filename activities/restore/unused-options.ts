@@ -6,7 +6,7 @@ import { glob } from '../../lib/patterns.ts';
 import type { ModifierRule, PlannedObject } from './core/contract.ts';
 import type { SavedObject } from './core/saved-objects.ts';
 import { readModifiers } from './transform/modifiers.ts';
-import { meetsModifier } from './transform/prepare-object.ts';
+import { matchesModifier } from './transform/prepare-object.ts';
 
 export interface GivenOptions {
   readonly namespaceMapping: Readonly<Record<string, string>>;
@@ -66,7 +66,7 @@ async function findUnusedRules(selected: readonly SavedObject[], rules: readonly
     const [kind, modifiers] = [glob(rule.conditions.groupResource, '.'), readModifiers([rule])];
     for (const saved of selected) {
       await pause();
-      if (kind.test(saved.resource) && meetsModifier(saved, { modifiers })) return true;
+      if (kind.test(saved.resource) && matchesModifier(saved, { modifiers })) return true;
     }
     return false;
   };

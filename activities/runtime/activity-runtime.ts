@@ -58,17 +58,17 @@ export interface ActivityRuntime {
 const starts = new WeakMap<Context, number>();
 
 /** Time for the result to reach Temporal. */
-const lastWordMs = 2_000;
+const resultMarginMs = 2_000;
 
 /** Called by the worker as an attempt begins. */
-export function startOf(context: Context): number {
+export function getAttemptStart(context: Context): number {
   const start = starts.get(context) ?? Date.now();
   starts.set(context, start);
   return start;
 }
 
 /** The deadline of a wait: its own timeout, or just before Temporal's. */
-export function endOfWait(pace: ActivityRuntime, began: number, limitSeconds: number): number {
+export function getWaitDeadline(pace: ActivityRuntime, began: number, limitSeconds: number): number {
   return Math.min(began + limitSeconds * 1000, pace.ends?.() ?? Number.POSITIVE_INFINITY);
 }
 
@@ -79,7 +79,7 @@ export const activityRuntime: ActivityRuntime = {
     const context = Context.current();
     const { attempt, scheduledTimestampMs } = context.info;
     // Time that the first attempt spent waiting for a worker does not count.
-    return attempt > 1 ? scheduledTimestampMs : startOf(context);
+    return attempt > 1 ? scheduledTimestampMs : getAttemptStart(context);
   },
   ends: () => {
     const context = Context.current();
@@ -88,7 +88,7 @@ export const activityRuntime: ActivityRuntime = {
     const inAll =
       info.scheduleToCloseTimeoutMs > 0 ? info.scheduleToCloseTimeoutMs - earlier : Number.POSITIVE_INFINITY;
     const inOne = info.startToCloseTimeoutMs > 0 ? info.startToCloseTimeoutMs : Number.POSITIVE_INFINITY;
-    return startOf(context) + Math.min(inAll, inOne) - lastWordMs;
+    return getAttemptStart(context) + Math.min(inAll, inOne) - resultMarginMs;
   },
   sleep: (milliseconds) => Context.current().sleep(milliseconds),
   signal: () => {

@@ -10,19 +10,6 @@ type InputOf<Activity> = Activity extends (input: infer Input) => unknown ? Inpu
 /** A schema for each activity of a system. */
 export type InputSchemas<System extends object> = { readonly [Name in keyof System]: z.ZodType<InputOf<System[Name]>> };
 
-/** `never` for a schema that leaves out a field of the input, which the compiler would let pass where the field is optional. */
-type Complete<System extends object, Schemas extends InputSchemas<System>> = {
-  readonly [Name in keyof System]: Exclude<keyof InputOf<System[Name]>, keyof z.output<Schemas[Name]>> extends never
-    ? Schemas[Name]
-    : never;
-};
-
-/** The schemas of a system's activities, by its own types: `inputsOf<System>()({ ... })`. */
-export function inputsOf<System extends object>() {
-  return <Schemas extends InputSchemas<System>>(schemas: Schemas & Complete<System, Schemas>): InputSchemas<System> =>
-    schemas;
-}
-
 type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
 
 /** The input type of an activity, derived from its schema. */

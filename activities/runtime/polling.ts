@@ -1,19 +1,19 @@
 import type { Code } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { type ActivityRuntime, endOfWait } from './activity-runtime.ts';
+import { type ActivityRuntime, getWaitDeadline } from './activity-runtime.ts';
 
 /** The result of one poll: the final value, or what is still missing. */
-export type Look<T> = { readonly done: T } | { readonly missing: string };
+export type PollResult<T> = { readonly done: T } | { readonly missing: string };
 
-export interface Pauses {
+export interface PollIntervals {
   readonly firstMs: number;
   readonly longestMs: number;
   /** Pause at least this multiple of the last poll's duration, to limit the load on large clusters. */
   readonly perLook: number;
 }
 
-const ofCluster: Pauses = { firstMs: 200, longestMs: 1_000, perLook: 4 };
-const longestPauseAfterLookMs = 5_000;
+const defaultIntervals: PollIntervals = { firstMs: 200, longestMs: 1_000, perLook: 4 };
+const maxLoadPauseMs = 5_000;
 
 /**
  * Polls until done, at least once, and reports what is missing. Throws `code` after `limitSeconds` since `began`, or
@@ -23,16 +23,16 @@ export async function poll<T>(
   pace: ActivityRuntime,
   limitSeconds: number,
   code: Code,
-  look: () => Promise<Look<T>>,
+  look: () => Promise<PollResult<T>>,
   began = pace.now(),
-  { firstMs, longestMs, perLook }: Pauses = ofCluster,
+  { firstMs, longestMs, perLook }: PollIntervals = defaultIntervals,
 ): Promise<T> {
-  const deadline = endOfWait(pace, began, limitSeconds);
+  const deadline = getWaitDeadline(pace, began, limitSeconds);
   let pause = firstMs;
   for (;;) {
     const asked = pace.now();
-    const seen = await patient(look);
-    const rest = Math.min(longestPauseAfterLookMs, (pace.now() - asked) * perLook);
+    const seen = await tolerateOutage(look);
+    const rest = Math.min(maxLoadPauseMs, (pace.now() - asked) * perLook);
     if ('done' in seen) return seen.done;
     if (pace.now() >= deadline)
       throw new RekindleError(code, `${seen.missing} (waited ${Math.round((pace.now() - began) / 1000)} s)`);
@@ -42,7 +42,7 @@ export async function poll<T>(
   }
 }
 
-async function patient<T>(look: () => Promise<Look<T>>): Promise<Look<T>> {
+async function tolerateOutage<T>(look: () => Promise<PollResult<T>>): Promise<PollResult<T>> {
   try {
     return await look();
   } catch (error) {

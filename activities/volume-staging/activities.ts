@@ -1,19 +1,19 @@
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../kubernetes/api/objects.ts';
+import { findMissingPermissions } from '../kubernetes/api/permissions.ts';
 import type { KubernetesClusters } from '../kubernetes/api/port.ts';
-import { missingRights } from '../kubernetes/api/rights.ts';
 import type { ClaimName } from '../kubernetes/volumes/contract.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
+import { requestKinds, type StagingContext } from './context.ts';
 import type { StagingActivities } from './contract.ts';
 import { findCopies } from './find-copies.ts';
-import { moveVolume, removeStaging } from './leave.ts';
-import { requestKinds, type Site } from './site.ts';
+import { moveVolume, removeStaging } from './finish.ts';
 import { startStaging } from './start.ts';
 import { watchStaging } from './watch.ts';
 
 export interface StagingDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
-  readonly settings: (cluster: string) => Pick<Site, 'veleroNamespace' | 'image'>;
+  readonly settings: (cluster: string) => Pick<StagingContext, 'veleroNamespace' | 'image'>;
   readonly pace?: ActivityRuntime;
 }
 
@@ -22,7 +22,7 @@ export function createStagingActivities({
   settings,
   pace = activityRuntime,
 }: StagingDependencies): StagingActivities {
-  const siteOf = ({ cluster }: { readonly cluster: string }): Site => ({
+  const siteOf = ({ cluster }: { readonly cluster: string }): StagingContext => ({
     port: clusters.cluster(cluster),
     pace,
     ...settings(cluster),
@@ -40,7 +40,7 @@ export function createStagingActivities({
       const own = [kinds.namespace, kinds.pod].flatMap(({ plural }) =>
         ['create', 'delete'].map((verb) => ({ verb, group: '', resource: plural })),
       );
-      return missingRights(port, [
+      return findMissingPermissions(port, [
         ...own,
         { verb: 'create', group, resource, ...(group === 'velero.io' && { namespace }) },
       ]);
@@ -57,7 +57,7 @@ export function createStagingActivities({
 }
 
 export async function readClaimShape(
-  { port, pace }: Site,
+  { port, pace }: StagingContext,
   { namespace, claim: name }: ClaimName,
 ): ReturnType<StagingActivities['readClaimShape']> {
   const claim = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name }, pace.signal());

@@ -72,7 +72,7 @@ export interface StagingActivities {
   watchStaging(input: Input<typeof stagingInputs.watchStaging>): Promise<StagingState>;
   moveStagedVolume(input: MoveVolumeInput): Promise<string>;
   /** Returns the PVs that still hold restored data, because they were not provisioned for the scratch PVC. */
-  removeStaging(input: StagingPlace): Promise<readonly string[]>;
+  removeStaging(input: StagingTarget): Promise<readonly string[]>;
 }
 
 /** A recovery has one scratch namespace at a time. */
@@ -128,7 +128,7 @@ export const stagingInputs = {
 };
 
 export type FindCopiesInput = Input<typeof stagingInputs.findClaimCopies>;
-export type StagingPlace = Input<typeof stagingInputs.removeStaging>;
+export type StagingTarget = Input<typeof stagingInputs.removeStaging>;
 export type StagingInput = Input<typeof stagingInputs.startStaging>;
 export type MoveVolumeInput = Input<typeof stagingInputs.moveStagedVolume>;
-export type Staging = Omit<StagingInput, keyof StagingPlace>;
+export type Staging = Omit<StagingInput, keyof StagingTarget>;

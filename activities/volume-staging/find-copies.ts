@@ -7,34 +7,35 @@ import { vendorMessage } from '../../lib/vendor-message.ts';
 import { type Artifact, claims } from '../kasten/artifacts.ts';
 import { choosePoint } from '../kasten/choose-point.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
-import { brokenAlone } from '../kubernetes/api/discovery.ts';
+import { explainGroupFailure } from '../kubernetes/api/discovery.ts';
 import type { KubernetesObject } from '../kubernetes/api/port.ts';
-import { missingMovers } from '../restore/velero/file-volumes.ts';
+import { findDataMoverProblems } from '../restore/velero/file-volumes.ts';
 import type { KopiaCopy } from '../velero/api/contract.ts';
 import type { BackupObject, StorageLocationObject } from '../velero/api/objects.ts';
 import { veleroKinds } from '../velero/api/objects.ts';
 import { backupSummary } from '../velero/api/translate.ts';
 import { backupKinds } from '../velero/backup/objects.ts';
+import type { StagingContext } from './context.ts';
 import type { ClaimCopies, ClaimCopy, FindCopiesInput, UnusableCopy } from './contract.ts';
-import type { Site } from './site.ts';
 
 type Found = ClaimCopy | UnusableCopy;
 
 /** Checking each copy takes several API calls. */
-const mostOfVelero = 5;
+const maxVeleroCopies = 5;
 
-export async function findCopies(site: Site, input: FindCopiesInput): Promise<ClaimCopies> {
+export async function findCopies(site: StagingContext, input: FindCopiesInput): Promise<ClaimCopies> {
   const found: Found[] = [];
   const unread: string[] = [];
   for (const [tool, find] of [
-    ['Velero', ofVelero],
-    ['Kasten K10', ofKasten],
+    ['Velero', findVeleroCopies],
+    ['Kasten K10', findKastenCopies],
   ] as const) {
     try {
       found.push(...(await find(site, input)));
     } catch (error) {
       if (!(error instanceof RekindleError)) throw error;
-      const down = find === ofKasten && brokenAlone(kastenKinds.restorePoint.apiVersion, error) !== null;
+      const down =
+        find === findKastenCopies && explainGroupFailure(kastenKinds.restorePoint.apiVersion, error) !== null;
       if (!down && error.code !== 'forbidden') throw error;
       unread.push(`${tool} (${down ? 'its API does not answer' : 'not installed, or this worker may not read it'})`);
     }
@@ -42,8 +43,8 @@ export async function findCopies(site: Site, input: FindCopiesInput): Promise<Cl
   return { copies: found.filter((one) => 'from' in one), unusable: found.filter((one) => 'why' in one), unread };
 }
 
-async function ofKasten(
-  { port: cluster, pace }: Site,
+async function findKastenCopies(
+  { port: cluster, pace }: StagingContext,
   { namespace, claim, backup }: FindCopiesInput,
 ): Promise<Found[]> {
   const signal = pace.signal();
@@ -81,7 +82,7 @@ const upload = z.object({
 
 type Upload = z.output<typeof upload> & Pick<KopiaCopy, 'kind'>;
 
-async function ofVelero(site: Site, { namespace, claim, backup }: FindCopiesInput): Promise<Found[]> {
+async function findVeleroCopies(site: StagingContext, { namespace, claim, backup }: FindCopiesInput): Promise<Found[]> {
   const { port, pace, veleroNamespace } = site;
   const isOfClaim = ({ metadata, spec }: KubernetesObject) => {
     const {
@@ -103,10 +104,14 @@ async function ofVelero(site: Site, { namespace, claim, backup }: FindCopiesInpu
     }
   }
   uploads.sort((one, other) => other.status.startTimestamp.localeCompare(one.status.startTimestamp));
-  return Promise.all(uploads.slice(0, mostOfVelero).map((one) => judged(site, namespace, one)));
+  return Promise.all(uploads.slice(0, maxVeleroCopies).map((one) => checkUpload(site, namespace, one)));
 }
 
-async function judged(site: Site, from: string, { kind, metadata, spec, status }: Upload): Promise<Found> {
+async function checkUpload(
+  site: StagingContext,
+  from: string,
+  { kind, metadata, spec, status }: Upload,
+): Promise<Found> {
   const { port, pace, veleroNamespace: namespace } = site;
   const [{ name }] = metadata.ownerReferences;
   const { backupStorageLocation: location } = spec;
@@ -123,7 +128,7 @@ async function judged(site: Site, from: string, { kind, metadata, spec, status }
     ...(['Completed', 'PartiallyFailed'].includes(phase) ? [] : [`its Backup is ${phase}`]),
     ...(['kopia', 'velero'].includes(uploader) ? [] : [`it was written by ${uploader}, and only kopia is supported`]),
     ...(store?.status?.phase === 'Available' ? [] : [`its storage location ${location} is not Available`]),
-    ...(await missingMovers(port, [{ from, uploader: 'kopia' }], namespace, location)),
+    ...(await findDataMoverProblems(port, [{ from, uploader: 'kopia' }], namespace, location)),
   ];
   // An upload may begin long after its snapshot was taken.
   const takenAt = (kind === 'moved' ? startedAt : null) ?? status.startTimestamp;

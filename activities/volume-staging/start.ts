@@ -1,21 +1,21 @@
 /** Creates the scratch namespace, a PVC and a pod, and requests the data from the backup tool. */
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { claims, readHoldings } from '../kasten/artifacts.ts';
+import { claims, readRestorePointContents } from '../kasten/artifacts.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
+import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { type Kind, kind, kinds, type ObjectRef } from '../kubernetes/api/kinds.ts';
-import { madeBy, recoveryMarks } from '../kubernetes/api/marks.ts';
 import type { PodSpec, Workload } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject } from '../kubernetes/api/port.ts';
 import { importedPair } from '../kubernetes/csi-snapshots/objects.ts';
 import { holdMethodOf } from '../kubernetes/workloads/hold-methods.ts';
 import { templateOf } from '../kubernetes/workloads/workload-reference.ts';
 import type { KopiaCopy } from '../velero/api/contract.ts';
+import { excludeFromBackupLabel, requestKinds, type StagingContext, stagingRef, veleroRequestRef } from './context.ts';
 import type { DriverCopy, KastenCopy, Staging, StagingInput } from './contract.ts';
-import { notBackedUp, requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
 
 const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');
 
-interface Scratch extends Site {
+interface Scratch extends StagingContext {
   readonly input: StagingInput;
   /** The scratch namespace. Objects elsewhere name it as their owner, so they are garbage-collected with it. */
   readonly owner: {
@@ -26,23 +26,23 @@ interface Scratch extends Site {
   };
 }
 
-export async function startStaging(site: Site, input: StagingInput): Promise<void> {
+export async function startStaging(site: StagingContext, input: StagingInput): Promise<void> {
   const { from } = input;
   const { namespace: name } = stagingRef(input);
-  const labels = { [notBackedUp]: 'true' };
+  const labels = { [excludeFromBackupLabel]: 'true' };
   const uid = await ensure({ ...site, input }, kinds.namespace, { metadata: { name, labels } });
   if ((await site.port.read(serviceAccount, { namespace: name, name: 'default' }, site.pace.signal())) === null)
     throw new RekindleError('not-yet', `namespace ${name} has no ServiceAccount for its pod yet`);
   const scratch: Scratch = { ...site, input, owner: { apiVersion: 'v1', kind: 'Namespace', name, uid } };
-  if (from.kind === 'kasten') return byKasten(scratch, from);
-  return from.kind === 'snapshot' ? byDriver(scratch, from) : byVelero(scratch, from);
+  if (from.kind === 'kasten') return stageFromKasten(scratch, from);
+  return from.kind === 'snapshot' ? stageFromSnapshot(scratch, from) : stageFromVelero(scratch, from);
 }
 
 /**
  * Creates the request that a Restore would create for this volume. A Restore cannot select one PVC, and would start
  * the application.
  */
-async function byVelero(scratch: Scratch, from: KopiaCopy): Promise<void> {
+async function stageFromVelero(scratch: Scratch, from: KopiaCopy): Promise<void> {
   const { input, owner } = scratch;
   // Provisioners ignore a PVC with a selector, so it waits for the data mover's volume.
   const selector = { matchLabels: { 'velero.io/dynamic-pv-restore': owner.uid } };
@@ -63,9 +63,9 @@ async function byVelero(scratch: Scratch, from: KopiaCopy): Promise<void> {
   });
 }
 
-async function byKasten(scratch: Scratch, { content, digest, profile }: KastenCopy): Promise<void> {
+async function stageFromKasten(scratch: Scratch, { content, digest, profile }: KastenCopy): Promise<void> {
   const { port, pace, input } = scratch;
-  if ((await readHoldings(port, content, pace.signal())).digest !== digest)
+  if ((await readRestorePointContents(port, content, pace.signal())).digest !== digest)
     throw new RekindleError('drifted', `RestorePointContent ${content} is not the one that the plan was made from`);
   const metadata = stagingRef(input);
   const { restorePoint } = kastenKinds;
@@ -81,7 +81,7 @@ async function byKasten(scratch: Scratch, { content, digest, profile }: KastenCo
   });
 }
 
-async function byDriver(scratch: Scratch, { driver, snapshotHandle }: DriverCopy): Promise<void> {
+async function stageFromSnapshot(scratch: Scratch, { driver, snapshotHandle }: DriverCopy): Promise<void> {
   const { input, owner } = scratch;
   const { content, snapshot } = importedPair(
     { ...input, namespace: owner.name, driver, snapshotHandle, sourceVolumeMode: 'Filesystem' },
@@ -119,7 +119,7 @@ export async function ensurePod(
   return ensure(scratch, kinds.pod, { metadata: stagingRef(input), spec });
 }
 
-async function podSpecOf({ port, pace }: Site, of: Kind, ref: ObjectRef): Promise<PodSpec> {
+async function podSpecOf({ port, pace }: StagingContext, of: Kind, ref: ObjectRef): Promise<PodSpec> {
   const found = await port.read<Workload>(of, ref, pace.signal());
   const template = found === null ? null : templateOf(found);
   if (template === null) throw new RekindleError('drifted', `${of.kind} ${ref.namespace}/${ref.name} is gone`);
@@ -132,10 +132,10 @@ async function ensure(
   of: Kind,
   object: KubernetesObject,
 ): Promise<string> {
-  const metadata = { ...object.metadata, annotations: recoveryMarks(input) };
+  const metadata = { ...object.metadata, annotations: recoveryAnnotations(input) };
   const found = (await port.read(of, metadata, pace.signal())) ?? (await port.create(of, { ...object, metadata }));
   // K10 stores its objects itself, and may drop annotations.
-  if (madeBy(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
+  if (getRecoveryId(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
     throw new RekindleError('drifted', `${of.kind} ${metadata.name} was created by somebody else`);
   if (found.metadata.deletionTimestamp !== undefined)
     throw new RekindleError('not-yet', `${of.kind} ${metadata.name} is being deleted`);

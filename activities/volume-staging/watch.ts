@@ -1,4 +1,3 @@
-
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
@@ -9,19 +8,19 @@ import { describePodState } from '../kubernetes/api/objects.ts';
 import type { VolumeSnapshot } from '../kubernetes/csi-snapshots/objects.ts';
 import { importedName } from '../kubernetes/csi-snapshots/objects.ts';
 import { poll } from '../runtime/polling.ts';
+import { requestKinds, type StagingContext, stagingRef, veleroRequestRef } from './context.ts';
 import type { StagingInput, StagingState } from './contract.ts';
-import { requestKinds, type Site, stagingRef, veleroRequestRef } from './site.ts';
 import { ensurePod } from './start.ts';
 
 /** Waits until the tool has completed and a pod has mounted the volume. On timeout, returns the last state. */
 export async function watchStaging(
-  site: Site,
+  site: StagingContext,
   input: StagingInput & { readonly limitSeconds: number },
 ): Promise<StagingState> {
   let last: StagingState = { outcome: 'running', detail: 'the API does not answer', volumeName: null };
   try {
     return await poll(site.pace, input.limitSeconds, 'not-yet', async () => {
-      last = await look(site, input);
+      last = await readStagingState(site, input);
       return last.outcome === 'running' ? { missing: last.detail } : { done: last };
     });
   } catch (error) {
@@ -30,7 +29,7 @@ export async function watchStaging(
   }
 }
 
-async function look(site: Site, input: StagingInput): Promise<StagingState> {
+async function readStagingState(site: StagingContext, input: StagingInput): Promise<StagingState> {
   const { port, pace } = site;
   const { kind } = input.from;
   const ref = stagingRef(input);
@@ -61,7 +60,11 @@ async function look(site: Site, input: StagingInput): Promise<StagingState> {
   return { outcome: 'running', detail: `${tool.detail}; pod ${namespace}/${ref.name}: ${state}`, volumeName };
 }
 
-async function toolState(site: Site, input: StagingInput, uid: string): Promise<Omit<StagingState, 'volumeName'>> {
+async function toolState(
+  site: StagingContext,
+  input: StagingInput,
+  uid: string,
+): Promise<Omit<StagingState, 'volumeName'>> {
   const { port, pace } = site;
   const of = requestKinds[input.from.kind];
   const ref = stagingRef(input);

@@ -77,7 +77,7 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   'codec-server': ['rekindle codec-server --token-file secrets/codec-token --ui-origin https://temporal.example.com'],
 };
 
-export function examplesOf(name: CommandName): string {
+export function formatExamples(name: CommandName): string {
   const lines = examples[name] ?? [];
   return lines.length === 0 ? '' : `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
 }

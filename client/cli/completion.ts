@@ -1,12 +1,12 @@
 import tab from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
 import { scenarios } from '../../workflows/scenarios/index.ts';
-import { withRecoveries } from './reach.ts';
+import { withRecoveries } from './backend.ts';
 
 /** The shell blocks on every completion request. */
 const limitMs = 2_000;
 /** Commands that take a workflow id, and which recoveries to suggest. */
-const about = {
+const workflowCommands = {
   show: 'any',
   watch: 'running',
   approve: 'running',
@@ -28,10 +28,12 @@ export async function addCompletion(program: Command, args: readonly string[]): 
       for (const { slug, summary } of scenarios) complete(slug, summary);
     };
   }
-  const command = args.slice(2).find((word) => Object.hasOwn(about, word)) as keyof typeof about | undefined;
+  const command = args.slice(2).find((word) => Object.hasOwn(workflowCommands, word)) as
+    | keyof typeof workflowCommands
+    | undefined;
   const workflow = command === undefined ? undefined : completion.commands.get(command)?.arguments.get('workflow');
   if (workflow === undefined || command === undefined) return;
-  const found = await recentIds(about[command] === 'running');
+  const found = await recentIds(workflowCommands[command] === 'running');
   workflow.handler = (complete) => {
     for (const [id, state] of found) complete(id, state);
   };

@@ -11,7 +11,7 @@ import { renderList, stateOf } from './render/list.ts';
 /** Milliseconds between progress queries. */
 const interval = 500;
 /** Milliseconds before a retry when Temporal is unreachable. */
-const patience = 2_000;
+const retryDelayMs = 2_000;
 
 /** When to stop following a recovery that is still running. */
 export interface FollowLimits {
@@ -28,7 +28,7 @@ const firstAnswerMs = 5_000;
 /** During a rollout of a release or a key, one worker may fail on a run that the next one continues. */
 const unreadableGraceMs = 10_000;
 
-export type Followed =
+export type FollowOutcome =
   | { readonly kind: 'ended'; readonly result: RecoveryResult }
   | { readonly kind: 'left'; readonly why: keyof typeof leftRunning; readonly last: Progress | null };
 
@@ -42,9 +42,9 @@ export async function follow(
   painter: Painter,
   runId?: string,
   { untilPerson = false, deadline = null, signal }: FollowLimits = {},
-): Promise<Followed> {
+): Promise<FollowOutcome> {
   const left = new AbortController();
-  const ended = end(recoveries, workflowId, runId, left.signal);
+  const ended = waitForResult(recoveries, workflowId, runId, left.signal);
   const begun = Date.now();
   let last: Progress | null = null;
   let unreadableSince: number | null = null;
@@ -59,7 +59,11 @@ export async function follow(
   );
   const stopped = new Promise<null>((resolve) => signal?.addEventListener('abort', () => resolve(null)));
   for (;;) {
-    const looked = await Promise.race([look(recoveries, workflowId, runId), settled.then(() => null), stopped]);
+    const looked = await Promise.race([
+      tryGetProgress(recoveries, workflowId, runId),
+      settled.then(() => null),
+      stopped,
+    ]);
     if (over) break;
     if (isUnreadable(looked)) {
       unreadableSince ??= Date.now();
@@ -75,24 +79,24 @@ export async function follow(
       unreadableSince = null;
       painter.paint(looked);
     }
-    const why = untilPerson && awaitsPerson(last) ? 'person' : null;
+    const why = untilPerson && awaitsOperator(last) ? 'person' : null;
     if (why !== null || signal?.aborted || (deadline !== null && Date.now() >= deadline)) {
       left.abort();
-      return { kind: 'left', why: why ?? (awaitsPerson(last) ? 'person' : 'timeout'), last };
+      return { kind: 'left', why: why ?? (awaitsOperator(last) ? 'person' : 'timeout'), last };
     }
     await Promise.race([settled, delay(interval)]);
   }
-  const final = await look(recoveries, workflowId, runId).catch(() => null);
+  const final = await tryGetProgress(recoveries, workflowId, runId).catch(() => null);
   painter.finish(final instanceof Error ? null : final);
   return { kind: 'ended', result: await ended };
 }
 
-function awaitsPerson(progress: Progress | null): boolean {
+function awaitsOperator(progress: Progress | null): boolean {
   const standstill = progress?.standstill ?? null;
   return standstill === 'awaiting-approval' || standstill === 'needs-operator' || standstill === 'paused';
 }
 
-async function end(
+async function waitForResult(
   recoveries: RunReader,
   workflowId: string,
   runId: string | undefined,
@@ -103,24 +107,24 @@ async function end(
       return await recoveries.result(workflowId, runId, left);
     } catch (error) {
       if (left.aborted) break;
-      if (!passes(error)) throw error;
-      await delay(patience);
+      if (!isTransient(error)) throw error;
+      await delay(retryDelayMs);
     }
   }
   // The caller has left, and another poll would keep the process alive.
   return new Promise(() => {});
 }
 
-async function look(recoveries: RunReader, workflowId: string, runId?: string): Promise<Progress | Error> {
+async function tryGetProgress(recoveries: RunReader, workflowId: string, runId?: string): Promise<Progress | Error> {
   try {
     return await recoveries.progress(workflowId, runId);
   } catch (error) {
-    if (passes(error) || isUnreadable(error)) return error;
+    if (isTransient(error) || isUnreadable(error)) return error;
     throw error;
   }
 }
 
-export function passes(error: unknown): error is ClientError {
+export function isTransient(error: unknown): error is ClientError {
   return error instanceof ClientError && (error.code === 'no-worker' || error.code === 'unreachable');
 }
 
@@ -130,7 +134,7 @@ function delay(milliseconds: number): Promise<void> {
 
 const intervalMs = 2_000;
 /** Recoveries that wait for an operator are listed first. */
-const most = 200;
+const maxListed = 200;
 
 /** Displays all running recoveries until the deadline: redrawn on a terminal, otherwise one line per change. */
 export async function watchAll(
@@ -141,7 +145,7 @@ export async function watchAll(
   let drawn = 0;
   let before = new Map<string, string>();
   while (deadline === null || Date.now() < deadline) {
-    const found = await listed(recoveries);
+    const found = await tryListRunning(recoveries);
     if (found instanceof ClientError) {
       if (screen.size() === null) screen.write(`${printable(found.message)}\n`);
     } else if (screen.size() === null) {
@@ -162,12 +166,14 @@ export async function watchAll(
   }
 }
 
-async function listed(recoveries: Pick<RecoverySource, 'list'>): Promise<readonly ListedRecovery[] | ClientError> {
+async function tryListRunning(
+  recoveries: Pick<RecoverySource, 'list'>,
+): Promise<readonly ListedRecovery[] | ClientError> {
   try {
-    const found = await recoveries.list({ running: true, limit: most });
+    const found = await recoveries.list({ running: true, limit: maxListed });
     return found.toSorted((one, other) => Number(other.waitingFor !== null) - Number(one.waitingFor !== null));
   } catch (error) {
-    if (passes(error)) return error;
+    if (isTransient(error)) return error;
     throw error;
   }
 }

@@ -15,8 +15,8 @@ import { sandboxHint } from '../../config/settings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { ClientError } from '../recoveries/client-error.ts';
-import { every } from './commands/every.ts';
-import { type CommandName, commands, examplesOf } from './commands.ts';
+import { commandLoaders } from './commands/loaders.ts';
+import { type CommandName, commands, formatExamples } from './commands.ts';
 import { UsageError } from './output.ts';
 import { printable } from './render/format.ts';
 
@@ -96,8 +96,8 @@ const program = new Command('rekindle')
 const given = process.argv.slice(2);
 const completes = given[0] === 'completion' || given[0] === 'complete';
 for (const [name, summary] of Object.entries(commands)) {
-  const command = completes || given.includes(name) ? await every[name as CommandName]() : new Command(name);
-  program.addCommand(command.summary(summary).addHelpText('after', examplesOf(name as CommandName)));
+  const command = completes || given.includes(name) ? await commandLoaders[name as CommandName]() : new Command(name);
+  program.addCommand(command.summary(summary).addHelpText('after', formatExamples(name as CommandName)));
 }
 if (completes) {
   const { addCompletion } = await import('./completion.ts');
@@ -113,7 +113,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 try {
   await program.parseAsync();
 } catch (error) {
-  process.stderr.write(`rekindle: ${printable(explained(error))}\n`);
+  process.stderr.write(`rekindle: ${printable(formatError(error))}\n`);
   const hint = error instanceof ConfigError || isUnreachable(error) ? sandboxHint() : null;
   if (hint !== null) process.stderr.write(`${hint}\n`);
   process.exitCode = 1;
@@ -122,7 +122,7 @@ try {
 }
 
 /** Expected errors print their message. Any other error is a bug and prints its stack. */
-function explained(error: unknown): string {
+function formatError(error: unknown): string {
   if (error instanceof RekindleError) return `${error.code}: ${error.message}. ${error.next}`;
   const made = [UsageError, ClientError, ConfigError, EnvironmentError];
   if (made.some((kind) => error instanceof kind)) return (error as Error).message;

@@ -3,8 +3,8 @@ import type { Settings } from '../../config/settings.ts';
 import type { NameRule } from '../../contracts/names.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
+import { requester } from './backend.ts';
 import { type OutputOptions, outputOption, UsageError } from './output.ts';
-import { requester } from './reach.ts';
 import { checkedInput, findScenario, readInputText } from './read-input.ts';
 
 /** A parser for an option whose value is a name of the given kind. */

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import { terminalWishes } from '../../config/environment/environment.ts';
-import { shownJson } from '../../lib/shown-text.ts';
+import { readTerminalOptions } from '../../config/environment/environment.ts';
+import { toDisplayJson } from '../../lib/sanitize.ts';
 import { coloured, plain, printable, type Style } from './render/format.ts';
 
 export interface OutputOptions {
@@ -12,7 +12,7 @@ export function outputOption(): Option {
 }
 
 export function printJson(value: unknown): void {
-  process.stdout.write(`${shownJson(value)}\n`);
+  process.stdout.write(`${toDisplayJson(value)}\n`);
 }
 
 export function printText(text: string): void {
@@ -20,26 +20,26 @@ export function printText(text: string): void {
 }
 
 /** Writes to standard error, so that standard output stays machine-readable. */
-export function printAside(text: string): void {
+export function printStderr(text: string): void {
   process.stderr.write(text.endsWith('\n') ? text : `${text}\n`);
 }
 
 export function printWarning(message: string): void {
-  printAside(printable(`rekindle: warning: ${message}`));
+  printStderr(printable(`rekindle: warning: ${message}`));
 }
 
 /** Prints which resource a check of `cluster` is reading, whenever that changes. */
 export function createCheckReporter(cluster: string): (resource: string) => void {
   let last = '';
   return (resource) => {
-    if (resource !== last) printAside(printable(`${cluster}: looking at ${resource}`));
+    if (resource !== last) printStderr(printable(`${cluster}: looking at ${resource}`));
     last = resource;
   };
 }
 
 /** Uses colour only on a terminal, and honours NO_COLOR (https://no-color.org). */
 export function styleOf(stream: { readonly isTTY?: boolean }): Style {
-  return stream.isTTY === true && terminalWishes().colour ? coloured : plain;
+  return stream.isTTY === true && readTerminalOptions().colour ? coloured : plain;
 }
 
 /** Invalid usage. The message says what was given, what is allowed and how to fix it. */

@@ -1,7 +1,7 @@
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Style } from './render/format.ts';
 import { fitToScreen, printable, type ScreenSize } from './render/format.ts';
-import { changes, heartbeat, renderProgress } from './render/progress.ts';
+import { heartbeat, renderChanges, renderProgress } from './render/progress.ts';
 
 export interface Screen {
   /** Null if the output is not a terminal, in which case nothing is redrawn. */
@@ -20,12 +20,12 @@ export interface Painter {
   finish(progress: Progress | null): void;
 }
 
-export function painterFor(screen: Screen): Painter {
-  return screen.size() === null ? new Appended(screen) : new Redrawn(screen);
+export function createPainter(screen: Screen): Painter {
+  return screen.size() === null ? new LogPainter(screen) : new TerminalPainter(screen);
 }
 
 /** For a terminal: redraws the whole state. */
-class Redrawn implements Painter {
+class TerminalPainter implements Painter {
   #drawn = 0;
   #last: readonly string[] = [];
   readonly #screen: Screen;
@@ -61,7 +61,7 @@ class Redrawn implements Painter {
 }
 
 /** For a pipe or a log: appends changes and a periodic heartbeat. */
-class Appended implements Painter {
+class LogPainter implements Painter {
   static readonly heartbeatMs = 30_000;
   #before: Progress | null = null;
   #wroteAt = Date.now();
@@ -76,10 +76,10 @@ class Appended implements Painter {
     const shown = printable(progress);
     const { style } = this.#screen;
     this.#troubled = false;
-    this.#write(changes(this.#before, shown, style, this.#screen.withCommands));
+    this.#write(renderChanges(this.#before, shown, style, this.#screen.withCommands));
     this.#before = shown;
     const now = Date.now();
-    if (now - this.#wroteAt >= Appended.heartbeatMs) this.#write([heartbeat(shown, now, style)]);
+    if (now - this.#wroteAt >= LogPainter.heartbeatMs) this.#write([heartbeat(shown, now, style)]);
   }
 
   trouble(message: string): void {

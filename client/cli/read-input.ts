@@ -77,7 +77,7 @@ export function checkedInput(
           ({ path, given, expected, advice }) =>
             `${path || 'the input'}: got ${given}, expected ${expected}. ${advice}`,
         );
-  const problems = [...contradictions(parsed, fields), ...wrong, ...unknownClusters(merged, clusters)];
+  const problems = [...findConflicts(parsed, fields), ...wrong, ...unknownClusters(merged, clusters)];
   if (checked.ok && problems.length === 0) return checked.input as unknown as RecoveryInput;
   const lines = problems.map((problem) => `  ${problem}`);
   throw new UsageError([`the input of ${scenario.slug} is not valid; nothing was started:`, ...lines].join('\n'));
@@ -132,7 +132,7 @@ function optionFields({ cluster, dryRun, approval, reason, incident, actor }: In
 const optionNames: Readonly<Record<string, string>> = { dryRun: '--dry-run', requestedBy: '--actor' };
 
 /** An option that contradicts the input is an error, not a silent winner. */
-function contradictions(input: Record<string, unknown>, fields: Record<string, unknown>): string[] {
+function findConflicts(input: Record<string, unknown>, fields: Record<string, unknown>): string[] {
   return Object.entries(fields)
     .filter(([name, value]) => input[name] !== undefined && input[name] !== value)
     .map(

@@ -1,14 +1,14 @@
-import { restoredWhole } from '../../contracts/restore-point-key.ts';
+import { listFullyRestoredNamespaces } from '../../contracts/restore-point-key.ts';
 import type { Proof } from '../../workflows/services/readiness/contract.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 import type { Recoveries } from '../recoveries/recoveries.ts';
 import type { HistorySource } from '../recoveries/recovery-source.ts';
 
 /** Far more than a quarter's runs. The newest come first. */
-const mostOfScenario = 1_000;
+const maxRunsPerScenario = 1_000;
 
 /** Reports read from the bucket per scenario, for runs that Temporal has deleted. */
-const mostStored = 100;
+const maxStoredRuns = 100;
 
 export interface RestoreSources {
   readonly recoveries: Pick<Recoveries, 'list'>;
@@ -17,7 +17,7 @@ export interface RestoreSources {
 
 /** When each namespace and PVC of a cluster was last restored successfully. Needs no worker. */
 export async function findProofs(sources: RestoreSources, cluster: string): Promise<readonly Proof[]> {
-  return proofsOf(cluster, await listRestores(sources, cluster));
+  return collectProofs(cluster, await listRestores(sources, cluster));
 }
 
 /** Restores of a cluster's data, whatever their result. Runs with an unverifiable report are omitted. */
@@ -35,9 +35,9 @@ export async function listRestores(
   const listed = await Promise.all(
     filters.flatMap((filter) => [
       history
-        .page({ ...filter, limit: mostStored, bucketTimeoutMs: 5_000, checkReplay: false })
+        .page({ ...filter, limit: maxStoredRuns, bucketTimeoutMs: 5_000, checkReplay: false })
         .then(({ runs }) => runs),
-      recoveries.list({ ...filter, limit: mostOfScenario, checkReplay: false }),
+      recoveries.list({ ...filter, limit: maxRunsPerScenario, checkReplay: false }),
     ]),
   );
   const verified = listed.flat().filter(({ unverified }) => unverified === undefined);
@@ -45,7 +45,7 @@ export async function listRestores(
 }
 
 /** The successful restores whose source is `cluster`, with their end time. */
-export function restored(cluster: string, recoveries: readonly ListedRecovery[]) {
+export function listSuccessfulRestores(cluster: string, recoveries: readonly ListedRecovery[]) {
   return recoveries.flatMap(({ scenario, target, result, closedAt, runId, restoredFrom }) =>
     result !== 'recovered' ||
     closedAt === null ||
@@ -56,10 +56,10 @@ export function restored(cluster: string, recoveries: readonly ListedRecovery[])
 }
 
 /** The newest proof for each namespace and PVC. */
-export function proofsOf(cluster: string, recoveries: readonly ListedRecovery[]): readonly Proof[] {
+export function collectProofs(cluster: string, recoveries: readonly ListedRecovery[]): readonly Proof[] {
   const newest = new Map<string, Proof>();
-  for (const { at, ...recovery } of restored(cluster, recoveries)) {
-    for (const of of shownBy(recovery)) {
+  for (const { at, ...recovery } of listSuccessfulRestores(cluster, recoveries)) {
+    for (const of of listRestoredTargets(recovery)) {
       const key = `${of.kind} ${of.name}`;
       if ((newest.get(key)?.at ?? '') < at) newest.set(key, { ...of, at });
     }
@@ -67,7 +67,7 @@ export function proofsOf(cluster: string, recoveries: readonly ListedRecovery[])
   return [...newest.values()];
 }
 
-function shownBy({
+function listRestoredTargets({
   scenario,
   target,
 }: Pick<ListedRecovery, 'scenario' | 'target'>): readonly Pick<Proof, 'kind' | 'name'>[] {
@@ -75,5 +75,5 @@ function shownBy({
     const name = /^claim (\S+)$/.exec(target)?.[1];
     return name === undefined ? [] : [{ kind: 'claim', name }];
   }
-  return restoredWhole(target).map((name) => ({ kind: 'namespace', name }));
+  return listFullyRestoredNamespaces(target).map((name) => ({ kind: 'namespace', name }));
 }

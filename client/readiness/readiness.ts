@@ -12,12 +12,12 @@ import {
   workflowId,
   workflowType,
 } from '../../workflows/services/readiness/contract.ts';
-import { type Look, LookClient } from '../recoveries/look-client.ts';
+import { type ReadOnlyWorkflow, ReadOnlyWorkflowClient } from '../recoveries/read-only-workflow.ts';
 import type { Recoveries } from '../recoveries/recoveries.ts';
-import type { TemporalPlace } from '../recoveries/translate.ts';
+import type { TemporalTarget } from '../recoveries/translate.ts';
 import { findProofs, type RestoreSources } from './proofs.ts';
 
-const readiness = (sources: RestoreSources): Look<string> => ({
+const readiness = (sources: RestoreSources): ReadOnlyWorkflow<string> => ({
   workflowType,
   workflowId: (cluster) => workflowId({ cluster }),
   inputOf: async (cluster): Promise<ReadinessInput> => ({
@@ -29,14 +29,14 @@ const readiness = (sources: RestoreSources): Look<string> => ({
 });
 
 /** Runs readiness checks by cluster name. */
-export class ReadinessClient extends LookClient<string, ClusterReadiness> {
-  constructor(client: Client, place: TemporalPlace, recoveries: Recoveries, history: RestoreSources['history']) {
+export class ReadinessClient extends ReadOnlyWorkflowClient<string, ClusterReadiness> {
+  constructor(client: Client, place: TemporalTarget, recoveries: Recoveries, history: RestoreSources['history']) {
     super(client, place, recoveries, readiness({ recoveries, history }));
   }
 }
 
 /** The named cluster, or all clusters. Throws `unknown-cluster`. */
-export function namedClusters({ clusters }: Pick<Inventory, 'clusters'>, name: string | undefined): readonly string[] {
+export function selectClusters({ clusters }: Pick<Inventory, 'clusters'>, name: string | undefined): readonly string[] {
   const known = Object.keys(clusters);
   if (name === undefined) return known;
   if (known.includes(name)) return [name];

@@ -8,7 +8,7 @@ export interface Reported<R> {
 }
 
 /** After these errors, further queries would also time out. */
-const nobodyAnswers: readonly string[] = ['no-worker', 'unreachable'];
+const unavailableCodes: readonly string[] = ['no-worker', 'unreachable'];
 
 /**
  * Yields each recovery with its report, or null after calling `onError`. Sequential, because a worker answers by
@@ -27,7 +27,7 @@ export async function* eachReport<R>(
       if (answered || listed.status === 'completed') report = await getReport(listed);
     } catch (error) {
       if (!(error instanceof ClientError || error instanceof RekindleError)) throw error;
-      answered &&= !nobodyAnswers.includes(error.code);
+      answered &&= !unavailableCodes.includes(error.code);
       onError(listed, error);
     }
     yield { listed, report };

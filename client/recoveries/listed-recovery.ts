@@ -38,18 +38,21 @@ export interface ListFilter {
 }
 
 /** A filter restricted to what the caller's roles allow. */
-export interface BoundFilter extends ListFilter {
+export interface ScopedFilter extends ListFilter {
   /** Only runs in one of these scopes. Null matches any value. */
   readonly within?: readonly { readonly cluster: string | null; readonly scenario: string | null }[];
 }
 
-type Seen = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes' | 'memo'> & {
+type ExecutionInfo = Pick<
+  WorkflowExecutionInfo,
+  'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes' | 'memo'
+> & {
   readonly status: { readonly name: string };
   readonly closeTime?: Date | undefined;
 };
 
 /** The filter as a Temporal visibility query. */
-export function visibilityQuery({ cluster, scenario, running, within }: Omit<BoundFilter, 'limit'>): string {
+export function visibilityQuery({ cluster, scenario, running, within }: Omit<ScopedFilter, 'limit'>): string {
   const { name } = recoveryAttributes.scenario;
   return [
     `${name} IS NOT NULL`,
@@ -67,7 +70,7 @@ function where({ cluster, scenario }: { cluster?: string | null | undefined; sce
   return wanted.flatMap(([name, value]) => (typeof value === 'string' ? [`${name} = ${quoted(value)}`] : []));
 }
 
-export function listedRecovery(info: Seen): ListedRecovery {
+export function toListedRecovery(info: ExecutionInfo): ListedRecovery {
   const { typedSearchAttributes: attributes } = info;
   // The memo is untrusted: any client that starts a workflow writes it.
   const { target, restoredFrom }: { readonly [field in keyof ListedMemo]?: unknown } = info.memo ?? {};

@@ -18,7 +18,7 @@ import type { Report } from '../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { isCodecCause } from '../../contracts/recovery/unreadable.ts';
 import { queueOf } from '../../contracts/task-queues.ts';
-import { distrusted } from '../../contracts/unauthenticated.ts';
+import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { describeWorkflow, listWorkflows } from '../../temporal/codec/tolerant-client.ts';
 import { RunChecker } from '../../temporal/run-checker.ts';
@@ -27,16 +27,16 @@ import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { type RecordedReport, readRecordedReport } from '../reports/recorded-report.ts';
 import { ClientError, createUnreadableError, isUnreadable } from './client-error.ts';
 import {
-  type BoundFilter,
   type ListedRecovery,
-  listedRecovery,
+  type ScopedFilter,
   type StartedRecovery,
+  toListedRecovery,
   visibilityQuery,
 } from './listed-recovery.ts';
+import { withWaits } from './pending-waits.ts';
 import { startOptions } from './start-options.ts';
 import { describeTermination, type TerminationRecord, terminateRun } from './termination-record.ts';
-import { isQueryImpossible, type TemporalPlace, translateClientError, unknownRun, unreachable } from './translate.ts';
-import { withWaits } from './waited-for.ts';
+import { isQueryImpossible, type TemporalTarget, translateClientError, unknownRun, unreachable } from './translate.ts';
 
 /** Timeout of the probe that tests whether Temporal is reachable. */
 const temporalLimitMs = 3_000;
@@ -49,12 +49,12 @@ const afterTermination = 'Termination rolls nothing back: see "Terminate a run" 
 /** Starts and reads recoveries. Expected failures throw ClientError or RekindleError. */
 export class Recoveries {
   readonly #client: Client;
-  readonly #place: TemporalPlace;
+  readonly #place: TemporalTarget;
   readonly #answerLimitMs: number;
   readonly #checker: RunChecker;
 
   /** `answerLimitMs` is the timeout for a worker's reply. */
-  constructor(client: Client, place: TemporalPlace, answerLimitMs = 10_000) {
+  constructor(client: Client, place: TemporalTarget, answerLimitMs = 10_000) {
     this.#client = client;
     this.#place = place;
     this.#answerLimitMs = answerLimitMs;
@@ -82,12 +82,12 @@ export class Recoveries {
   }
 
   /** Running recoveries first, then the most recently ended. An unreadable run is listed with `unreadable`. */
-  async list({ limit, checkReplay = true, ...filter }: BoundFilter): Promise<ListedRecovery[]> {
+  async list({ limit, checkReplay = true, ...filter }: ScopedFilter): Promise<ListedRecovery[]> {
     const found = await this.listExecutions(visibilityQuery(filter), limit);
     const running = found.filter(({ status }) => status.name === 'RUNNING');
     if (checkReplay) await this.#checker.refresh(running, listCheck.budgetMs, listCheck.maxRuns);
     return found.map((info) => {
-      const listed = listedRecovery(info);
+      const listed = toListedRecovery(info);
       const check = this.#checker.resultOf(info.runId);
       return listed.status === 'running' && check.state === 'unreadable'
         ? { unreadable: check.unreadable, ...listed }
@@ -102,7 +102,7 @@ export class Recoveries {
 
   /** Needs no worker, so `unreadable` covers decryption only. Here and below, `runId` defaults to the latest run. */
   async describe(workflowId: string, runId?: string): Promise<ListedRecovery> {
-    return listedRecovery(await this.describeExecution(workflowId, runId));
+    return toListedRecovery(await this.describeExecution(workflowId, runId));
   }
 
   /** Like `describe`, with everything that Temporal returns. */
@@ -135,7 +135,7 @@ export class Recoveries {
     return this.#query(`show ${workflowId}`, workflowId, runId, async (run) => {
       const progress = await run.query(progressQuery);
       // `#translating` rejects an unauthenticated answer.
-      return distrusted(progress) === null ? withWaits(this.#client, run, progress) : progress;
+      return findAuthenticityProblem(progress) === null ? withWaits(this.#client, run, progress) : progress;
     });
   }
 
@@ -317,7 +317,7 @@ export class Recoveries {
   async #translating<T>(doing: string, workflowId: string | null, call: () => Promise<T>): Promise<T> {
     try {
       const answer = await call();
-      const because = distrusted(answer);
+      const because = findAuthenticityProblem(answer);
       if (because === null) return answer;
       // A rogue worker could show a harmless plan in place of the one being approved.
       const message =

@@ -1,7 +1,7 @@
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { priorityOf } from '../../contracts/task-queues.ts';
-import { markdown } from '../../lib/shown-text.ts';
+import { markdown } from '../../lib/sanitize.ts';
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 
 /** In characters. Temporal accepts 400 bytes, and encryption adds overhead. */

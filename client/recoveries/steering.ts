@@ -17,7 +17,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { CheckOptions, RunCheck } from '../../temporal/run-checks.ts';
 import type { ActorSigner } from './actor-signer.ts';
 import { ClientError, createUnreadableError } from './client-error.ts';
-import { listedRecovery } from './listed-recovery.ts';
+import { toListedRecovery } from './listed-recovery.ts';
 import type { Recoveries } from './recoveries.ts';
 import { requireRunning, terminateWorkflow } from './terminate.ts';
 import type { TerminationRecord } from './termination-record.ts';
@@ -67,7 +67,7 @@ export class Steering {
       if (await this.#recoveries.hasNeverRun(run)) return this.#terminateUnstarted(run, acted);
       throw createUnreadableError(
         `could not cancel ${workflowId}, and nothing was sent`,
-        listedRecovery(run),
+        toListedRecovery(run),
         check.unreadable,
       );
     }
@@ -84,7 +84,7 @@ export class Steering {
   /** Without an actor in the report. The request stays in the history, also for a run that is unreadable now; then this throws. */
   async cancelThroughTemporal(workflowId: string, acted: Acted = { actor: 'unknown' }): Promise<string> {
     const run = await this.#recoveries.describeExecution(workflowId);
-    requireRunning(listedRecovery(run), 'cancel');
+    requireRunning(toListedRecovery(run), 'cancel');
     return this.#requestCancellation(run, acted, {});
   }
 
@@ -106,7 +106,7 @@ export class Steering {
     if (check.state === 'ok') {
       return `cancel asked of Temporal, and the recovery has taken it. Follow it: rekindle watch ${workflowId}`;
     }
-    const listed = listedRecovery(run);
+    const listed = toListedRecovery(run);
     const unreadable = check.state === 'unreadable' ? check.unreadable : listed.unreadable;
     if (unreadable === undefined) {
       return (
@@ -164,7 +164,7 @@ export class Steering {
     const check = await this.#checkRecipient(run, update.name);
     if (check.state !== 'unreadable') return this.#update(workflowId, update, message, updateId, meant);
     const outcome = `could not ${update.name} ${workflowId}, and nothing was sent`;
-    throw createUnreadableError(outcome, listedRecovery(run), check.unreadable);
+    throw createUnreadableError(outcome, toListedRecovery(run), check.unreadable);
   }
 
   /** Binds the message to one recovery (default: the latest), so that a captured message cannot be replayed. */

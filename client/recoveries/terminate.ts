@@ -10,7 +10,7 @@ import {
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { terminateCommand } from '../../contracts/recovery/unreadable.ts';
 import { ClientError } from './client-error.ts';
-import { type ListedRecovery, listedRecovery, visibilityQuery } from './listed-recovery.ts';
+import { type ListedRecovery, toListedRecovery, visibilityQuery } from './listed-recovery.ts';
 import type { Recoveries } from './recoveries.ts';
 import { subjectOf } from './scenario-input.ts';
 import type { TerminationRecord } from './termination-record.ts';
@@ -35,7 +35,7 @@ export async function terminateWorkflow(
   record: TerminationRecord,
 ): Promise<string> {
   const run = await recoveries.describeExecution(workflowId);
-  const listed = listedRecovery(run);
+  const listed = toListedRecovery(run);
   requireRunning(listed, 'terminate');
   if (listed.scenario === '' && !recoveries.isOwnTaskQueue(run.taskQueue)) {
     const message = `${workflowId} is on the task queue ${run.taskQueue}, which is not Rekindle's. Nothing was terminated.`;
@@ -76,7 +76,7 @@ async function requireUnusedLease(recoveries: Recoveries, leaseId: string): Prom
     throw new ClientError('rejected', message);
   }
   const listUsers = async (query: string) =>
-    (await recoveries.listExecutions(query, Infinity)).map(listedRecovery).filter((one) => leaseOf(one) === leaseId);
+    (await recoveries.listExecutions(query, Infinity)).map(toListedRecovery).filter((one) => leaseOf(one) === leaseId);
   const holders: string[] = [];
   for (const { workflowId } of await listUsers(visibilityQuery({ running: true }))) {
     // Lists lag behind the runs.
@@ -142,7 +142,7 @@ function createNotice(
   recoveryId: string,
   { actor, reason }: TerminationRecord,
 ): Notice {
-  const { workflowId, scenario, cluster, target } = listedRecovery(run);
+  const { workflowId, scenario, cluster, target } = toListedRecovery(run);
   const incident = run.typedSearchAttributes.get(recoveryAttributes.incident) ?? null;
   return {
     id: `${recoveryId}-terminated`,

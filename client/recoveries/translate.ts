@@ -12,21 +12,21 @@ import { ApplicationFailure, NamespaceNotFoundError, ValueError } from '@tempora
 import type { HeartbeatSettings } from '../../contracts/heartbeat.ts';
 import { queueOf, type TaskQueues } from '../../contracts/task-queues.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { afterDenial, denialOf } from '../../temporal/connection-options.ts';
+import { denialAdvice, findDenialMessage } from '../../temporal/connection-options.ts';
 import { ClientError } from './client-error.ts';
 
 /** The Temporal service, namespace and task queues. */
-export interface TemporalPlace extends TaskQueues, HeartbeatSettings {
+export interface TemporalTarget extends TaskQueues, HeartbeatSettings {
   readonly address: string;
   readonly namespace: string;
 }
 
 /** `doing` follows "could not" in messages: `show volume-rebind/prod/a/b`. */
-export interface Asked {
+export interface CallContext {
   readonly doing: string;
   /** Null if the call is not about one recovery. */
   readonly workflowId: string | null;
-  readonly place: TemporalPlace;
+  readonly place: TemporalTarget;
 }
 
 /** https://grpc.io/docs/guides/status-codes/ */
@@ -39,7 +39,7 @@ const grpc = {
 } as const;
 
 /** Translates a Temporal SDK error into a ClientError. Other errors are returned unchanged. */
-export function translateClientError(error: unknown, asked: Asked): unknown {
+export function translateClientError(error: unknown, asked: CallContext): unknown {
   const { doing, workflowId, place } = asked;
   const options = { cause: error };
   if (error instanceof ClientError || error instanceof RekindleError) return error;
@@ -87,16 +87,16 @@ export function translateClientError(error: unknown, asked: Asked): unknown {
   return error;
 }
 
-function translateServiceError(error: ServiceError, asked: Asked): Error {
+function translateServiceError(error: ServiceError, asked: CallContext): Error {
   const { doing, place } = asked;
   const options = { cause: error };
   const cause: unknown = error.cause;
   // Thrown by the codec while decoding a response.
   if (cause instanceof RekindleError) return cause;
   if (!isGrpcServiceError(cause)) return error;
-  const denial = denialOf(cause);
+  const denial = findDenialMessage(cause);
   if (denial !== null) {
-    const message = `could not ${doing}: Temporal at ${place.address} does not allow it in the namespace ${place.namespace} (${denial}). ${afterDenial}`;
+    const message = `could not ${doing}: Temporal at ${place.address} does not allow it in the namespace ${place.namespace} (${denial}). ${denialAdvice}`;
     return new ClientError('not-allowed', message, options);
   }
   const { code, details } = cause;
@@ -131,14 +131,14 @@ export function unknownRun(workflowId: string, runId: string, cause: unknown): C
   return new ClientError('unknown-run', message, { cause });
 }
 
-export function unreachable({ doing, place }: Asked, details: string, options: ErrorOptions): ClientError {
+export function unreachable({ doing, place }: CallContext, details: string, options: ErrorOptions): ClientError {
   const message =
     `could not ${doing}: Temporal at ${place.address} does not answer (${details}). ` +
     'Recoveries go on when it is back; `rekindle doctor` shows more.';
   return new ClientError('unreachable', message, options);
 }
 
-function noWorker({ doing, place, workflowId }: Asked, options: ErrorOptions): ClientError {
+function noWorker({ doing, place, workflowId }: CallContext, options: ErrorOptions): ClientError {
   const [, cluster = ''] = workflowId?.split('/') ?? [];
   const message =
     `could not ${doing}: no worker of the task queue ${queueOf(place, cluster)} answered in time. The recovery itself is safe in Temporal ` +

@@ -20,11 +20,11 @@ import type { Warn } from '../reports/recovery-history.ts';
 import type { ServerClient } from './server-client.ts';
 
 /** Interval of polling for a result. */
-const lookMs = 1_000;
+const pollIntervalMs = 1_000;
 const startAttempts = 4;
 
-type Shown = Progress & { readonly status: string; readonly error?: string };
-type Listed = Omit<ListedRecovery, 'startedAt' | 'closedAt'> & {
+type RecoveryResponse = Progress & { readonly status: string; readonly error?: string };
+type ListedResponse = Omit<ListedRecovery, 'startedAt' | 'closedAt'> & {
   readonly startedAt: string;
   readonly closedAt: string | null;
 };
@@ -72,7 +72,7 @@ export class RemoteRecoveries implements RecoverySource, HistorySource {
         throw new ClientError('unreachable', message, { cause: page.error });
       }
       const { recoveries, next = null } = page.data;
-      found.push(...(recoveries as unknown as Listed[]).map(listed));
+      found.push(...(recoveries as unknown as ListedResponse[]).map(parseListed));
       // Every page adds a recovery, so `limit` bounds the number of requests.
       cursor = recoveries.length === 0 || next === cursor ? null : next;
     }
@@ -87,10 +87,10 @@ export class RemoteRecoveries implements RecoverySource, HistorySource {
     for (let offset = 0; more && offset < limit; offset += 200) {
       const size = `${Math.min(limit - offset, 200)}`;
       const query = new URLSearchParams({ ...filter, history: 'true', cursor: `${offset}`, limit: size });
-      const page: { recoveries: Listed[]; next?: unknown; problems?: string[] } = await this.#server.json(
+      const page: { recoveries: ListedResponse[]; next?: unknown; problems?: string[] } = await this.#server.json(
         `/v1/recoveries?${query}`,
       );
-      runs.push(...page.recoveries.map(listed));
+      runs.push(...page.recoveries.map(parseListed));
       for (const problem of page.problems ?? []) problems.add(problem);
       more = typeof page.next === 'string';
     }
@@ -127,11 +127,11 @@ export class RemoteRecoveries implements RecoverySource, HistorySource {
         if (result !== null) return result;
         throw new ClientError('failed', error ?? `${workflowId} ended as ${status}, without a result.`);
       }
-      await pause(lookMs, undefined, { signal });
+      await pause(pollIntervalMs, undefined, { signal });
     }
   }
 
-  #show(workflowId: string, runId: string | undefined): Promise<Shown> {
+  #show(workflowId: string, runId: string | undefined): Promise<RecoveryResponse> {
     return this.#server.json(`${pathOf(workflowId)}${runOf(runId)}`);
   }
 }
@@ -144,7 +144,7 @@ function runOf(runId: string | undefined): string {
   return runId === undefined ? '' : `?run=${encodeURIComponent(runId)}`;
 }
 
-function listed({ startedAt, closedAt, ...recovery }: Listed): ListedRecovery {
+function parseListed({ startedAt, closedAt, ...recovery }: ListedResponse): ListedRecovery {
   return { ...recovery, startedAt: new Date(startedAt), closedAt: closedAt === null ? null : new Date(closedAt) };
 }
 

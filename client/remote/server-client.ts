@@ -3,17 +3,17 @@ import { z } from 'zod';
 import type { RemoteServer } from '../../config/environment/server-environment.ts';
 import { isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { boundedBytes } from '../../lib/streams.ts';
+import { readBounded } from '../../lib/streams.ts';
 import { ClientError, clientErrorCodes } from '../recoveries/client-error.ts';
 
 /** Longer than the server waits for a worker. */
 const limitMs = 30_000;
 /** A report of five hundred nodes has a few megabytes. */
-const mostBytes = 64 * 1024 * 1024;
+const maxBytes = 64 * 1024 * 1024;
 
 const problemSchema = z.looseObject({ code: z.string(), detail: z.string() });
 
-interface Asked {
+interface RequestOptions {
   readonly accept?: string;
   readonly body?: unknown;
   readonly key?: string;
@@ -31,8 +31,8 @@ export class ServerClient {
     this.#server = server;
   }
 
-  async json<T>(path: string, asked: Asked = {}): Promise<T> {
-    const answer = parsed(await textOf(await this.#call(path, asked)));
+  async json<T>(path: string, asked: RequestOptions = {}): Promise<T> {
+    const answer = parseJsonOrNull(await textOf(await this.#call(path, asked)));
     if (answer !== null) return answer as T;
     throw new ClientError(
       'unreachable',
@@ -40,11 +40,11 @@ export class ServerClient {
     );
   }
 
-  async text(path: string, accept: string, warn?: Asked['warn']): Promise<string> {
+  async text(path: string, accept: string, warn?: RequestOptions['warn']): Promise<string> {
     return textOf(await this.#call(path, { accept, warn }));
   }
 
-  async #call(path: string, { accept = 'application/json', body, key, warn }: Asked): Promise<Response> {
+  async #call(path: string, { accept = 'application/json', body, key, warn }: RequestOptions): Promise<Response> {
     const { url, token } = this.#server;
     let answer: Response;
     try {
@@ -78,13 +78,13 @@ export class ServerClient {
 }
 
 async function textOf({ body, url }: Response): Promise<string> {
-  const bytes = await boundedBytes(body, mostBytes);
-  if (bytes === null) throw new ClientError('unreachable', `${url} answered more than ${mostBytes} bytes.`);
+  const bytes = await readBounded(body, maxBytes);
+  if (bytes === null) throw new ClientError('unreachable', `${url} answered more than ${maxBytes} bytes.`);
   return bytes.toString('utf8');
 }
 
 function problemOf(url: string, status: number, text: string): Error {
-  const problem = problemSchema.safeParse(parsed(text));
+  const problem = problemSchema.safeParse(parseJsonOrNull(text));
   if (!problem.success) return new ClientError('unreachable', `${url} answered ${status}, and is no rekindle server.`);
   const { code, detail } = problem.data;
   const known = clientErrorCodes.find((one) => one === code);
@@ -92,7 +92,7 @@ function problemOf(url: string, status: number, text: string): Error {
   return isCode(code) ? new RekindleError(code, detail) : new ClientError('temporal-refused', detail);
 }
 
-function parsed(text: string): unknown {
+function parseJsonOrNull(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

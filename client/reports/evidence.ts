@@ -68,7 +68,7 @@ export interface Evidence extends Period {
   readonly limits: readonly string[];
 }
 
-export function evidenceOf(
+export function buildEvidence(
   period: Period,
   runs: readonly CollectedRun[],
   { madeAt, drillSchedule, hasCodecKeys, problems }: EvidenceHead,
@@ -88,7 +88,7 @@ export function evidenceOf(
         recovered: own.filter(({ listed }) => listed.result === 'recovered' && listed.unverified === undefined).length,
       };
     }),
-    runs: runs.map(evidenceRun),
+    runs: runs.map(toEvidenceRun),
     complete: problems.length === 0 && without === 0,
     limits: [
       ...problems,
@@ -99,7 +99,7 @@ export function evidenceOf(
   };
 }
 
-function evidenceRun({ listed, report, file }: CollectedRun): EvidenceRun {
+function toEvidenceRun({ listed, report, file }: CollectedRun): EvidenceRun {
   const { workflowId, runId, scenario, target, startedAt, closedAt, status, unverified } = listed;
   return {
     ...{ workflowId, runId, scenario, target },
@@ -108,13 +108,13 @@ function evidenceRun({ listed, report, file }: CollectedRun): EvidenceRun {
     result: listed.result ?? status,
     requestedBy: report?.requestedBy ?? null,
     planHash: report?.plan?.hash ?? null,
-    decisions: (report?.decisions ?? []).flatMap(decision),
+    decisions: (report?.decisions ?? []).flatMap(toDecision),
     report: file === null ? null : { file: file.name, sha256: file.sha256, source: file.source },
     ...(unverified !== undefined && { unverified }),
   };
 }
 
-function decision({ at, actor, what }: TimelineEntry): EvidenceRun['decisions'] {
+function toDecision({ at, actor, what }: TimelineEntry): EvidenceRun['decisions'] {
   return actor === null ? [] : [{ at: new Date(at).toISOString(), actor, what }];
 }
 

@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReportEntry } from '../../contracts/recovery/stored-report.ts';
 import { ClientError } from '../recoveries/client-error.ts';
-import type { BoundFilter, ListedRecovery } from '../recoveries/listed-recovery.ts';
+import type { ListedRecovery, ScopedFilter } from '../recoveries/listed-recovery.ts';
 import type { Recoveries } from '../recoveries/recoveries.ts';
-import { listedOf, unreadableEntry } from './recorded-report.ts';
+import { toListedRecovery, unreadableEntry } from './recorded-report.ts';
 import {
   describeBucketError,
   isRejectedReport,
@@ -18,7 +18,7 @@ export interface HistorySources {
   readonly archive: ReportArchive;
 }
 
-export interface HistoryFilter extends BoundFilter {
+export interface HistoryFilter extends ScopedFilter {
   /** Runs to skip. Their reports are not read. */
   readonly offset?: number;
   /** How long to wait for the listing of the bucket. It continues in the background, for the next call. */
@@ -69,7 +69,7 @@ export async function* scanHistory(
 
 async function mergeListings(
   { temporal, archive }: HistorySources,
-  filter: BoundFilter,
+  filter: ScopedFilter,
   problems: string[],
   bucketTimeoutMs?: number,
 ): Promise<readonly Row[]> {
@@ -119,7 +119,7 @@ async function* readRows(
     if (bucketError !== null) return unreadableEntry(row.entry, bucketError);
     try {
       const stored = await archive.read(row.entry);
-      return stored === null || inTemporal.has(stored.report.runId) ? null : listedOf(stored);
+      return stored === null || inTemporal.has(stored.report.runId) ? null : toListedRecovery(stored);
     } catch (error) {
       const reason = describeBucketError(error);
       if (bucketError === null || isRejectedReport(error)) problems.push(reason);

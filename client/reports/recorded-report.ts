@@ -79,7 +79,7 @@ export type FinalReport =
   | ({ readonly source: 'bucket' } & StoredReport)
   | ({ readonly source: 'temporal' } & RecordedReport);
 
-export function listedOf({ report, storedAt, unverified }: StoredReport): ListedRecovery {
+export function toListedRecovery({ report, storedAt, unverified }: StoredReport): ListedRecovery {
   const { workflowId, runId, slug: scenario, cluster, target, result, restoredFrom } = report;
   return {
     ...{ workflowId, runId, scenario, cluster, target },
@@ -106,7 +106,7 @@ export function unreadableEntry(entry: ReportEntry, reason: string): ListedRecov
   };
 }
 
-export function progressOf(final: FinalReport): Progress {
+export function toProgress(final: FinalReport): Progress {
   const { workflowId, runId, recoveryId, slug, cluster, target, plan, steps, evidence, timeline, result } =
     final.report;
   const startedAt = Date.parse(final.report.startedAt);

@@ -12,7 +12,7 @@ import { ClientError } from '../recoveries/client-error.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 import type { Recoveries } from '../recoveries/recoveries.ts';
 import { type HistoryFilter, type HistoryPage, listHistory, scanHistory } from './history-listing.ts';
-import { type FinalReport, listedOf, progressOf } from './recorded-report.ts';
+import { type FinalReport, toListedRecovery, toProgress } from './recorded-report.ts';
 import { describeBucketError, isRejectedReport, orderTime, type ReportArchive } from './report-archive.ts';
 
 export type Warn = (message: string) => void;
@@ -57,7 +57,7 @@ export class RecoveryHistory {
     try {
       return await this.#temporal.describe(workflowId, runId);
     } catch (error) {
-      return listedOf(await this.#findStored(workflowId, runId, error, () => {}));
+      return toListedRecovery(await this.#findStored(workflowId, runId, error, () => {}));
     }
   }
 
@@ -65,7 +65,7 @@ export class RecoveryHistory {
     const warnings: string[] = [];
     const final = await this.finalReport(workflowId, runId, (message) => warnings.push(message));
     if (final === null) return this.#temporal.progress(workflowId, runId);
-    return { ...progressOf(final), ...(warnings.length > 0 && { warnings }) };
+    return { ...toProgress(final), ...(warnings.length > 0 && { warnings }) };
   }
 
   async report(workflowId: string, runId?: string, warn: Warn = () => {}): Promise<Report> {

@@ -2,7 +2,7 @@ import { slugs } from '../../contracts/catalogue.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { ReportEntry, ReportStore, StoredReport, StoredText } from '../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import type { BoundFilter } from '../recoveries/listed-recovery.ts';
+import type { ScopedFilter } from '../recoveries/listed-recovery.ts';
 
 /** A listing is reused for this long. Runs that ended since then are listed by Temporal. */
 const listingTtlMs = 30_000;
@@ -32,7 +32,7 @@ export class ReportArchive {
     this.#now = now;
   }
 
-  async list({ cluster: named, scenario: only, within }: Omit<BoundFilter, 'limit'>): Promise<Listing> {
+  async list({ cluster: named, scenario: only, within }: Omit<ScopedFilter, 'limit'>): Promise<Listing> {
     const allowed = (cluster: string, scenario: string): boolean =>
       within?.some((grant) => (grant.cluster ?? cluster) === cluster && (grant.scenario ?? scenario) === scenario) ??
       true;

@@ -1,4 +1,4 @@
-import { markdown } from '../../lib/shown-text.ts';
+import { markdown } from '../../lib/sanitize.ts';
 import type { ClusterReadiness, Outcome } from '../../workflows/services/readiness/contract.ts';
 
 /** The results of dry runs, or the reason why none could run. */
@@ -12,7 +12,7 @@ const verdicts: Readonly<Record<Outcome, string>> = {
   unknown: 'could not be planned',
 };
 
-export function livePlans(plans: LivePlans): string {
+export function renderLivePlans(plans: LivePlans): string {
   if ('silence' in plans) return `${heading}\n${markdown`None could be made: ${plans.silence}`}`;
   const { madeAt, targets, targetsOmitted, reasons } = plans;
   return [

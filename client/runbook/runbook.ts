@@ -3,13 +3,13 @@
  * are down.
  */
 import type { Inventory } from '../../config/schema.ts';
+import { markdown, sanitizeText } from '../../lib/sanitize.ts';
 import { quote } from '../../lib/shell-quote.ts';
-import { markdown, shownText } from '../../lib/shown-text.ts';
 import { scenarios } from '../../workflows/scenarios/index.ts';
 import type { Procedure } from '../../workflows/shared/by-hand/procedure.ts';
 import { cell, inCode, type NamedCluster, namedCluster } from '../../workflows/shared/by-hand/procedure.ts';
 import { etcdHosts } from '../../workflows/shared/etcd/by-hand.ts';
-import { type LivePlans, livePlans } from './live-plans.ts';
+import { type LivePlans, renderLivePlans } from './live-plans.ts';
 import { procedures } from './procedures.ts';
 import { codeBlock, renderProcedure } from './render-procedure.ts';
 import { verification } from './verification.ts';
@@ -26,7 +26,7 @@ export interface RunbookSource {
 }
 
 /** Symptoms, commands and manual procedures for every scenario. Null if the cluster is not in the inventory. */
-export function makeRunbook({ inventory, cluster: name, inventorySha256, now, plans }: RunbookSource): string | null {
+export function renderRunbook({ inventory, cluster: name, inventorySha256, now, plans }: RunbookSource): string | null {
   const cluster = namedCluster(inventory, name);
   if (cluster === null) return null;
   const known = scenarios.flatMap((scenario) => {
@@ -41,16 +41,16 @@ export function makeRunbook({ inventory, cluster: name, inventorySha256, now, pl
     contacts(cluster),
     symptoms(cluster, known),
     priorities(cluster),
-    ...(plans ? [livePlans(plans)] : []),
+    ...(plans ? [renderLivePlans(plans)] : []),
     preparation(cluster),
     ...[...known]
       .sort((left, right) => Number(right.procedure.repairs) - Number(left.procedure.repairs))
       .map(({ scenario, procedure }) => renderProcedure(scenario, procedure, cluster)),
     verification(cluster),
-    ownRecovery(cluster),
+    renderSelfRecovery(cluster),
     postMortem(cluster),
   ];
-  return `${shownText(sections.join('\n\n'))}\n`;
+  return `${sanitizeText(sections.join('\n\n'))}\n`;
 }
 
 function symptoms(
@@ -175,7 +175,7 @@ function duration(minutes: number): string {
 }
 
 /** How to recover Rekindle and Temporal themselves. */
-function ownRecovery(cluster: NamedCluster): string {
+function renderSelfRecovery(cluster: NamedCluster): string {
   const { aws, facts, inventory } = cluster;
   const { address, namespace, tls, apiKeyFile } = inventory.temporal;
   const secured = tls !== undefined || apiKeyFile !== undefined;

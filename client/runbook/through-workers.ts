@@ -1,15 +1,15 @@
 /** The runbook features that need a worker. Loaded lazily, so that the rest works without Temporal. */
-import type { RunbookFiles, RunbookStanding } from '../../contracts/runbook.ts';
+import type { RunbookFiles, RunbookStatus } from '../../contracts/runbook.ts';
 import { workflowId, workflowType } from '../../workflows/services/runbook/contract.ts';
 import { ReadinessClient } from '../readiness/readiness.ts';
 import { ClientError } from '../recoveries/client-error.ts';
-import { type Look, LookClient } from '../recoveries/look-client.ts';
+import { type ReadOnlyWorkflow, ReadOnlyWorkflowClient } from '../recoveries/read-only-workflow.ts';
 import { withSession } from '../session.ts';
 import type { LivePlans } from './live-plans.ts';
 
 const untilAnswered = { maxAgeMs: 0, deadline: null } as const;
 
-const storing: Look<RunbookFiles> = {
+const storeRunbookWorkflow: ReadOnlyWorkflow<RunbookFiles> = {
   workflowType,
   workflowId,
   inputOf: async (files) => files,
@@ -34,11 +34,13 @@ export async function fetchLivePlans(cluster: string, report: (resource: string)
 }
 
 /** @throws ClientError if Temporal, a worker or the bucket is unavailable */
-export function storeRunbook(files: RunbookFiles): Promise<RunbookStanding | null> {
+export function storeRunbook(files: RunbookFiles): Promise<RunbookStatus | null> {
   return withSession(({ client, settings, recoveries }) =>
-    new LookClient<RunbookFiles, RunbookStanding>(client, settings.inventory.temporal, recoveries, storing).ask(
-      files,
-      untilAnswered,
-    ),
+    new ReadOnlyWorkflowClient<RunbookFiles, RunbookStatus>(
+      client,
+      settings.inventory.temporal,
+      recoveries,
+      storeRunbookWorkflow,
+    ).ask(files, untilAnswered),
   );
 }

@@ -1,5 +1,5 @@
 import type { ConsistencyCheck } from '../../config/schema.ts';
-import { quote, quoted } from '../../lib/shell-quote.ts';
+import { quote, quoteAll } from '../../lib/shell-quote.ts';
 import type { NamedCluster } from '../../workflows/shared/by-hand/procedure.ts';
 import { inCode } from '../../workflows/shared/by-hand/procedure.ts';
 import { codeBlock } from './render-procedure.ts';
@@ -64,18 +64,18 @@ ${kubectl} -n ${check.namespace} exec "\${POD:?}"${container} -- `;
       return [
         `${title}: \`loading:0\`, every status \`ok\`, and keys in \`db0\``,
         codeBlock(
-          `${inPod}${quoted(['sh', '-c', 'REDISCLI_AUTH="$REDIS_PASSWORD" redis-cli INFO | grep -E "^(loading|role|master_link|rdb_last|aof_last|db)"'])}`,
+          `${inPod}${quoteAll(['sh', '-c', 'REDISCLI_AUTH="$REDIS_PASSWORD" redis-cli INFO | grep -E "^(loading|role|master_link|rdb_last|aof_last|db)"'])}`,
         ),
       ];
     case 'mongodb':
       return [
         `${title}: every database is there with its size`,
         codeBlock(
-          `${inPod}${quoted(['sh', '-c', 'mongosh --quiet --eval "db.getSiblingDB(\'admin\').auth(process.env.MONGO_INITDB_ROOT_USERNAME, process.env.MONGO_INITDB_ROOT_PASSWORD); show dbs"'])}`,
+          `${inPod}${quoteAll(['sh', '-c', 'mongosh --quiet --eval "db.getSiblingDB(\'admin\').auth(process.env.MONGO_INITDB_ROOT_USERNAME, process.env.MONGO_INITDB_ROOT_PASSWORD); show dbs"'])}`,
         ),
       ];
     case 'command':
-      return [`${title}: exit 0`, codeBlock(`${inPod}${quoted(check.command)}; echo "exit $?"`)];
+      return [`${title}: exit 0`, codeBlock(`${inPod}${quoteAll(check.command)}; echo "exit $?"`)];
   }
 }
 

@@ -14,9 +14,9 @@ import { checkFormat } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createTolerantClient } from '../../temporal/codec/tolerant-client.ts';
 import { ClientError } from '../recoveries/client-error.ts';
-import { type TemporalPlace, translateClientError } from '../recoveries/translate.ts';
-import { fingerprint, type KeptSchedule, keptSchedule } from './kept-schedule.ts';
-import { madeBy, type WantedSchedule, wantedSchedules } from './wanted.ts';
+import { type TemporalTarget, translateClientError } from '../recoveries/translate.ts';
+import { type DesiredSchedule, listDesiredSchedules, madeBy } from './desired-schedules.ts';
+import { fingerprint, type StoredSchedule, toStoredSchedule } from './stored-schedule.ts';
 
 export interface ScheduleChange {
   readonly id: string;
@@ -26,7 +26,7 @@ export interface ScheduleChange {
 /** What a manual trigger does while a run of the schedule is in progress. Runs never overlap. */
 export type TriggerOverlap = 'skip' | 'buffer-one';
 
-const startedLookMs = 250;
+const startPollMs = 250;
 const startedLimitMs = 10_000;
 
 /**
@@ -35,9 +35,9 @@ const startedLimitMs = 10_000;
  */
 export class Schedules {
   readonly #client: Client;
-  readonly #place: TemporalPlace;
+  readonly #place: TemporalTarget;
 
-  constructor(client: Client, place: TemporalPlace) {
+  constructor(client: Client, place: TemporalTarget) {
     this.#client = client;
     this.#place = place;
   }
@@ -47,7 +47,7 @@ export class Schedules {
    * paused. Before any change, throws `not-our-schedule` if a wanted id was not created by `apply`, and
    * `format-unsupported` if a newer release created a schedule that would be updated or deleted.
    */
-  async apply(wanted: readonly WantedSchedule[], clusters: readonly string[]): Promise<ScheduleChange[]> {
+  async apply(wanted: readonly DesiredSchedule[], clusters: readonly string[]): Promise<ScheduleChange[]> {
     for (const { id } of wanted) this.#requireOwned(id, await this.#describe(id));
     const unwanted = (await this.list()).filter(
       (kept) => kept.ours && clusters.includes(kept.cluster) && !wanted.some(({ id }) => id === kept.id),
@@ -63,13 +63,13 @@ export class Schedules {
   }
 
   /** All Rekindle schedules in the namespace, sorted by id. Eventually consistent. */
-  list(): Promise<KeptSchedule[]> {
+  list(): Promise<StoredSchedule[]> {
     return this.#call('list schedules', async () => {
-      const found: KeptSchedule[] = [];
+      const found: StoredSchedule[] = [];
       const query = `${recoveryAttributes.scenario.name} IS NOT NULL`;
       for await (const { scheduleId: id } of createTolerantClient(this.#client).schedule.list({ query })) {
         const description = await this.#describe(id);
-        if (description !== null) found.push(keptSchedule(description));
+        if (description !== null) found.push(toStoredSchedule(description));
       }
       return found.sort((left, right) => left.id.localeCompare(right.id));
     });
@@ -108,11 +108,11 @@ export class Schedules {
       if (after.info.numActionsTaken > info.numActionsTaken && last !== undefined)
         return last.action.workflow.workflowId;
       if (Date.now() > limit) return null;
-      await new Promise((resolve) => setTimeout(resolve, startedLookMs));
+      await new Promise((resolve) => setTimeout(resolve, startPollMs));
     }
   }
 
-  async #upsert({ id, options }: WantedSchedule): Promise<ScheduleChange['done']> {
+  async #upsert({ id, options }: DesiredSchedule): Promise<ScheduleChange['done']> {
     const doing = `apply the schedule ${id}`;
     if ((await this.#describe(id)) === null) {
       const created = await this.#call(doing, async () => {
@@ -166,7 +166,7 @@ export class Schedules {
 
   #requireOwned(id: string, found: ScheduleDescription | null): void {
     if (found === null) return;
-    const { ours, unreadable } = keptSchedule(found);
+    const { ours, unreadable } = toStoredSchedule(found);
     if (unreadable?.cause === 'format-unsupported')
       throw new RekindleError(unreadable.cause, `schedule ${id}: ${unreadable.detail}`);
     if (unreadable !== undefined) {
@@ -194,19 +194,19 @@ export class Schedules {
   }
 }
 
-export interface ShownSchedule {
+export interface ScheduleStatus {
   readonly id: string;
   /** Null if the schedule is not in the inventory. */
   readonly when: string | null;
   /** Null if the schedule is not in Temporal. */
-  readonly kept: KeptSchedule | null;
+  readonly kept: StoredSchedule | null;
   /** Absent if there are none. */
   readonly warnings?: readonly ScheduleWarning[];
 }
 
 /** The union of the schedules in the inventory and in Temporal, sorted by id. */
-export async function shownSchedules(inventory: Inventory, schedules: Schedules): Promise<ShownSchedule[]> {
-  const wanted = wantedSchedules(inventory);
+export async function listScheduleStatuses(inventory: Inventory, schedules: Schedules): Promise<ScheduleStatus[]> {
+  const wanted = listDesiredSchedules(inventory);
   const kept = await schedules.list();
   const ids = [...new Set([...wanted.map(({ id }) => id), ...kept.map(({ id }) => id)])].sort();
   const warnings = listScheduleWarnings(inventory);

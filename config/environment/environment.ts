@@ -154,6 +154,6 @@ export function defaultKubeconfigs(variables: NodeJS.ProcessEnv = process.env): 
 }
 
 /** Colour is disabled by NO_COLOR and by TERM=dumb. */
-export function terminalWishes(variables: NodeJS.ProcessEnv = process.env): { readonly colour: boolean } {
+export function readTerminalOptions(variables: NodeJS.ProcessEnv = process.env): { readonly colour: boolean } {
   return { colour: (variables.NO_COLOR ?? '') === '' && variables.TERM !== 'dumb' };
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { hostAndPort } from '../../contracts/names.ts';
-import { isOutgoing, outgoing } from '../../lib/outgoing-address.ts';
+import { allowedUrlDescription, isAllowedUrl } from '../../lib/outgoing-address.ts';
 import { readPrivateFile } from '../files/private-file.ts';
 import { parseStrictJson } from '../files/strict-json.ts';
 import { expandPath } from '../files/text-file.ts';
@@ -78,13 +78,13 @@ function identityProvider(
   if (issuer === null || audience === null || keys === null) {
     throw new EnvironmentError(`${Object.values(required).join(', ')}: got some of them, expected all three, or none.`);
   }
-  const keysUrl = trusted(keys);
+  const keysUrl = parseSecureUrl(keys);
   if (keysUrl === null) {
     throw new EnvironmentError(
       `${required.keys}: got ${JSON.stringify(keys)}, expected an https address of the issuer's keys.`,
     );
   }
-  if (clientId !== null && trusted(issuer) === null) {
+  if (clientId !== null && parseSecureUrl(issuer) === null) {
     throw new EnvironmentError(
       `${required.issuer}: got ${JSON.stringify(issuer)}, expected an https address, where people can log in.`,
     );
@@ -122,7 +122,7 @@ function parseGroupRoles(text: string | null): Map<string, string[]> | null {
 }
 
 /** Accepts only HTTPS, or HTTP on loopback. */
-function trusted(address: string): URL | null {
+function parseSecureUrl(address: string): URL | null {
   const url = URL.canParse(address) ? new URL(address) : null;
   const local = url !== null && ['127.0.0.1', 'localhost', '[::1]'].includes(url.hostname);
   return url?.protocol === 'https:' || (local && url.protocol === 'http:') ? url : null;
@@ -148,8 +148,10 @@ export function readRemoteServer(variables: NodeJS.ProcessEnv = process.env): Re
   const value = (name: string) => variables[name]?.trim() || null;
   const url = value('REKINDLE_SERVER');
   if (url === null) return null;
-  if (!isOutgoing(url)) {
-    throw new EnvironmentError(`REKINDLE_SERVER or --server: got ${JSON.stringify(url)}, expected ${outgoing}.`);
+  if (!isAllowedUrl(url)) {
+    throw new EnvironmentError(
+      `REKINDLE_SERVER or --server: got ${JSON.stringify(url)}, expected ${allowedUrlDescription}.`,
+    );
   }
   const file = value('REKINDLE_TOKEN_FILE');
   const token =

@@ -73,13 +73,13 @@ function deriveKey(key: MasterKey, purpose: Purpose): Buffer {
 export function encryptFor(key: MasterKey, purpose: Purpose, place: string, plain: Uint8Array): Buffer {
   const nonce = randomBytes(nonceBytes);
   const cipher = createCipheriv(algorithm, deriveKey(key, purpose), nonce, { authTagLength: tagBytes });
-  cipher.setAAD(boundTo(key, purpose, place));
+  cipher.setAAD(encodeContext(key, purpose, place));
   return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
 /** Throws if the key, purpose, place or data differs. */
 export function decryptFor(key: MasterKey, purpose: Purpose, place: string, data: Uint8Array): Buffer {
-  return openGcm(deriveKey(key, purpose), boundTo(key, purpose, place), data);
+  return openGcm(deriveKey(key, purpose), encodeContext(key, purpose, place), data);
 }
 
 /** Exported for legacy formats, which were encrypted with the master key itself. */
@@ -93,7 +93,7 @@ export function openGcm(key: Uint8Array, authenticated: Uint8Array, data: Uint8A
 /** Hex HMAC-SHA256 of `text`, bound to `place`. */
 export function macFor(key: MasterKey, purpose: Purpose, place: string, text: string): string {
   return createHmac('sha256', deriveKey(key, purpose))
-    .update(boundTo(key, purpose, place))
+    .update(encodeContext(key, purpose, place))
     .update('\0')
     .update(text, 'utf8')
     .digest('hex');
@@ -106,6 +106,6 @@ export function sameMac(left: string, right: string): boolean {
 }
 
 /** JSON keeps the encoding unambiguous. */
-function boundTo({ id }: MasterKey, purpose: Purpose, place: string): Buffer {
+function encodeContext({ id }: MasterKey, purpose: Purpose, place: string): Buffer {
   return Buffer.from(JSON.stringify([purpose, id, place]), 'utf8');
 }

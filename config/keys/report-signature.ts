@@ -4,7 +4,7 @@ import { canonicalJson } from '../../lib/canonical-json.ts';
 import { ConfigError } from '../config-error.ts';
 import { readPem, readPrivateFile } from '../files/private-file.ts';
 import { decodeText, detectEncoding, TextFileError } from '../files/text-file.ts';
-import { objectOf, type ReportVerdict, storedForm, untold } from './report-code.ts';
+import { parseJsonObject, type ReportVerdict, storedForm, unverifiable } from './report-hmac.ts';
 
 /** Stored in a report next to the HMAC. Verifying it needs only the public key. */
 export interface ReportSignature {
@@ -40,15 +40,15 @@ export function withSignature(key: KeyObject | null, json: string): string {
 }
 
 /** `publicKey` is PEM. */
-export function judgeSignature(publicKey: string, text: string): ReportVerdict {
+export function verifyReportSignature(publicKey: string, text: string): ReportVerdict {
   const key = publicKeyOf(publicKey);
-  if (key === null) return untold('the file of --public-key holds no Ed25519 key in PEM');
-  const report = objectOf(text);
-  if (report === null) return untold('it is not the JSON of a report');
+  if (key === null) return unverifiable('the file of --public-key holds no Ed25519 key in PEM');
+  const report = parseJsonObject(text);
+  if (report === null) return unverifiable('it is not the JSON of a report');
   const { signature } = report as { readonly signature?: Partial<ReportSignature> | null };
   if (signature === undefined)
-    return untold('it has no signature: nobody signed it, or somebody took the signature away');
-  if (signature?.publicKey !== fingerprint(key)) return untold('it was signed with another key');
+    return unverifiable('it has no signature: nobody signed it, or somebody took the signature away');
+  if (signature?.publicKey !== fingerprint(key)) return unverifiable('it was signed with another key');
   const fits = verify(null, signedBytes(report), key, Buffer.from(String(signature.value), 'base64'));
   // With a duplicate JSON key, a reader could see one value while the signature covers the other.
   const whole = storedForm(report) === text.trimEnd();

@@ -21,7 +21,7 @@ export interface RecordMac {
 export type Authenticity = 'authentic' | 'unsigned' | 'forged';
 
 /** Adds the HMAC. `place` identifies the record, such as its object key, but not the bucket, which may change. */
-export function signedRecord<Record extends object>(
+export function signRecord<Record extends object>(
   ring: KeyRing | null,
   place: string,
   record: Record,
@@ -32,7 +32,7 @@ export function signedRecord<Record extends object>(
 }
 
 /** Pass the record as parsed from JSON: the HMAC also covers unknown fields. */
-export function authenticityOf(ring: KeyRing | null, place: string, record: object): Authenticity {
+export function checkAuthenticity(ring: KeyRing | null, place: string, record: object): Authenticity {
   const { mac, ...rest } = record as { readonly mac?: unknown };
   if (mac === undefined) return 'unsigned';
   const { keyId, value } = (mac ?? {}) as { readonly keyId?: unknown; readonly value?: unknown };

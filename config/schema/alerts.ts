@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { slugs } from '../../contracts/catalogue.ts';
 import { label, line } from '../../contracts/name-schemas.ts';
-import { isTemplate, labelName, textsOf } from '../label-template.ts';
+import { isTemplate, labelName, listStrings } from '../label-template.ts';
 import { minutes, path } from './names.ts';
 
 const name = z
@@ -25,7 +25,7 @@ const ruleSchema = z.strictObject({
   input: z
     .record(z.string(), z.unknown())
     .superRefine((input, context) => {
-      for (const { text, keys } of textsOf(input)) {
+      for (const { text, keys } of listStrings(input)) {
         if (isTemplate(text)) continue;
         context.addIssue({ code: 'custom', path: keys, message: 'labels written as {{ name }}, and no other braces' });
       }

@@ -93,7 +93,7 @@ const targetsSchema = z.strictObject({
   recoveryPointMinutes: minutes.optional().describe('RPO: oldest data that is acceptable after a recovery.'),
 });
 
-const every = {
+const commonFields = {
   context: text.describe('Context of the kubeconfig.'),
   kubeconfig: path.optional().describe('Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.'),
   region: region.describe('AWS region of the cluster.'),
@@ -197,7 +197,7 @@ const every = {
 type Host = z.infer<typeof hostSchema>;
 
 /** With a duplicate name or instance, a recovery would act twice on one host and never on another. */
-function refuseTwice(hosts: readonly Host[], field: keyof Host, context: z.RefinementCtx): void {
+function refuseDuplicates(hosts: readonly Host[], field: keyof Host, context: z.RefinementCtx): void {
   const seen = new Map<string, number>();
   for (const [index, { [field]: value }] of hosts.entries()) {
     if (value === undefined) continue;
@@ -221,10 +221,10 @@ export const clusterSchema = z.discriminatedUnion('kind', [
         .min(1, 'at least one host')
         .max(99, 'at most 99 hosts')
         .superRefine((hosts, context) => {
-          for (const field of ['name', 'instanceId'] as const) refuseTwice(hosts, field, context);
+          for (const field of ['name', 'instanceId'] as const) refuseDuplicates(hosts, field, context);
         }),
     }),
-    ...every,
+    ...commonFields,
   }),
   z
     .strictObject({
@@ -235,13 +235,13 @@ export const clusterSchema = z.discriminatedUnion('kind', [
         .describe(
           'Rekindle gets the endpoint and CA from the EKS API and signs its own token, unless `kubeconfig` is set.',
         ),
-      ...every,
+      ...commonFields,
       context: text
         .optional()
         .describe(
           'Context of the kubeconfig. With `eks` and no `kubeconfig` it is optional, and only the runbook’s commands use it.',
         ),
-      schedules: every.schedules.superRefine((schedules, context) => {
+      schedules: commonFields.schedules.superRefine((schedules, context) => {
         if (schedules['etcd-backup'] === undefined) return;
         const message = 'no schedule of etcd-backup: on EKS etcd is out of reach; AWS backs it up';
         context.addIssue({ code: 'custom', path: ['etcd-backup'], message });

@@ -13,7 +13,7 @@ export function parseCron(expression: string): Cron {
 }
 
 /** Whether the expression is valid and has a next run. `0 0 30 2 *` parses but never fires. */
-function everComes(expression: string): boolean {
+function hasNextRun(expression: string): boolean {
   if (
     !/^(@(hourly|daily|weekly|monthly|yearly|annually|midnight)|\S+( +\S+){4})$/.test(
       expression.replace(timeZonePrefix, ''),
@@ -31,12 +31,12 @@ const text = z.string().max(longest, `at most ${longest} characters`);
 
 /** For Temporal Schedules, whose time zone is a separate field. */
 export const cron = text.refine(
-  (value) => !timeZonePrefix.test(value) && everComes(value),
+  (value) => !timeZonePrefix.test(value) && hasNextRun(value),
   `${expected}, with a date that exists`,
 );
 
 /** For Velero, which also accepts `@every 1h30m` and a `CRON_TZ=Europe/Berlin` prefix. */
 export const veleroCron = text.refine(
-  (value) => /^@every (?=.*[1-9])(?:\d{1,6}(?:\.\d{1,6})?[hms]){1,3}$/.test(value) || everComes(value),
+  (value) => /^@every (?=.*[1-9])(?:\d{1,6}(?:\.\d{1,6})?[hms]){1,3}$/.test(value) || hasNextRun(value),
   `${expected}, with a date that exists, or @every 6h`,
 );

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { hostAndPort, label, line } from '../../contracts/name-schemas.ts';
-import { noticeWishes } from '../../contracts/notifications/contract.ts';
-import { isOutgoing, outgoing } from '../../lib/outgoing-address.ts';
+import { noticeEvents } from '../../contracts/notifications/contract.ts';
+import { allowedUrlDescription, isAllowedUrl } from '../../lib/outgoing-address.ts';
 import { path } from './names.ts';
 
 const variable = z.string().regex(/^[A-Za-z_]\w{0,99}$/, 'the name of a variable, such as SLACK_WEBHOOK');
@@ -16,13 +16,13 @@ const secret = z
     message: 'either file or environment',
   });
 
-const address = z.string().max(500, 'at most 500 characters').refine(isOutgoing, outgoing);
+const address = z.string().max(500, 'at most 500 characters').refine(isAllowedUrl, allowedUrlDescription);
 const email = z.email('an e-mail address').max(254, 'at most 254 characters');
 
-const every = {
+const commonFields = {
   name: label('the name of a channel'),
   on: z
-    .array(z.enum(noticeWishes))
+    .array(z.enum(noticeEvents))
     .default(['approval', 'operator', 'ended', 'readiness', 'drill'])
     .describe(
       '`approval`: a plan waits. `operator`: a step waits for a decision. `ended`: any end but that of a dry run. `problem`: only ends after which somebody must act. `readiness`: a cluster could not be recovered now. `drill`: one is overdue. Whoever was asked something also hears of the answer and the end. `[]`: only for contacts that name the channel.',
@@ -32,12 +32,12 @@ const every = {
 const channelSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('slack'),
-    ...every,
+    ...commonFields,
     url: secret.describe('Incoming webhook of Slack, Mattermost, Rocket.Chat: whoever knows its address may write.'),
   }),
   z.strictObject({
     kind: z.literal('pagerduty'),
-    ...every,
+    ...commonFields,
     routingKey: secret.describe('Integration key of a service (Events API v2).'),
     url: address
       .default('https://events.pagerduty.com/v2/enqueue')
@@ -45,13 +45,13 @@ const channelSchema = z.discriminatedUnion('kind', [
   }),
   z.strictObject({
     kind: z.literal('webhook'),
-    ...every,
+    ...commonFields,
     url: address.describe('Gets each notice as JSON, signed as Standard Webhooks says.'),
     secret: secret.describe('Signs what is sent: `whsec_` and base64, or a text of 20 characters and more.'),
   }),
   z.strictObject({
     kind: z.literal('email'),
-    ...every,
+    ...commonFields,
     server: hostAndPort.describe('SMTP server, host:port.'),
     tls: z
       .enum(['starttls', 'implicit', 'none'])

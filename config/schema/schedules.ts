@@ -13,9 +13,12 @@ const monthAndDay = z
   }, 'a day of the year as MM-DD, such as 12-15')
   .meta({ pattern: '^[0-1][0-9]-[0-3][0-9]$' });
 
-const timeZone = z.string().max(64, 'at most 64 characters').refine(known, 'an IANA time zone such as Europe/Berlin');
+const timeZone = z
+  .string()
+  .max(64, 'at most 64 characters')
+  .refine(isTimeZone, 'an IANA time zone such as Europe/Berlin');
 
-function known(name: string): boolean {
+function isTimeZone(name: string): boolean {
   try {
     return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone !== '';
   } catch {

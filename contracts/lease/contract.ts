@@ -61,7 +61,7 @@ export function sameHolder(left: RecoveryIdentity, right: RecoveryIdentity): boo
 }
 
 /** The holdings of others that overlap the wanted scopes. `within` lists the holder's ancestors. */
-export function conflicts(
+export function findConflicts(
   holdings: readonly Holding[],
   holder: RecoveryIdentity,
   wanted: readonly string[],
@@ -76,16 +76,16 @@ export function conflicts(
 }
 
 /** Adds the scopes to those that the holder already has. */
-export function granted(
+export function addHolding(
   holdings: readonly Holding[],
   holder: RecoveryIdentity,
   scopes: readonly string[],
 ): readonly Holding[] {
   const held = holdings.find((holding) => sameHolder(holding.holder, holder))?.scopes ?? [];
-  return [...without(holdings, holder), { holder, scopes: [...new Set([...held, ...scopes])] }];
+  return [...removeHolding(holdings, holder), { holder, scopes: [...new Set([...held, ...scopes])] }];
 }
 
-export function without(holdings: readonly Holding[], holder: RecoveryIdentity): readonly Holding[] {
+export function removeHolding(holdings: readonly Holding[], holder: RecoveryIdentity): readonly Holding[] {
   return holdings.filter((holding) => !sameHolder(holding.holder, holder));
 }
 

@@ -33,8 +33,8 @@ export const noticeKinds = [
 export type NoticeKind = (typeof noticeKinds)[number];
 
 /** The events that a channel can subscribe to. `problem` is an end that needs action. */
-export const noticeWishes = ['approval', 'operator', 'ended', 'problem', 'readiness', 'drill'] as const;
-export type NoticeWish = (typeof noticeWishes)[number];
+export const noticeEvents = ['approval', 'operator', 'ended', 'problem', 'readiness', 'drill'] as const;
+export type NoticeEvent = (typeof noticeEvents)[number];
 
 export interface Notice {
   /** The same in every attempt and on every channel, so that receivers can deduplicate. */
@@ -69,7 +69,7 @@ export interface NotificationSettings {
 
 export interface Subscription {
   readonly name: string;
-  readonly on: readonly NoticeWish[];
+  readonly on: readonly NoticeEvent[];
 }
 
 export interface Escalation {
@@ -89,13 +89,13 @@ export interface NotificationsInput {
 }
 
 /** Whether a channel subscribes to this notice. */
-export function wants({ on }: Subscription, { kind, urgent }: Pick<Notice, 'kind' | 'urgent'>): boolean {
+export function isSubscribed({ on }: Subscription, { kind, urgent }: Pick<Notice, 'kind' | 'urgent'>): boolean {
   if (kind === 'ended') return on.includes('ended') || (urgent && on.includes('problem'));
   return kind !== 'escalation' && kind !== 'answered' && kind !== 'ready' && on.includes(kind);
 }
 
 /** Whether the notice is about a cluster's readiness rather than a recovery. */
-export function isOfCluster({ kind }: Pick<Notice, 'kind'>): boolean {
+export function isClusterNotice({ kind }: Pick<Notice, 'kind'>): boolean {
   return kind === 'readiness' || kind === 'drill' || kind === 'ready';
 }
 

@@ -12,7 +12,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { StartOnce } from '../api/start-once.ts';
 import { digest } from '../auth/tokens.ts';
 import type { DeferredStarts } from './deferred-starts.ts';
-import type { Note, WantedStart } from './wanted-start.ts';
+import type { AlertStartRequest, Note } from './match-alert.ts';
 
 /** For four-eyes approval, the requester is the alert and not a person. */
 export function withAlertAccount(input: RecoveryInput): RecoveryInput {
@@ -35,13 +35,13 @@ export interface StartResult {
 const reassessAfterMs = 60_000;
 
 /** Targets processed concurrently. A disaster raises hundreds of alerts, and Alertmanager waits for the response. */
-const atOnce = 8;
+const targetConcurrency = 8;
 
 /** How long a worker may take to confirm that it can read a note. After one timeout, the other notes of a call do not wait. */
 const noteCheckMs = 2_000;
 
 /** Owner of the idempotency keys of alerts. No API caller can have this name. */
-export const keysOf = 'alerts';
+export const alertKeyOwner = 'alerts';
 
 /** Starts the recoveries that alerts request. It is stateless: earlier runs are read from Temporal. */
 export class AlertStarts {
@@ -67,11 +67,11 @@ export class AlertStarts {
    * the same alerts starts only the missing recoveries.
    */
   async bring(
-    wanted: readonly WantedStart[],
+    wanted: readonly AlertStartRequest[],
     started: (workflowId: string) => void,
-  ): Promise<ReadonlyMap<WantedStart, StartResult>> {
-    const results = new Map<WantedStart, StartResult>();
-    await each(byTarget(wanted), async ([workflowId, same]) => {
+  ): Promise<ReadonlyMap<AlertStartRequest, StartResult>> {
+    const results = new Map<AlertStartRequest, StartResult>();
+    await forEachConcurrently(groupByTarget(wanted), async ([workflowId, same]) => {
       const outcomes = await this.#startTarget(workflowId, same, started);
       const deferred = await this.#deferBlocked(workflowId, outcomes);
       for (const [one, outcome] of outcomes) results.set(one, { outcome, deferred: deferred.has(one) });
@@ -82,12 +82,12 @@ export class AlertStarts {
   /** Adds a line to the timeline of each recovery that is still running. Throws `unavailable`. */
   note(notes: readonly Note[]): Promise<void> {
     let waitMs = noteCheckMs;
-    return each(notes, async ({ workflowId, line }) => {
+    return forEachConcurrently(notes, async ({ workflowId, line }) => {
       // A signal stays in the history. In an unreadable run it could also block the worker that can still continue that run.
-      const check = await ifThere(this.#recoveries.check(workflowId, { waitMs, withPayload: true }));
+      const check = await nullIfUnknown(this.#recoveries.check(workflowId, { waitMs, withPayload: true }));
       if (check === null || check.state === 'unreadable') return;
       if (check.state === 'inconclusive') waitMs = 0;
-      await ifThere(
+      await nullIfUnknown(
         this.#recoveries.asking(`note the alert in ${workflowId}`, workflowId, () =>
           this.#recoveries.handle(workflowId).signal(noteSignal, line),
         ),
@@ -98,16 +98,16 @@ export class AlertStarts {
   /** Sequential, so that an alert that was already handled cannot hide a new alert for the same target. */
   async #startTarget(
     workflowId: string,
-    same: readonly WantedStart[],
+    same: readonly AlertStartRequest[],
     started: (workflowId: string) => void,
-  ): Promise<Map<WantedStart, StartOutcome>> {
+  ): Promise<Map<AlertStartRequest, StartOutcome>> {
     const last = await findLastRun(this.#recoveries, workflowId);
-    const outcomes = new Map<WantedStart, StartOutcome>();
+    const outcomes = new Map<AlertStartRequest, StartOutcome>();
     let underWay = false;
     for (const one of same) {
       const outcome: StartOutcome = underWay
         ? 'under-way'
-        : (standingOf(last, one.cooldownMs, this.#now()) ?? (await this.#start(one)));
+        : (findStartBlocker(last, one.cooldownMs, this.#now()) ?? (await this.#start(one)));
       outcomes.set(one, outcome);
       if (outcome === 'started') started(workflowId);
       underWay = outcome === 'started' || outcome === 'under-way';
@@ -127,8 +127,11 @@ export class AlertStarts {
    * Defers what the last run may have missed. EventBridge sends an event once, so every new event is deferred. An alert is deferred if it
    * began after that run started: an older one is assessed again when Alertmanager repeats it.
    */
-  async #deferBlocked(workflowId: string, outcomes: ReadonlyMap<WantedStart, StartOutcome>): Promise<Set<WantedStart>> {
-    const deferred = new Set<WantedStart>();
+  async #deferBlocked(
+    workflowId: string,
+    outcomes: ReadonlyMap<AlertStartRequest, StartOutcome>,
+  ): Promise<Set<AlertStartRequest>> {
+    const deferred = new Set<AlertStartRequest>();
     const blocked = [...outcomes].filter(([, outcome]) => outcome === 'under-way' || outcome === 'cooling-down');
     if (blocked.length === 0) return deferred;
     const last = await findLastRun(this.#recoveries, workflowId);
@@ -143,15 +146,15 @@ export class AlertStarts {
         stored.add(work);
         deferred.add(one);
       };
-      if (signal.source === 'aws') await this.#starts.deferOnce(keysOf, key, scenario, input, last.runId, store);
+      if (signal.source === 'aws') await this.#starts.deferOnce(alertKeyOwner, key, scenario, input, last.runId, store);
       else if (work !== covered && Date.parse(signal.startsAt) > last.startedAt.getTime()) await store();
     }
     return deferred;
   }
 
-  async #start({ key, scenario, input }: WantedStart): Promise<StartOutcome> {
+  async #start({ key, scenario, input }: AlertStartRequest): Promise<StartOutcome> {
     try {
-      const { repeated } = await this.#starts.start(keysOf, key, scenario, withAlertAccount(input));
+      const { repeated } = await this.#starts.start(alertKeyOwner, key, scenario, withAlertAccount(input));
       return repeated ? 'repeated' : 'started';
     } catch (error) {
       if (error instanceof ClientError && error.code === 'already-running') return 'under-way';
@@ -164,10 +167,10 @@ export function findLastRun(
   recoveries: Pick<Recoveries, 'asking' | 'describe'>,
   workflowId: string,
 ): Promise<ListedRecovery | null> {
-  return ifThere(recoveries.asking(`show ${workflowId}`, workflowId, () => recoveries.describe(workflowId)));
+  return nullIfUnknown(recoveries.asking(`show ${workflowId}`, workflowId, () => recoveries.describe(workflowId)));
 }
 
-async function ifThere<T>(asked: Promise<T>): Promise<T | null> {
+async function nullIfUnknown<T>(asked: Promise<T>): Promise<T | null> {
   try {
     return await asked;
   } catch (error) {
@@ -177,7 +180,7 @@ async function ifThere<T>(asked: Promise<T>): Promise<T | null> {
 }
 
 /** Runs `work` with bounded concurrency. After a failure, items in flight finish and no new item starts. */
-async function each<T>(all: Iterable<T>, work: (one: T) => Promise<void>): Promise<void> {
+async function forEachConcurrently<T>(all: Iterable<T>, work: (one: T) => Promise<void>): Promise<void> {
   const open = [...all].values();
   const failures: unknown[] = [];
   const worker = async () => {
@@ -187,12 +190,12 @@ async function each<T>(all: Iterable<T>, work: (one: T) => Promise<void>): Promi
       if (failures.length > 0) return;
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, worker));
-  if (failures.length > 0) throw worthRepeating(failures[0]);
+  await Promise.all(Array.from({ length: targetConcurrency }, worker));
+  if (failures.length > 0) throw toRetryableError(failures[0]);
 }
 
-function byTarget(wanted: readonly WantedStart[]): Map<string, WantedStart[]> {
-  const targets = new Map<string, WantedStart[]>();
+function groupByTarget(wanted: readonly AlertStartRequest[]): Map<string, AlertStartRequest[]> {
+  const targets = new Map<string, AlertStartRequest[]>();
   for (const one of wanted) {
     const same = targets.get(one.workflowId);
     if (same === undefined) targets.set(one.workflowId, [one]);
@@ -205,10 +208,10 @@ function byTarget(wanted: readonly WantedStart[]): Map<string, WantedStart[]> {
  * These results start no cooldown: an event can arrive before the cluster shows the damage, and the next alert must
  * not be blocked.
  */
-const nothingDone: readonly (string | null)[] = ['planned', 'nothing-to-do'];
+const resultsWithoutCooldown: readonly (string | null)[] = ['planned', 'nothing-to-do'];
 
 /** Returns why the target's last run blocks a new start, or null if it does not. */
-export function standingOf(
+export function findStartBlocker(
   last: (Pick<ListedRecovery, 'status' | 'result' | 'closedAt'> & Partial<Pick<ListedRecovery, 'phase'>>) | null,
   cooldownMs: number,
   now: number,
@@ -217,12 +220,12 @@ export function standingOf(
   if (last.status === 'running') return 'under-way';
   // Without a phase, no worker ever processed it.
   if (last.status === 'terminated' && last.phase === null) return null;
-  if (nothingDone.includes(last.result) || last.closedAt === null) return null;
+  if (resultsWithoutCooldown.includes(last.result) || last.closedAt === null) return null;
   return now - last.closedAt.getTime() < cooldownMs ? 'cooling-down' : null;
 }
 
 /** Alertmanager drops a notification after a 4xx response, so every client error is reported as transient. */
-function worthRepeating(error: unknown): unknown {
+function toRetryableError(error: unknown): unknown {
   if (!(error instanceof ClientError)) return error;
   return new RekindleError('unavailable', `not every alert could be taken: ${error.message}`, { cause: error });
 }

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { readPrivateFile } from '../../config/files/private-file.ts';
 import type { Alertmanager } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { boundedBytes } from '../../lib/streams.ts';
-import { type IgnoreReason, type Signal, utc } from './signal.ts';
+import { readBounded } from '../../lib/streams.ts';
+import { type IgnoreReason, normalizeTimestamp, type Signal } from './signal.ts';
 
 const alertSchema = z.looseObject({
   status: z.enum(['firing', 'resolved']),
@@ -31,14 +31,14 @@ export const notificationSchema = z.looseObject({
 
 export type Notification = z.infer<typeof notificationSchema>;
 
-export function signalsOf({ alerts, version }: Pick<Notification, 'alerts' | 'version'>): Signal[] {
+export function toAlertSignals({ alerts, version }: Pick<Notification, 'alerts' | 'version'>): Signal[] {
   return alerts.map((alert) => {
     const { status, labels, startsAt, fingerprint } = alert;
     const ignored = findIgnoreReason(alert, version);
     return {
       source: 'alertmanager',
       fingerprint,
-      startsAt: utc(startsAt),
+      startsAt: normalizeTimestamp(startsAt),
       resolved: status === 'resolved',
       labels: new Map(Object.entries(labels)),
       ...(ignored !== null && { ignored }),
@@ -67,11 +67,11 @@ function findIgnoreReason(
 }
 
 /** Alertmanager responds from memory, and the webhook's sender is waiting meanwhile. */
-const limitMs = 10_000;
+const fetchTimeoutMs = 10_000;
 /** Enough for 10,000 alerts with long annotations. */
-const mostBytes = 32 * 1024 * 1024;
+const maxResponseBytes = 32 * 1024 * 1024;
 
-const listedSchema = z.array(
+const activeAlertsSchema = z.array(
   z.looseObject({
     labels: z.record(z.string(), z.string()),
     startsAt: z.iso.datetime({ offset: true }),
@@ -83,7 +83,7 @@ const listedSchema = z.array(
  * Fetches the alerts that a notification truncated. Uses the Alertmanager of the inventory, because the URL in a
  * notification is untrusted. Throws `unavailable`, so that the sender retries.
  */
-export async function leftOut(
+export async function fetchTruncatedAlerts(
   { url, tokenFile }: Alertmanager,
   { receiver, groupLabels, alerts, version }: Notification,
 ): Promise<Signal[]> {
@@ -94,33 +94,35 @@ export async function leftOut(
     const answer = await fetch(address, {
       headers: tokenFile === undefined ? {} : { authorization: `Bearer ${readPrivateFile(tokenFile).trim()}` },
       redirect: 'error',
-      signal: AbortSignal.timeout(limitMs),
+      signal: AbortSignal.timeout(fetchTimeoutMs),
     });
     if (!answer.ok) throw new Error(`it answered ${answer.status}`);
-    const listed = listedSchema.parse(JSON.parse(await textOf(answer)));
+    const listed = activeAlertsSchema.parse(JSON.parse(await readResponseText(answer)));
     const came = new Set(alerts.map(({ fingerprint }) => fingerprint));
     const missing = listed.filter(
       ({ labels, fingerprint }) =>
         !came.has(fingerprint) && Object.entries(groupLabels).every(([name, value]) => labels[name] === value),
     );
-    return signalsOf({ version, alerts: missing.map((alert) => ({ ...alert, status: 'firing' })) });
+    return toAlertSignals({ version, alerts: missing.map((alert) => ({ ...alert, status: 'firing' })) });
   } catch (cause) {
     const why =
-      cause instanceof z.ZodError || cause instanceof SyntaxError ? 'it sent no list of alerts' : wordsOf(cause);
+      cause instanceof z.ZodError || cause instanceof SyntaxError
+        ? 'it sent no list of alerts'
+        : describeFetchError(cause);
     throw new RekindleError('unavailable', `the alerts that were left out cannot be read from ${url}: ${why}`, {
       cause,
     });
   }
 }
 
-async function textOf({ body }: Response): Promise<string> {
-  const bytes = await boundedBytes(body, mostBytes);
-  if (bytes === null) throw new Error(`its answer is longer than ${mostBytes} bytes`);
+async function readResponseText({ body }: Response): Promise<string> {
+  const bytes = await readBounded(body, maxResponseBytes);
+  if (bytes === null) throw new Error(`its answer is longer than ${maxResponseBytes} bytes`);
   return bytes.toString('utf8');
 }
 
 /** `fetch` reports the reason for a failure in `cause`. */
-function wordsOf(error: unknown): string {
+function describeFetchError(error: unknown): string {
   const { message, cause } = error as Error;
   return cause instanceof Error ? cause.message : message;
 }

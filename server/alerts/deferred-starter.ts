@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError } from '../../client/recoveries/client-error.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
 import type { StartOnce } from '../api/start-once.ts';
-import { findLastRun, keysOf, standingOf, withAlertAccount } from './alert-starts.ts';
+import { alertKeyOwner, findLastRun, findStartBlocker, withAlertAccount } from './alert-starts.ts';
 import type { DeferredStart, DeferredStarts } from './deferred-starts.ts';
-import type { WantedStart } from './wanted-start.ts';
+import type { AlertStartRequest } from './match-alert.ts';
 
 const pollIntervalMs = 5_000;
 
@@ -12,7 +12,7 @@ export interface DeferredStarterParts {
   readonly deferred: DeferredStarts;
   readonly recoveries: Pick<Recoveries, 'asking' | 'describe'>;
   readonly starts: Pick<StartOnce, 'start'>;
-  onStarted(start: WantedStart, recordId: string): void;
+  onStarted(start: AlertStartRequest, recordId: string): void;
   /** Called once for a problem, not at every poll. */
   onProblem(message: string): void;
   now(): number;
@@ -20,7 +20,7 @@ export interface DeferredStarterParts {
 
 interface Startable {
   readonly deferred: DeferredStart;
-  readonly start: WantedStart;
+  readonly start: AlertStartRequest;
   readonly authenticated: boolean;
 }
 
@@ -82,14 +82,20 @@ export class DeferredStarter {
     if (newest === undefined) return;
     const { deferred, start, authenticated } = newest;
     const cooldownMs = Math.min(...group.map((one) => one.start.cooldownMs));
-    if (standingOf(await findLastRun(recoveries, start.workflowId), cooldownMs, now()) !== null) return;
+    if (findStartBlocker(await findLastRun(recoveries, start.workflowId), cooldownMs, now()) !== null) return;
     if ((await store.findPending(deferred.id))?.runId !== deferred.runId) return;
     try {
       // The signature covers the id, so a copy of a closed record has the same key and starts nothing.
       const key = `${deferred.id} ${start.key}`;
-      const { runId, repeated } = await starts.start(keysOf, key, start.scenario, withAlertAccount(start.input), {
-        authenticated,
-      });
+      const { runId, repeated } = await starts.start(
+        alertKeyOwner,
+        key,
+        start.scenario,
+        withAlertAccount(start.input),
+        {
+          authenticated,
+        },
+      );
       if (!repeated) onStarted(start, deferred.id);
       // Oldest first: after a crash the newest record remains, and its key prevents a second run.
       for (const one of group) await store.close(one.deferred, `started ${runId}`);

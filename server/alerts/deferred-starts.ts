@@ -3,13 +3,13 @@ import { z } from 'zod';
 import { type ActorSigner, isSignedDeferral } from '../../client/recoveries/actor-signer.ts';
 import { ClientError } from '../../client/recoveries/client-error.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
-import { canonical } from '../../client/schedules/kept-schedule.ts';
+import { canonical } from '../../client/schedules/stored-schedule.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { checkFormat, formats, isUnsupportedFormat } from '../../errors/formats.ts';
 import { findUndecodable } from '../../temporal/codec/tolerant-client.ts';
 import { digest } from '../auth/tokens.ts';
-import type { UsableRule } from './rules.ts';
-import { type WantedStart, wishOf } from './wanted-start.ts';
+import { type AlertStartRequest, matchAlert } from './match-alert.ts';
+import type { ValidatedAlertRule } from './rules.ts';
 
 const workflowType = 'deferredStart';
 
@@ -50,7 +50,7 @@ export type DeferredStart = {
  * inventory.
  */
 export type Resolution =
-  | { readonly start: WantedStart; readonly authenticated: boolean; readonly problem: null }
+  | { readonly start: AlertStartRequest; readonly authenticated: boolean; readonly problem: null }
   | { readonly start: null; readonly problem: string };
 
 /** A deferred start as operators see it. The fields of the record are null if it is unreadable. */
@@ -89,14 +89,14 @@ export class DeferredStarts {
   readonly #client: Client;
   readonly #recoveries: Recoveries;
   readonly #inventory: Inventory;
-  readonly #rules: readonly UsableRule[];
+  readonly #rules: readonly ValidatedAlertRule[];
   readonly #signer: Pick<ActorSigner, 'signDeferral'> | null;
 
   constructor(
     client: Client,
     recoveries: Recoveries,
     inventory: Inventory,
-    rules: readonly UsableRule[],
+    rules: readonly ValidatedAlertRule[],
     signer: Pick<ActorSigner, 'signDeferral'> | null,
   ) {
     this.#client = client;
@@ -110,7 +110,7 @@ export class DeferredStarts {
    * Requests one more run after `lastRunId`. Requests for the same work after the same run share a record. An event that arrives once the
    * deferred run has started sees another last run, so it never joins a record that is about to be closed.
    */
-  async add(wanted: WantedStart, lastRunId: string): Promise<void> {
+  async add(wanted: AlertStartRequest, lastRunId: string): Promise<void> {
     const id = `deferred-start/${digest(canonical([this.#inventory.temporal.taskQueue, wanted.work, wanted.rule, lastRunId]))}`;
     if (await this.#create(id, wanted)) return;
     const existing = await this.findPending(id);
@@ -135,7 +135,7 @@ export class DeferredStarts {
     const { clusters, server } = this.#inventory;
     const signal = { ...record.signal, labels: new Map(record.signal.labels), resolved: false };
     const rules = this.#rules.filter(({ name }) => name === record.rule);
-    const wish = wishOf(signal, rules, Object.keys(clusters), record.requestedBy);
+    const wish = matchAlert(signal, rules, Object.keys(clusters), record.requestedBy);
     // The caller's role was checked for this workflow id only.
     if (wish.kind !== 'start' || wish.start.workflowId !== record.workflowId) {
       return { start: null, problem: `rule ${record.rule} was removed, or no longer starts ${record.workflowId}` };
@@ -156,7 +156,7 @@ export class DeferredStarts {
   }
 
   /** Returns false if a pending record has this id. */
-  #create(id: string, { workflowId, rule, about, input, signal }: WantedStart): Promise<boolean> {
+  #create(id: string, { workflowId, rule, about, input, signal }: AlertStartRequest): Promise<boolean> {
     const { source, fingerprint, startsAt, labels } = signal;
     const record: StoredRecord = {
       version: formats['deferred-start'].current,

@@ -1,18 +1,18 @@
 import { unknownClusters } from '../../client/recoveries/scenario-input.ts';
 import { explainIssues } from '../../config/explain-issues.ts';
-import { isTemplate, labelsOf, textsOf } from '../../config/label-template.ts';
+import { isTemplate, labelsOf, listStrings } from '../../config/label-template.ts';
 import type { AlertRule, Inventory } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 
 /** A validated alert rule of the inventory. */
-export interface UsableRule extends Omit<AlertRule, 'scenario' | 'cooldownMinutes'> {
+export interface ValidatedAlertRule extends Omit<AlertRule, 'scenario' | 'cooldownMinutes'> {
   readonly scenario: StartableScenario;
   readonly cooldownMs: number;
 }
 
 /** Input fields that a rule must not set, with the reason. */
-const notOfAnAlert: Readonly<Record<string, string>> = {
+const forbiddenRuleFields: Readonly<Record<string, string>> = {
   force: 'that data is lost is the word of a person, not of an alert',
   requestedBy: 'it is whoever posts the alert',
   requestProof: 'the server gives it',
@@ -24,13 +24,13 @@ const notOfAnAlert: Readonly<Record<string, string>> = {
  * Validates the inventory's alert rules. Throws `alert-rules-invalid`, listing every problem that can be detected
  * without an alert.
  */
-export function usableRules({ alerts, clusters }: Pick<Inventory, 'alerts' | 'clusters'>): UsableRule[] {
+export function validateAlertRules({ alerts, clusters }: Pick<Inventory, 'alerts' | 'clusters'>): ValidatedAlertRule[] {
   if (alerts === undefined) return [];
   const problems: string[] = [];
   const usable = alerts.rules.flatMap((rule, index) => {
     const scenario = scenarios.find(({ slug }) => slug === rule.scenario);
     if (scenario === undefined) return [];
-    const found = problemsOf(rule, scenario, Object.keys(clusters));
+    const found = findRuleProblems(rule, scenario, Object.keys(clusters));
     problems.push(...found.map((problem) => `alerts.rules[${index}].input${problem}`));
     const cooldownMs = 60_000 * (rule.cooldownMinutes ?? alerts.cooldownMinutes);
     return [{ ...rule, scenario, cooldownMs }];
@@ -43,11 +43,11 @@ export function usableRules({ alerts, clusters }: Pick<Inventory, 'alerts' | 'cl
   );
 }
 
-function problemsOf({ input }: AlertRule, { schema }: StartableScenario, clusters: readonly string[]): string[] {
-  const foreign = Object.entries(notOfAnAlert)
+function findRuleProblems({ input }: AlertRule, { schema }: StartableScenario, clusters: readonly string[]): string[] {
+  const foreign = Object.entries(forbiddenRuleFields)
     .filter(([field]) => input[field] !== undefined)
     .map(([field, why]) => `.${field}: got a value, expected nothing: ${why}. Remove the field.`);
-  const templates = textsOf(input)
+  const templates = listStrings(input)
     .filter(({ text }) => isTemplate(text) && labelsOf(text).length > 0)
     .map(({ keys }) => keys.join('.'));
   // The value of a label template is not known yet, but its type is: string.

@@ -16,7 +16,7 @@ export interface Signal {
 }
 
 /** Normalises a timestamp: Alertmanager replicas may use different time zones. */
-export function utc(time: string): string {
+export function normalizeTimestamp(time: string): string {
   return new Date(time).toISOString();
 }
 
@@ -32,28 +32,28 @@ export const awsEventSchema = z.looseObject({
 export type AwsEvent = z.infer<typeof awsEventSchema>;
 
 /** An EventBridge event can have 256 KB. Events of AWS services have a few dozen fields. */
-const mostFields = 1_000;
+const maxEventFields = 1_000;
 
 /** Flattens the event into labels named by field path: `detail.instance-id`, `resources.0`. */
-export function signalOf(event: AwsEvent): Signal {
+export function toAwsSignal(event: AwsEvent): Signal {
   const labels = new Map<string, string>();
-  const open = fieldsOf('', event);
+  const open = listEventFields('', event);
   // The array grows during the iteration.
   for (const [path, value] of open) {
-    if (labels.size === mostFields) break;
+    if (labels.size === maxEventFields) break;
     if (typeof value !== 'object') labels.set(path, String(value));
-    else if (value !== null) open.push(...fieldsOf(`${path}.`, value));
+    else if (value !== null) open.push(...listEventFields(`${path}.`, value));
   }
-  return { source: 'aws', fingerprint: event.id, startsAt: utc(event.time), resolved: false, labels };
+  return { source: 'aws', fingerprint: event.id, startsAt: normalizeTimestamp(event.time), resolved: false, labels };
 }
 
 /**
  * Skips keys that contain a dot, so that `{"a.b": 1}` cannot pose as `{"a": {"b": 1}}`, and entries beyond the field
  * limit.
  */
-function fieldsOf(prefix: string, value: object): [path: string, value: unknown][] {
+function listEventFields(prefix: string, value: object): [path: string, value: unknown][] {
   return Object.entries(value)
     .filter(([key]) => !key.includes('.'))
-    .slice(0, mostFields)
+    .slice(0, maxEventFields)
     .map(([key, inner]) => [`${prefix}${key}`, inner]);
 }

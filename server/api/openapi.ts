@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { problem } from './answers.ts';
 import type { Operation } from './operation.ts';
+import { problem } from './response-schemas.ts';
 
 type Json = Record<string, unknown>;
 
@@ -23,12 +23,12 @@ const health: Json = Object.fromEntries(
 );
 
 /** Builds the OpenAPI 3.1 document from the schemas that the server validates with. */
-export function openApi(operations: readonly Operation[], version: string): Json {
+export function buildOpenApi(operations: readonly Operation[], version: string): Json {
   const paths: Record<string, Json> = {};
   for (const one of operations) {
     const path = paths[one.path] ?? {};
     paths[one.path] = path;
-    path[one.method.toLowerCase()] = described(one);
+    path[one.method.toLowerCase()] = describeOperation(one);
   }
   return {
     openapi: '3.1.0',
@@ -55,7 +55,7 @@ export function openApi(operations: readonly Operation[], version: string): Json
   };
 }
 
-function described(operation: Operation): Json {
+function describeOperation(operation: Operation): Json {
   const { id, summary, role, path, query, body, headers, status, otherStatuses, answers } = operation;
   const content = Object.fromEntries(
     Object.entries(answers).map(([type, schema]) => [type, { schema: jsonSchema(schema) }]),
@@ -89,13 +89,13 @@ function described(operation: Operation): Json {
           { description, ...(other !== '204' && { content }) },
         ]),
       ),
-      ...Object.fromEntries(refusalsOf(operation).map((one) => [one, refused])),
+      ...Object.fromEntries(listErrorStatuses(operation).map((one) => [one, refused])),
     },
   };
 }
 
 /** Lists every possible error status, because generated clients handle no others. */
-function refusalsOf({ path, body, webhook, refusals }: Operation): number[] {
+function listErrorStatuses({ path, body, webhook, refusals }: Operation): number[] {
   const ofRecovery = path.includes('{workflowId}') ? [404, 409] : [];
   const ofBody = body === null ? [] : [413, 415];
   const all = [400, 401, 403, ...ofRecovery, ...ofBody, ...refusals, ...(webhook ? [] : [429]), 500, 503];

@@ -14,18 +14,18 @@ import type { Schedules } from '../../client/schedules/schedules.ts';
 import type { Inventory } from '../../config/schema.ts';
 import type { AlertStarts } from '../alerts/alert-starts.ts';
 import type { DeferredStarts } from '../alerts/deferred-starts.ts';
-import type { UsableRule } from '../alerts/rules.ts';
-import type { Access } from '../auth/access.ts';
+import type { ValidatedAlertRule } from '../alerts/rules.ts';
+import type { Authenticator } from '../auth/access.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
 import type { Caller, Role } from '../auth/caller.ts';
 import type { ProviderLogin } from '../auth/provider-login.ts';
 import type { RateLimit } from '../auth/rate-limiter.ts';
 import type { Sessions } from '../auth/sessions.ts';
-import type { EndedReports } from './ended-reports.ts';
 import type { Metrics } from './metrics.ts';
-import type { Looks } from './progress-cache.ts';
+import type { ProgressCache } from './progress-cache.ts';
+import type { ReportCache } from './report-cache.ts';
 import type { StartOnce } from './start-once.ts';
-import type { Standing } from './status-metrics.ts';
+import type { StatusMetrics } from './status-metrics.ts';
 
 /** The dependencies of the operation handlers. */
 export interface Api {
@@ -37,18 +37,18 @@ export interface Api {
   readonly steering: Steering;
   readonly schedules: Schedules;
   readonly starts: StartOnce;
-  readonly alertRules: readonly UsableRule[];
+  readonly alertRules: readonly ValidatedAlertRule[];
   readonly alertStarts: AlertStarts;
   readonly deferredStarts: Pick<DeferredStarts, 'list' | 'resolve'>;
   /** For event streams, whose positions count the entries of the running workflow's timeline. */
-  readonly looks: Looks;
+  readonly looks: ProgressCache;
   /** For pages: a finished run is read from its report. */
-  readonly historyLooks: Looks;
-  readonly endedReports: EndedReports;
+  readonly historyLooks: ProgressCache;
+  readonly endedReports: ReportCache;
   readonly readiness: Pick<ReadinessClient, 'ask'>;
   readonly backups: Pick<BackupsClient, 'ask'>;
   readonly metrics: Metrics;
-  readonly standing: Pick<Standing, 'text'>;
+  readonly standing: Pick<StatusMetrics, 'text'>;
   /** Aborted on shutdown, which ends the event streams. */
   readonly closing: AbortSignal;
 }
@@ -68,7 +68,7 @@ export interface Call<Query, Body> {
   started(workflowId: string): void;
 }
 
-export interface Answer {
+export interface OperationResponse {
   /** A string or stream is sent unchanged, anything else as JSON. */
   readonly body: unknown;
   /** Default: the operation's status. */
@@ -106,20 +106,20 @@ export interface Operation {
   readonly refusals: readonly number[];
   /** By media type. */
   readonly answers: Readonly<Record<string, z.ZodType>>;
-  handle(api: Api, call: Call<unknown, unknown>): Promise<Answer>;
+  handle(api: Api, call: Call<unknown, unknown>): Promise<OperationResponse>;
 }
 
-type Described = Pick<Operation, 'id' | 'method' | 'path' | 'summary' | 'role'> &
+type OperationDefinition = Pick<Operation, 'id' | 'method' | 'path' | 'summary' | 'role'> &
   Partial<Pick<Operation, 'headers' | 'status' | 'otherStatuses' | 'refusals' | 'webhook' | 'everywhere'>> & {
     readonly answers: z.ZodType | Operation['answers'];
   };
 
 /** Declares an operation. `handle` receives the parsed query and body. */
 export function operation<Query = Record<string, never>, Body = Record<string, never>>(
-  described: Described & {
+  described: OperationDefinition & {
     readonly query?: z.ZodType<Query>;
     readonly body?: z.ZodType<Body>;
-    handle(api: Api, call: Call<Query, Body>): Promise<Answer>;
+    handle(api: Api, call: Call<Query, Body>): Promise<OperationResponse>;
   },
 ): Operation {
   const { answers, query = z.strictObject({}), body = null, handle } = described;
@@ -142,7 +142,7 @@ export function operation<Query = Record<string, never>, Body = Record<string, n
 /** The server's dependencies. Tests supply their own. */
 export interface ServerParts {
   readonly api: Api;
-  readonly access: Pick<Access, 'callerOf'>;
+  readonly access: Pick<Authenticator, 'callerOf'>;
   readonly rateLimit: RateLimit;
   readonly sessions: Sessions;
   /** OIDC login for the console. Null if only tokens are accepted. */

@@ -20,7 +20,7 @@ export interface Problem {
  * 503 marks errors that a retry may fix: Temporal or a worker is unavailable, or the server's own access to Temporal
  * is misconfigured.
  */
-const byClientCode: Readonly<Record<ClientErrorCode, number>> = {
+const statusByClientCode: Readonly<Record<ClientErrorCode, number>> = {
   'already-running': 409,
   over: 409,
   rejected: 409,
@@ -40,7 +40,7 @@ const byClientCode: Readonly<Record<ClientErrorCode, number>> = {
   'temporal-refused': 503,
 };
 
-const byCode: Partial<Readonly<Record<Code, number>>> = {
+const statusByCode: Partial<Readonly<Record<Code, number>>> = {
   'invalid-input': 400,
   'unknown-cluster': 400,
   'request-unreadable': 400,
@@ -59,25 +59,25 @@ const byCode: Partial<Readonly<Record<Code, number>>> = {
 };
 
 /** Converts an error into a response. An unexpected error reveals no details. */
-export function problemOf(error: unknown): Problem {
-  if (error instanceof ClientError) return problem(error.code, byClientCode[error.code], error.message);
+export function toProblem(error: unknown): Problem {
+  if (error instanceof ClientError) return problem(error.code, statusByClientCode[error.code], error.message);
   if (error instanceof RekindleError && isCode(error.code)) {
     const { problems } = error.details as { readonly problems?: readonly InputProblem[] };
-    const told = problem(error.code, byCode[error.code] ?? 503, error.message, error.next);
+    const told = problem(error.code, statusByCode[error.code] ?? 503, error.message, error.next);
     return problems === undefined
       ? told
       : { ...told, problems: problems.map(({ path, given, expected, advice }) => ({ path, given, expected, advice })) };
   }
   const status = (error as { readonly statusCode?: unknown } | null)?.statusCode;
   if (typeof status === 'number' && status >= 400 && status < 500) {
-    const what = unreadable[status] ?? 'the request cannot be read';
+    const what = parseErrorMessages[status] ?? 'the request cannot be read';
     return problem('request-unreadable', status, what, codes['request-unreadable'].next);
   }
   return problem('internal', 500, 'the server failed', codes.internal.next);
 }
 
 /** Fixed messages, because a parser's own message would quote the request. */
-const unreadable: Readonly<Record<number, string>> = {
+const parseErrorMessages: Readonly<Record<number, string>> = {
   408: 'the request did not come in time',
   413: 'the body is too large',
   415: 'the body is not said to be JSON: send `content-type: application/json`',

@@ -4,7 +4,7 @@ import type { Recoveries } from '../../client/recoveries/recoveries.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 
 /** The state of a recovery at one moment. */
-export interface Look {
+export interface ProgressSnapshot {
   /** Null while no worker responds. */
   readonly progress: Progress | null;
   /** Temporal's workflow status. */
@@ -18,28 +18,28 @@ export interface Look {
 type Source = Pick<Recoveries, 'describe' | 'progress' | 'report' | 'result'>;
 
 /** A recovery is queried at most once in this period, regardless of the number of followers. */
-const freshMs = 1_000;
+const cacheTtlMs = 1_000;
 
 /** Shares progress queries between followers. Throws ClientError for an unknown recovery. */
-export class Looks {
+export class ProgressCache {
   readonly #recoveries: Source;
-  readonly #latest = new Map<string, Promise<Look>>();
+  readonly #latest = new Map<string, Promise<ProgressSnapshot>>();
 
   constructor(recoveries: Source) {
     this.#recoveries = recoveries;
   }
 
-  at(workflowId: string): Promise<Look> {
+  at(workflowId: string): Promise<ProgressSnapshot> {
     const known = this.#latest.get(workflowId);
     if (known !== undefined) return known;
     const look = this.#look(workflowId);
     this.#latest.set(workflowId, look);
-    const forget = () => setTimeout(() => this.#latest.delete(workflowId), freshMs).unref();
+    const forget = () => setTimeout(() => this.#latest.delete(workflowId), cacheTtlMs).unref();
     look.then(forget, forget);
     return look;
   }
 
-  async #look(workflowId: string): Promise<Look> {
+  async #look(workflowId: string): Promise<ProgressSnapshot> {
     const known = await this.#recoveries.describe(workflowId);
     const { status } = known;
     try {

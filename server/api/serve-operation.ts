@@ -5,14 +5,14 @@ import { subjectOf } from '../../client/recoveries/scenario-input.ts';
 import { checkInput } from '../../config/check-input.ts';
 import { line } from '../../contracts/name-schemas.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { shownJson } from '../../lib/shown-text.ts';
+import { toDisplayJson } from '../../lib/sanitize.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
-import { demand, demandSomewhere } from '../auth/authorize.ts';
-import { type Caller, rolesOf } from '../auth/caller.ts';
-import type { Answer, Api, Operation } from './operation.ts';
+import { requireRole, requireRoleInAnyScope } from '../auth/authorize.ts';
+import { type Caller, formatRoles } from '../auth/caller.ts';
+import type { Api, Operation, OperationResponse } from './operation.ts';
 
 /** Facts collected during a request, for its audit log entry. */
-export interface Served {
+export interface RequestAudit {
   caller: Caller | null;
   workflowId: string | null;
   code: string | null;
@@ -22,7 +22,7 @@ export interface Served {
 
 declare module 'fastify' {
   interface FastifyRequest {
-    served: Served;
+    served: RequestAudit;
   }
   interface FastifyContextConfig {
     /** See `Operation`. */
@@ -46,17 +46,17 @@ export function serveOperation(
     method,
     url: path.replace('{workflowId}', ':workflowId'),
     config: { webhook },
-    onRequest: async ({ served }) => demandSomewhere(served.caller, role, id),
-    handler: async (request, reply) => answer(api, operation, request, reply),
+    onRequest: async ({ served }) => requireRoleInAnyScope(served.caller, role, id),
+    handler: async (request, reply) => handleRequest(api, operation, request, reply),
     onSend: async (request, reply) => {
-      if (changes) for (const entry of entriesOf(id, request, reply)) audit(entry);
+      if (changes) for (const entry of buildAuditEntries(id, request, reply)) audit(entry);
     },
     onResponse: async (_request, reply) => api.metrics.recordCall(id, reply.statusCode, reply.elapsedTime / 1000),
   });
 }
 
 /** Unvalidated request data. */
-export interface Given {
+export interface RawRequestData {
   readonly workflowId?: string | undefined;
   readonly query: unknown;
   readonly body: unknown;
@@ -64,24 +64,24 @@ export interface Given {
 }
 
 /** Authorizes, validates and runs an operation. Records the audit facts in `served`. */
-export async function perform(
+export async function runOperation(
   api: Api,
   operation: Operation,
-  served: Served,
-  { workflowId: named, query, body, headers }: Given,
-): Promise<Answer> {
+  served: RequestAudit,
+  { workflowId: named, query, body, headers }: RawRequestData,
+): Promise<OperationResponse> {
   const { id, role, everywhere, changes } = operation;
-  demandSomewhere(served.caller, role, id);
-  if (everywhere) demand(served.caller, role, null, id);
+  requireRoleInAnyScope(served.caller, role, id);
+  if (everywhere) requireRole(served.caller, role, null, id);
   if (named !== undefined) {
-    served.workflowId = checked('workflowId', workflowIdSchema, named) as string;
-    demand(served.caller, role, subjectOf(served.workflowId, changes ? 'all' : 'own'), id);
+    served.workflowId = validatePart('workflowId', workflowIdSchema, named) as string;
+    requireRole(served.caller, role, subjectOf(served.workflowId, changes ? 'all' : 'own'), id);
   }
   const given = await operation.handle(api, {
     caller: served.caller,
     workflowId: served.workflowId ?? '',
-    query: checked('the query', operation.query, query),
-    body: checked('the body', operation.body, body),
+    query: validatePart('the query', operation.query, query),
+    body: validatePart('the body', operation.body, body),
     headers,
     started: (workflowId) => served.started.push(workflowId),
   });
@@ -89,19 +89,19 @@ export async function perform(
   return given;
 }
 
-async function answer(api: Api, operation: Operation, request: FastifyRequest, reply: FastifyReply) {
+async function handleRequest(api: Api, operation: Operation, request: FastifyRequest, reply: FastifyReply) {
   const { headers, query } = request;
   const { workflowId } = request.params as { readonly workflowId?: string };
   // A missing body counts as an empty object. `null` is rejected.
   const asked = request.body === undefined ? {} : request.body;
-  const given = await perform(api, operation, request.served, { workflowId, query, body: asked, headers });
+  const given = await runOperation(api, operation, request.served, { workflowId, query, body: asked, headers });
   reply.code(given.status ?? operation.status).headers(given.headers ?? {});
   const { body, type = 'application/json; charset=utf-8' } = given;
-  return reply.type(type).send(typeof body === 'string' || body instanceof Readable ? body : shownJson(body));
+  return reply.type(type).send(typeof body === 'string' || body instanceof Readable ? body : toDisplayJson(body));
 }
 
 /** Parses a value and reports all problems at once. Without a schema, the value is ignored. */
-function checked(what: string, schema: z.ZodType | null, value: unknown): unknown {
+function validatePart(what: string, schema: z.ZodType | null, value: unknown): unknown {
   if (schema === null) return {};
   const outcome = checkInput(schema, value);
   if (outcome.ok) return outcome.input;
@@ -115,7 +115,7 @@ function checked(what: string, schema: z.ZodType | null, value: unknown): unknow
  * One entry per request. A request that started several recoveries gets one per recovery, and one more if it then
  * failed.
  */
-export function entriesOf(
+export function buildAuditEntries(
   action: string,
   { id, ip, served }: FastifyRequest,
   { statusCode: status }: FastifyReply,
@@ -125,7 +125,7 @@ export function entriesOf(
     actor: served.caller?.actor ?? null,
     issuer: served.caller?.issuer ?? null,
     ...(served.caller?.account !== undefined && { subject: served.caller.account.subject }),
-    role: served.caller === null ? null : rolesOf(served.caller),
+    role: served.caller === null ? null : formatRoles(served.caller),
     address: ip,
     action,
     target: served.workflowId,

@@ -3,7 +3,7 @@ import type { ActorSigner } from '../../client/recoveries/actor-signer.ts';
 import { ClientError } from '../../client/recoveries/client-error.ts';
 import type { StartedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
-import { canonical } from '../../client/schedules/kept-schedule.ts';
+import { canonical } from '../../client/schedules/stored-schedule.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { describeWorkflow, findUndecodable } from '../../temporal/codec/tolerant-client.ts';
@@ -11,9 +11,9 @@ import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { digest } from '../auth/tokens.ts';
 
 /** Temporal closes a record that is still open after this time. */
-const openFor = '1 day';
+const recordLifetime = '1 day';
 
-const started = /^started ([0-9a-f-]{36})$/;
+const startedRunPattern = /^started ([0-9a-f-]{36})$/;
 
 /**
  * Starts at most one recovery per caller and idempotency key, across crashes and replicas. The key's record is a
@@ -85,7 +85,7 @@ export class StartOnce {
         await this.#client.workflow.start('apiRequest', {
           workflowId: recordId,
           taskQueue: 'api-requests',
-          startDelay: openFor,
+          startDelay: recordLifetime,
           workflowExecutionTimeout: '1 minute',
           workflowIdReusePolicy: WorkflowIdReusePolicy.REJECT_DUPLICATE,
           memo: { asked },
@@ -110,7 +110,7 @@ export class StartOnce {
         () => null,
         (error: unknown) => (error as Error).cause,
       );
-      const runId = started.exec(ended instanceof Error ? ended.message : '')?.[1] ?? null;
+      const runId = startedRunPattern.exec(ended instanceof Error ? ended.message : '')?.[1] ?? null;
       // Throws if the key started a recovery of another target.
       if (!comparable && runId !== null) await this.#recoveries.describe(workflowId, runId);
       return runId;

@@ -1,19 +1,19 @@
 import type { ReadinessClient } from '../../client/readiness/readiness.ts';
 import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
-import type { KeptSchedule } from '../../client/schedules/kept-schedule.ts';
 import type { Schedules } from '../../client/schedules/schedules.ts';
+import type { StoredSchedule } from '../../client/schedules/stored-schedule.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
 import { renderSamples, type Sample, type Samples } from './metrics.ts';
 
 /** Shorter than a scrape interval, but lets several Prometheus replicas share one query. */
-const freshMs = 10_000;
+const cacheTtlMs = 10_000;
 /** Number of finished recoveries that are searched for the latest per scenario and cluster. */
-const mostEnded = 500;
+const maxFinishedRuns = 500;
 
-export interface Watched {
+export interface StatusSources {
   readonly inventory: Pick<Inventory, 'clusters' | 'temporal'>;
   readonly recoveries: Pick<Recoveries, 'list' | 'workers'>;
   readonly schedules: Pick<Schedules, 'list'>;
@@ -28,18 +28,18 @@ export interface Watched {
  * Metrics on recoveries, schedules, workers and readiness. A source that fails is reported as unknown, never as
  * healthy.
  */
-export class Standing {
-  readonly #watched: Watched;
+export class StatusMetrics {
+  readonly #watched: StatusSources;
   readonly #now: () => number;
   #latest: { readonly at: number; readonly text: Promise<string> } | null = null;
 
-  constructor(watched: Watched, now: () => number = Date.now) {
+  constructor(watched: StatusSources, now: () => number = Date.now) {
     this.#watched = watched;
     this.#now = now;
   }
 
   text(): Promise<string> {
-    if (this.#latest === null || this.#now() - this.#latest.at >= freshMs) {
+    if (this.#latest === null || this.#now() - this.#latest.at >= cacheTtlMs) {
       this.#latest = { at: this.#now(), text: this.#look() };
     }
     return this.#latest.text;
@@ -63,7 +63,7 @@ export class Standing {
     }));
     const [running, last, kept, workers, clusters] = await Promise.all([
       asked('running recoveries', recoveries.list({ running: true, limit: 2_000 })),
-      asked('ended recoveries', recoveries.list({ limit: mostEnded, checkReplay: false })),
+      asked('ended recoveries', recoveries.list({ limit: maxFinishedRuns, checkReplay: false })),
       asked('schedules', schedules.list()),
       asked('workers', Promise.all(polled)),
       asked('readiness', Promise.all(looks)),
@@ -72,12 +72,12 @@ export class Standing {
     const keys = Object.entries(keysChanged()).map(([key, value]) => ({ labels: { key }, value }));
     const ends = certificateEnds === null ? [] : [{ labels: {}, value: certificateEnds }];
     return renderSamples({
-      rekindle_recoveries: underWay(running),
-      rekindle_unreadable_recovery: unreadable(running),
-      ...ended(last),
-      ...ofSchedules(kept),
+      rekindle_recoveries: countRunning(running),
+      rekindle_unreadable_recovery: sampleUnreadable(running),
+      ...sampleLastRuns(last),
+      ...sampleSchedules(kept),
       rekindle_workers: workers,
-      ...ofReadiness(looked),
+      ...sampleReadiness(looked),
       rekindle_certificate_end_timestamp_seconds: ends,
       rekindle_key_changed_timestamp_seconds: keys,
       rekindle_unknown: unknown,
@@ -85,7 +85,7 @@ export class Standing {
   }
 }
 
-function underWay(running: readonly ListedRecovery[]): Sample[] {
+function countRunning(running: readonly ListedRecovery[]): Sample[] {
   const counts = new Map<string, Sample>();
   for (const { scenario, cluster, waitingFor } of running) {
     const labels = { scenario, cluster, state: waitingFor ?? 'working' };
@@ -95,7 +95,7 @@ function underWay(running: readonly ListedRecovery[]): Sample[] {
   return [...counts.values()];
 }
 
-function unreadable(running: readonly ListedRecovery[]): Sample[] {
+function sampleUnreadable(running: readonly ListedRecovery[]): Sample[] {
   return running.flatMap(({ workflowId, scenario, cluster, unreadable: found }) =>
     found === undefined
       ? []
@@ -104,7 +104,7 @@ function unreadable(running: readonly ListedRecovery[]): Sample[] {
 }
 
 /** The latest finished run per scenario and cluster. */
-function ended(last: readonly ListedRecovery[]): Samples {
+function sampleLastRuns(last: readonly ListedRecovery[]): Samples {
   const latest = new Map<
     string,
     { readonly labels: Sample['labels']; readonly started: number; readonly closed: number }
@@ -130,8 +130,8 @@ function ended(last: readonly ListedRecovery[]): Samples {
   };
 }
 
-function ofSchedules(kept: readonly KeptSchedule[]): Samples {
-  const each = (value: (one: KeptSchedule) => number) =>
+function sampleSchedules(kept: readonly StoredSchedule[]): Samples {
+  const each = (value: (one: StoredSchedule) => number) =>
     kept.map((one) => ({ labels: { scenario: one.scenario, cluster: one.cluster }, value: value(one) }));
   return {
     rekindle_schedule_missed_total: each(({ missedCatchUp, skippedOverlap }) => missedCatchUp + skippedOverlap),
@@ -139,7 +139,7 @@ function ofSchedules(kept: readonly KeptSchedule[]): Samples {
   };
 }
 
-function ofReadiness(clusters: readonly ClusterReadiness[]): Samples {
+function sampleReadiness(clusters: readonly ClusterReadiness[]): Samples {
   const each = (value: (one: ClusterReadiness) => number) =>
     clusters.map((one) => ({ labels: { cluster: one.cluster }, value: value(one) }));
   return {

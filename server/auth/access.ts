@@ -6,27 +6,27 @@ import type { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Caller } from './caller.ts';
-import type { Identity } from './identity.ts';
+import type { OidcVerifier } from './identity.ts';
 import { digest, type KnownCallers, readTokens } from './tokens.ts';
 
 /** Maximum delay until a token that was removed from the file is rejected. */
-const freshMs = 2_000;
+const reloadIntervalMs = 2_000;
 
 /** Authenticates callers against the token file, which is reloaded when it changes, and the identity provider. */
-export class Access {
+export class Authenticator {
   readonly #file: string | null;
-  readonly #identity: Identity | null;
+  readonly #identity: OidcVerifier | null;
   readonly #trouble: (message: string) => void;
   #known: KnownCallers;
   #changed = '';
   #lookedAt = Date.now();
 
   /** If the file becomes unusable, `trouble` is called and the previous tokens stay valid. */
-  constructor(file: string | null, identity: Identity | null, trouble: (message: string) => void) {
+  constructor(file: string | null, identity: OidcVerifier | null, trouble: (message: string) => void) {
     this.#file = file;
     this.#identity = identity;
     this.#trouble = trouble;
-    this.#changed = file === null ? '' : stateOf(file);
+    this.#changed = file === null ? '' : fingerprintFile(file);
     this.#known = file === null ? { tokens: new Map(), certificates: new Map() } : readTokens(file);
   }
 
@@ -38,7 +38,7 @@ export class Access {
   /** `certificate` is used only if there is no token. Throws `caller-unknown`. */
   async callerOf(authorization: string | undefined, certificate: X509Certificate | null = null): Promise<Caller> {
     this.#reread();
-    const token = bearerOf(authorization);
+    const token = parseBearerToken(authorization);
     if (token === null) return this.#certified(certificate);
     const known = this.#known.tokens.get(digest(token)) ?? (await this.#identity?.callerOf(token)) ?? null;
     if (known === null) throw new RekindleError('caller-unknown', 'the token is unknown, over, or gives no role');
@@ -55,9 +55,9 @@ export class Access {
   }
 
   #reread(): void {
-    if (this.#file === null || Date.now() - this.#lookedAt < freshMs) return;
+    if (this.#file === null || Date.now() - this.#lookedAt < reloadIntervalMs) return;
     this.#lookedAt = Date.now();
-    const state = stateOf(this.#file);
+    const state = fingerprintFile(this.#file);
     if (state === this.#changed) return;
     this.#changed = state;
     try {
@@ -72,7 +72,7 @@ export class Access {
  * Converts Basic authentication into a bearer token, for webhook senders that support nothing else. Other routes must
  * not accept it: browsers resend Basic credentials on cross-site requests.
  */
-export function asBearer(authorization: string | undefined): string | undefined {
+export function basicToBearer(authorization: string | undefined): string | undefined {
   const [, credentials = ''] = /^basic +([A-Za-z0-9+/=]+)$/i.exec(authorization ?? '') ?? [];
   const text = Buffer.from(credentials, 'base64').toString('utf8');
   const colon = text.indexOf(':');
@@ -80,12 +80,12 @@ export function asBearer(authorization: string | undefined): string | undefined 
 }
 
 /** The token of an `Authorization: Bearer` header. Null if the header is absent or has another scheme. */
-export function bearerOf(authorization: string | undefined): string | null {
+export function parseBearerToken(authorization: string | undefined): string | null {
   const [scheme, credential] = (authorization ?? '').split(/\s+/, 2);
   return scheme?.toLowerCase() === 'bearer' && credential !== undefined ? credential : null;
 }
 
-function stateOf(file: string): string {
+function fingerprintFile(file: string): string {
   const found = statSync(file, { throwIfNoEntry: false });
   return found === undefined ? 'gone' : `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
 }

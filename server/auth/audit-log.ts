@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
 import { ConfigError } from '../../config/config-error.ts';
-import { objectOf } from '../../config/keys/report-code.ts';
+import { parseJsonObject } from '../../config/keys/report-hmac.ts';
 import { checkFormat, formats } from '../../errors/formats.ts';
 import { digest } from './tokens.ts';
 
@@ -23,7 +23,7 @@ export interface AuditEntry {
 }
 
 /** Upper bound for a line, because every field is bounded. */
-const longestLine = 16 * 1024;
+const maxLineBytes = 16 * 1024;
 
 /**
  * An append-only JSON Lines log. Each line holds the SHA-256 of the previous one, which exposes edits and deletions.
@@ -35,8 +35,8 @@ export class AuditLog {
 
   /** `file`: null for standard output. */
   constructor(file: string | null) {
-    this.#descriptor = file === null ? 1 : opened(file);
-    const last = file === null ? null : lastLine(this.#descriptor);
+    this.#descriptor = file === null ? 1 : openLogFile(file);
+    const last = file === null ? null : readLastLine(this.#descriptor);
     if (file !== null && last !== null) this.#checkVersion(file, last);
     this.#previous = last === null ? '' : digest(last);
   }
@@ -54,9 +54,9 @@ export class AuditLog {
   }
 
   /** Entries of this release must not continue the chain of a newer format. */
-  #checkVersion(file: string, lastLine: string): void {
+  #checkVersion(file: string, readLastLine: string): void {
     try {
-      checkFormat('audit-log', file, objectOf(lastLine));
+      checkFormat('audit-log', file, parseJsonObject(readLastLine));
     } catch (error) {
       this.close();
       throw error;
@@ -68,7 +68,7 @@ export class AuditLog {
   }
 }
 
-function opened(file: string): number {
+function openLogFile(file: string): number {
   try {
     return openSync(file, 'a+', 0o600);
   } catch (cause) {
@@ -79,9 +79,9 @@ function opened(file: string): number {
   }
 }
 
-function lastLine(descriptor: number): string | null {
+function readLastLine(descriptor: number): string | null {
   const { size } = fstatSync(descriptor);
-  const bytes = Buffer.alloc(Math.min(size, longestLine));
+  const bytes = Buffer.alloc(Math.min(size, maxLineBytes));
   readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
   return bytes.toString('utf8').trimEnd().split('\n').at(-1) || null;
 }

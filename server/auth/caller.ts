@@ -31,7 +31,7 @@ export interface Caller {
 export const groupOverage =
   'The identity provider left the groups out of the token, because the user is in too many (group overage). Assign app roles, or emit only the groups assigned to the application.';
 
-export const grantForm = `${roles.join(', ')}; or bound: approver@staging, operator@prod/volume-rebind, operator@*/etcd-backup`;
+export const grantSyntax = `${roles.join(', ')}; or bound: approver@staging, operator@prod/volume-rebind, operator@*/etcd-backup`;
 
 /**
  * Parses `role`, `role@cluster` or `role@cluster/scenario`, where the cluster may be `*`. Returns null if malformed.
@@ -45,42 +45,42 @@ export function parseGrant(text: string): Grant | null {
   return { role, cluster: cluster === '*' ? null : cluster, scenario };
 }
 
-export function grantText({ role, cluster, scenario }: Grant): string {
+export function formatGrant({ role, cluster, scenario }: Grant): string {
   if (cluster === null && scenario === null) return role;
   return `${role}@${cluster ?? '*'}${scenario === null ? '' : `/${scenario}`}`;
 }
 
-export function rolesOf({ grants }: Pick<Caller, 'grants'>): string {
-  return grants.map(grantText).join(', ');
+export function formatRoles({ grants }: Pick<Caller, 'grants'>): string {
+  return grants.map(formatGrant).join(', ');
 }
 
-function reaches(role: Role, needed: Role): boolean {
+function includesRole(role: Role, needed: Role): boolean {
   return roles.indexOf(role) >= roles.indexOf(needed);
 }
 
 /** Whether the caller has the role in at least one scope. */
-export function hasSomewhere({ grants }: Pick<Caller, 'grants'>, needed: Role): boolean {
-  return grants.some(({ role }) => reaches(role, needed));
+export function hasRoleInAnyScope({ grants }: Pick<Caller, 'grants'>, needed: Role): boolean {
+  return grants.some(({ role }) => includesRole(role, needed));
 }
 
 /** Whether all of the caller's roles are scoped. */
-export function isBound({ grants }: Pick<Caller, 'grants'>): boolean {
-  return !grants.some(isEverywhere);
+export function isScoped({ grants }: Pick<Caller, 'grants'>): boolean {
+  return !grants.some(isUnscoped);
 }
 
 /** Whether the caller may view at least one scenario of the cluster. */
-export function seesOf({ grants }: Pick<Caller, 'grants'>, cluster: string): boolean {
+export function canViewCluster({ grants }: Pick<Caller, 'grants'>, cluster: string): boolean {
   return grants.some((grant) => grant.cluster === null || grant.cluster === cluster);
 }
 
-function isEverywhere({ cluster, scenario }: Grant): boolean {
+function isUnscoped({ cluster, scenario }: Grant): boolean {
   return cluster === null && scenario === null;
 }
 
 /** Whether the caller has the role for all of `about`. Null requires an unscoped role. */
-export function may({ grants }: Pick<Caller, 'grants'>, needed: Role, about: Subject | null): boolean {
-  const strong = grants.filter(({ role }) => reaches(role, needed));
-  if (about === null || about.clusters.length === 0) return strong.some(isEverywhere);
+export function hasRole({ grants }: Pick<Caller, 'grants'>, needed: Role, about: Subject | null): boolean {
+  const strong = grants.filter(({ role }) => includesRole(role, needed));
+  if (about === null || about.clusters.length === 0) return strong.some(isUnscoped);
   return about.clusters.every((one) =>
     strong.some(
       ({ cluster, scenario }) =>

@@ -3,16 +3,16 @@ import { EnvironmentError } from '../../config/environment/environment.ts';
 import type { IdentityProvider } from '../../config/environment/server-environment.ts';
 import { isPlainLine } from '../../contracts/names.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { type Caller, type Grant, grantForm, groupOverage, parseGrant } from './caller.ts';
+import { type Caller, type Grant, grantSyntax, groupOverage, parseGrant } from './caller.ts';
 
 /** Asymmetric only: with a shared secret, any verifier could also issue tokens. */
 const algorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
 
 /** Maximum number of values read from a claim. Group lists can be long, and every request scans them. */
-const mostClaimed = 1_000;
+const maxClaimValues = 1_000;
 
 /** Errors that mean an invalid token. The caller is not told which one occurred. */
-const unproved = [
+const invalidTokenErrors = [
   errors.JWTExpired,
   errors.JWTClaimValidationFailed,
   errors.JWTInvalid,
@@ -25,7 +25,7 @@ const unproved = [
 ];
 
 /** Verifies OIDC tokens. The provider's keys are cached, and fetched again when it signs with a new one. */
-export class Identity {
+export class OidcVerifier {
   readonly #provider: IdentityProvider;
   readonly #keys: ReturnType<typeof createRemoteJWKSet>;
 
@@ -35,7 +35,7 @@ export class Identity {
       const unknown = roles.find((role) => parseGrant(role) === null);
       if (unknown === undefined) continue;
       throw new EnvironmentError(
-        `REKINDLE_OIDC_GROUP_ROLES: got ${JSON.stringify(unknown)} for the group ${JSON.stringify(group)}, expected ${grantForm}.`,
+        `REKINDLE_OIDC_GROUP_ROLES: got ${JSON.stringify(unknown)} for the group ${JSON.stringify(group)}, expected ${grantSyntax}.`,
       );
     }
     this.#provider = provider;
@@ -49,10 +49,10 @@ export class Identity {
   async callerOf(token: string): Promise<Caller | null> {
     const options = { ...listAccepted(this.#provider), algorithms, requiredClaims: ['exp', 'sub'] };
     const verified = await jwtVerify(token, this.#keys, options).catch((cause: unknown) => {
-      if (unproved.some((kind) => cause instanceof kind)) return null;
+      if (invalidTokenErrors.some((kind) => cause instanceof kind)) return null;
       throw new RekindleError('unavailable', `the keys of ${this.#provider.issuer} cannot be read`, { cause });
     });
-    return verified === null ? null : callerIn(verified.payload, this.#provider);
+    return verified === null ? null : callerFromClaims(verified.payload, this.#provider);
   }
 }
 
@@ -76,7 +76,7 @@ export function usesGroups({ roleClaim, groupRoles }: IdentityProvider): boolean
 }
 
 /** The caller of a verified token. Null without a role or a usable subject. Throws `caller-unknown` if group overage leaves it without a role. */
-export function callerIn(payload: JWTPayload, provider: IdentityProvider): Caller | null {
+export function callerFromClaims(payload: JWTPayload, provider: IdentityProvider): Caller | null {
   const grants = listGrants(payload, provider);
   const claimNames = payload._claim_names as { readonly groups?: unknown } | null | undefined;
   const groupsOmitted = usesGroups(provider) && (claimNames?.groups !== undefined || payload.hasgroups === true);
@@ -91,7 +91,7 @@ function listGrants(payload: JWTPayload, { roleClaim, groupRoles }: IdentityProv
   const list = (claim: string) =>
     [payload[claim]]
       .flat()
-      .slice(0, mostClaimed)
+      .slice(0, maxClaimValues)
       .filter((one) => typeof one === 'string');
   const claimed = list(roleClaim);
   const mapped = [...claimed, ...list('groups')].flatMap((group) => groupRoles?.get(group) ?? []);

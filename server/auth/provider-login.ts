@@ -15,10 +15,10 @@ import type { IdentityProvider } from '../../config/environment/server-environme
 import { readPrivateFile } from '../../config/files/private-file.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Caller } from './caller.ts';
-import { callerIn, usesGroups } from './identity.ts';
+import { callerFromClaims, usesGroups } from './identity.ts';
 
 /** The state of a pending login, kept in an encrypted cookie. A callback without it is rejected. */
-export interface BegunLogin {
+export interface PendingLogin {
   readonly state: string;
   readonly nonce: string;
   readonly verifier: string;
@@ -28,9 +28,9 @@ export interface BegunLogin {
   readonly addedGroups?: true;
 }
 
-export interface BeginningLogin {
+export interface LoginRedirect {
   readonly address: string;
-  readonly begun: BegunLogin;
+  readonly begun: PendingLogin;
 }
 
 /** Console login through the OIDC authorization code flow with PKCE. */
@@ -57,14 +57,14 @@ export class ProviderLogin {
   }
 
   /** Throws `unavailable` if the provider is unreachable. */
-  async begin(next: string, { mayAddGroups = true } = {}): Promise<BeginningLogin> {
+  async begin(next: string, { mayAddGroups = true } = {}): Promise<LoginRedirect> {
     const found = await this.#configuration();
     // Dex puts groups into a token only for this scope. Entra and Google do not list it, and reject it.
     const listed = found.serverMetadata().scopes_supported?.includes('groups') === true;
     const addedGroups = mayAddGroups && this.#scopes === undefined && listed && usesGroups(this.#provider);
     const scopes = this.#scopes ?? ['openid', 'email', 'profile', ...(addedGroups ? ['groups'] : [])];
     const secrets = { state: randomState(), nonce: randomNonce(), verifier: randomPKCECodeVerifier() };
-    const begun: BegunLogin = { ...secrets, next, ...(addedGroups && { addedGroups }) };
+    const begun: PendingLogin = { ...secrets, next, ...(addedGroups && { addedGroups }) };
     const address = buildAuthorizationUrl(found, {
       redirect_uri: this.#returnTo(),
       scope: scopes.join(' '),
@@ -77,7 +77,7 @@ export class ProviderLogin {
   }
 
   /** Completes the login. Returns null if it failed or grants no role. Throws `caller-unknown` on group overage. */
-  async end(query: string, { state, nonce, verifier }: BegunLogin): Promise<Caller | null> {
+  async end(query: string, { state, nonce, verifier }: PendingLogin): Promise<Caller | null> {
     const found = await this.#configuration();
     try {
       const tokens = await authorizationCodeGrant(found, new URL(`${this.#returnTo()}?${query}`), {
@@ -87,10 +87,10 @@ export class ProviderLogin {
         idTokenExpected: true,
       });
       const claims = tokens.claims();
-      return claims === undefined ? null : callerIn(claims, this.#provider);
+      return claims === undefined ? null : callerFromClaims(claims, this.#provider);
     } catch (error) {
       if (error instanceof RekindleError) throw error;
-      if (isUnanswered(error)) throw this.#unavailable(error);
+      if (isNetworkFailure(error)) throw this.#unavailable(error);
       return null;
     }
   }
@@ -124,7 +124,7 @@ export class ProviderLogin {
 }
 
 /** Whether `fetch` failed or timed out, as opposed to an error response. */
-function isUnanswered(error: unknown): boolean {
+function isNetworkFailure(error: unknown): boolean {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   return cause instanceof TypeError || (cause instanceof Error && /^(Timeout|Abort)Error$/.test(cause.name));
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { decryptFor, encryptFor, KeyRing } from '../../config/keys/key-ring.ts';
 import type { Caller } from './caller.ts';
-import type { BegunLogin } from './provider-login.ts';
+import type { PendingLogin } from './provider-login.ts';
 
 /** One on-call shift. The console also checks the token on every request. */
 const tokenSessionMs = 12 * 60 * 60_000;
@@ -65,14 +65,14 @@ export class Sessions {
   }
 
   /** Stores a pending OIDC login in the browser until the callback. */
-  saveLogin(reply: FastifyReply, login: BegunLogin): FastifyReply {
+  saveLogin(reply: FastifyReply, login: PendingLogin): FastifyReply {
     return this.#setCookie(reply, this.#encrypt('login', { login, until: Date.now() + loginMs }), loginMs, '-login');
   }
 
   /** Returns the pending OIDC login, or null if it is missing or expired, and clears its cookie. */
-  takeLogin({ cookies }: FastifyRequest, reply: FastifyReply): BegunLogin | null {
+  takeLogin({ cookies }: FastifyRequest, reply: FastifyReply): PendingLogin | null {
     const cookie = cookies[`${this.#cookie.name}-login`];
-    const saved = this.#decrypt('login', cookie) as { login: BegunLogin; until: number } | null;
+    const saved = this.#decrypt('login', cookie) as { login: PendingLogin; until: number } | null;
     this.#setCookie(reply, '', 0, '-login');
     return saved !== null && saved.until > Date.now() ? saved.login : null;
   }

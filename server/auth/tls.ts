@@ -25,7 +25,7 @@ export function readTls({ certFile, keyFile, clientCaFile }: TlsFiles): ServerOp
 }
 
 /** The peer's certificate, if a trusted CA signed it and it is valid now. */
-export function provedCertificate(socket: Socket, now = Date.now()): X509Certificate | null {
+export function getVerifiedCertificate(socket: Socket, now = Date.now()): X509Certificate | null {
   if (!(socket instanceof TLSSocket) || !socket.authorized) return null;
   // Node.js reports a resumed session as authorized even if no certificate was presented.
   const certificate = socket.getPeerX509Certificate();

@@ -6,16 +6,16 @@ import { JsonError, locateJsonError, parseStrictJson } from '../../config/files/
 import { line, sha256, subdomain } from '../../contracts/name-schemas.ts';
 import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
 import { checkFormat } from '../../errors/formats.ts';
-import { type Caller, type Grant, grantForm, parseGrant, roles } from './caller.ts';
+import { type Caller, type Grant, grantSyntax, parseGrant, roles } from './caller.ts';
 
 /** A shorter token could be guessed over the network. */
-const shortest = 20;
+const minTokenLength = 20;
 
 const token = z
   .string()
   .regex(
-    new RegExp(`^[\\x21-\\x7e]{${shortest},512}$`),
-    `a token of ${shortest} to 512 visible characters, such as \`openssl rand -hex 32\` makes`,
+    new RegExp(`^[\\x21-\\x7e]{${minTokenLength},512}$`),
+    `a token of ${minTokenLength} to 512 visible characters, such as \`openssl rand -hex 32\` makes`,
   )
   .optional();
 
@@ -25,9 +25,9 @@ const version = z.literal(1).optional();
 const plainSchema = z.strictObject({ version, viewer: token, operator: token, approver: token, admin: token });
 
 const grant = z.string().transform((text, context): Grant => {
-  const parsed = parseGrant(text);
-  if (parsed !== null) return parsed;
-  context.addIssue({ code: 'custom', message: grantForm });
+  const parseTokenJson = parseGrant(text);
+  if (parseTokenJson !== null) return parseTokenJson;
+  context.addIssue({ code: 'custom', message: grantSyntax });
   return z.NEVER;
 });
 const grants = z.union([
@@ -59,7 +59,7 @@ const hashedSchema = z.strictObject({
     .max(1_000, 'at most 1000 tokens'),
 });
 
-type Hashed = z.infer<typeof hashedSchema>;
+type HashedTokenFile = z.infer<typeof hashedSchema>;
 
 export interface KnownCallers {
   /** Keyed by the token's SHA-256, so that lookup timing reveals nothing about other tokens. */
@@ -77,7 +77,7 @@ export function readTokens(file: string): KnownCallers {
 }
 
 export function parseTokens(text: string, file: string): KnownCallers {
-  const value = parsed(text, file);
+  const value = parseTokenJson(text, file);
   checkFormat('api-tokens', file, value);
   const hashed = typeof value === 'object' && value !== null && Object.hasOwn(value, 'tokens');
   const checked = checkInput(hashed ? hashedSchema : plainSchema, value);
@@ -85,9 +85,9 @@ export function parseTokens(text: string, file: string): KnownCallers {
     const told = checked.problems.map(({ path, expected }) => `${path || 'the file'}: expected ${expected}`);
     throw new PrivateFileError(file, told.join('; '));
   }
-  const given = hashed ? (checked.input as Hashed).tokens : [];
-  const callers = hashed ? named(given, 'sha256') : byRole(checked.input);
-  const certified = named(given, 'certificate');
+  const given = hashed ? (checked.input as HashedTokenFile).tokens : [];
+  const callers = hashed ? listNamedCallers(given, 'sha256') : listRoleCallers(checked.input);
+  const certified = listNamedCallers(given, 'certificate');
   const known = { tokens: new Map(callers), certificates: new Map(certified) };
   if (callers.length + certified.length === 0) {
     throw new PrivateFileError(file, `no token; expected one for any of ${roles.join(', ')}`);
@@ -98,7 +98,7 @@ export function parseTokens(text: string, file: string): KnownCallers {
   return known;
 }
 
-function parsed(text: string, file: string): unknown {
+function parseTokenJson(text: string, file: string): unknown {
   try {
     return parseStrictJson(text);
   } catch (error) {
@@ -109,7 +109,7 @@ function parsed(text: string, file: string): unknown {
   }
 }
 
-function byRole(file: Record<string, unknown>): [string, Caller][] {
+function listRoleCallers(file: Record<string, unknown>): [string, Caller][] {
   return roles.flatMap((role): [string, Caller][] => {
     const plain = file[role];
     return typeof plain === 'string'
@@ -123,7 +123,7 @@ function byRole(file: Record<string, unknown>): [string, Caller][] {
   });
 }
 
-function named(given: Hashed['tokens'], proof: 'sha256' | 'certificate'): [string, Caller][] {
+function listNamedCallers(given: HashedTokenFile['tokens'], proof: 'sha256' | 'certificate'): [string, Caller][] {
   return given.flatMap(({ name, role, service, [proof]: by, ...entry }): [string, Caller][] => {
     if (by === undefined) return [];
     const account = service ? { issuer: serviceIssuer, subject: name } : entry.account;

@@ -23,22 +23,24 @@ export interface Listening {
 const loopback = ['localhost', '127.0.0.1', '[::1]'];
 
 /** Validates the listen options. Throws `precondition-unmet` for an insecure combination. */
-export function listeningOf({ uiOrigins, host = '127.0.0.1', names = [], tls }: ListenOptions): Listening {
-  const origins = uiOrigins.map(originOf);
+export function resolveListenOptions({ uiOrigins, host = '127.0.0.1', names = [], tls }: ListenOptions): Listening {
+  const origins = uiOrigins.map(parseOrigin);
   if (isLoopback(host)) {
     return { host, origins: new Set(origins), hosts: new Set([...loopback, hostInUrl(host), ...names.map(lower)]) };
   }
   if (tls === undefined) {
-    throw unmet(
+    throw createPreconditionError(
       `${host} can be reached by others, who would read the token and every payload: give --tls-cert and --tls-key`,
     );
   }
   const own = names.map(lower);
   if (own.length === 0)
-    throw unmet(`${host} can be reached by others: give the host name of this server, --name codec.example.com`);
+    throw createPreconditionError(
+      `${host} can be reached by others: give the host name of this server, --name codec.example.com`,
+    );
   const shared = origins.map((origin) => new URL(origin).hostname).find((name) => own.includes(name));
   if (shared !== undefined) {
-    throw unmet(
+    throw createPreconditionError(
       `${shared} is the host of the Temporal UI, which would get the cookie of every session: give the codec server a name of its own`,
     );
   }
@@ -46,21 +48,21 @@ export function listeningOf({ uiOrigins, host = '127.0.0.1', names = [], tls }: 
 }
 
 /** The host name of a `Host` header, without its port. */
-export function hostOf(header: string | undefined): string {
+export function parseHostHeader(header: string | undefined): string {
   return lower((header ?? '').replace(/:\d+$/, ''));
 }
 
-const fewestBits = 128;
+const minTokenBits = 128;
 
 /** @throws RekindleError `codec-keys-unusable` */
 export function readToken(file: string): string {
   try {
     const token = readPrivateFile(file).trim();
-    const bits = Math.floor(bitsOf(token));
-    if (bits >= fewestBits) return token;
+    const bits = Math.floor(estimateEntropyBits(token));
+    if (bits >= minTokenBits) return token;
     throw new PrivateFileError(
       file,
-      `the token has at most ${bits} bits, expected ${fewestBits}: make one with \`openssl rand -hex 32\``,
+      `the token has at most ${bits} bits, expected ${minTokenBits}: make one with \`openssl rand -hex 32\``,
     );
   } catch (error) {
     if (!(error instanceof PrivateFileError)) throw error;
@@ -69,17 +71,17 @@ export function readToken(file: string): string {
 }
 
 /** An upper bound for the token's entropy. A repeated pattern scores low. */
-function bitsOf(token: string): number {
+function estimateEntropyBits(token: string): number {
   const distinct = new Set(token).size;
   if (distinct < 8) return token.length * Math.log2(Math.max(1, distinct));
   const alphabet = /^\d+$/.test(token) ? 10 : /^([\da-f]+|[\dA-F]+)$/.test(token) ? 16 : 64;
   return token.length * Math.log2(alphabet);
 }
 
-function originOf(text: string): string {
+function parseOrigin(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url !== null && /^https?:$/.test(url.protocol)) return url.origin;
-  throw unmet(
+  throw createPreconditionError(
     `${JSON.stringify(text.slice(0, 100))} is no origin of a Temporal UI, such as https://temporal.example.com`,
   );
 }
@@ -96,6 +98,6 @@ function lower(name: string): string {
   return name.toLowerCase();
 }
 
-function unmet(message: string): RekindleError {
+function createPreconditionError(message: string): RekindleError {
   return new RekindleError('precondition-unmet', message);
 }

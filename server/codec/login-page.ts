@@ -1,6 +1,6 @@
 export type LoginState = 'asked' | 'wrong' | 'waiting' | 'in';
 
-const sentences: Readonly<Record<LoginState, string>> = {
+const loginMessages: Readonly<Record<LoginState, string>> = {
   asked: 'Paste the token of this codec server, so that the Temporal UI in this browser can read encrypted recoveries.',
   wrong: 'This is not the token. Read it from the file that the codec server was started with.',
   waiting: 'Too many wrong tokens came from this address. Wait some minutes, then try again.',
@@ -26,7 +26,7 @@ export function loginPage(state: LoginState): string {
 <title>Rekindle codec server</title>
 <style>body{font:1rem/1.5 system-ui;margin:4rem auto;max-width:34rem;padding:0 1rem}input{font:inherit;width:100%}</style>
 <h1>Rekindle codec server</h1>
-<p>${sentences[state]}</p>
+<p>${loginMessages[state]}</p>
 ${form}
 </html>
 `;

@@ -14,11 +14,11 @@ import { sameMac } from '../../config/keys/key-ring.ts';
 import { isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { EncryptionCodec } from '../../temporal/codec/encryption-codec.ts';
-import { bearerOf } from '../auth/access.ts';
+import { parseBearerToken } from '../auth/access.ts';
 import { createRateLimiter } from '../auth/rate-limiter.ts';
 import { Sessions } from '../auth/sessions.ts';
 import { digest } from '../auth/tokens.ts';
-import { hostOf, type ListenOptions, listeningOf, readToken } from './listening.ts';
+import { type ListenOptions, parseHostHeader, readToken, resolveListenOptions } from './listening.ts';
 import { type LoginState, loginPage } from './login-page.ts';
 
 export interface CodecServerOptions extends ListenOptions {
@@ -49,7 +49,7 @@ type TokenCheck = (
 
 export async function startCodecServer(options: CodecServerOptions): Promise<CodecServer> {
   const codec = new EncryptionCodec(readKeyFile(options.keyFile), 'codec-server');
-  const { host, origins, hosts } = listeningOf(options);
+  const { host, origins, hosts } = resolveListenOptions(options);
   const tokenDigest = digest(readToken(options.tokenFile));
   // No keys: a restart, which is how the token is rotated, must end all sessions.
   const sessions = new Sessions(null, {
@@ -66,19 +66,20 @@ export async function startCodecServer(options: CodecServerOptions): Promise<Cod
     if (waitSeconds > 0) return { waitSeconds };
     return valid ? 'right' : 'wrong';
   };
-  answerHosts(server, hosts);
-  answerOrigins(server, origins);
+  restrictHosts(server, hosts);
+  restrictOrigins(server, origins);
   addLogin(server, sessions, checkToken);
 
   const authenticate = async (request: FastifyRequest, reply: FastifyReply) => {
     const { authorization, origin } = request.headers;
     // A session is valid only for requests from the Temporal UI's origin.
     if (origin !== undefined && origins.has(origin) && sessions.find(request) !== null) return;
-    const token = bearerOf(authorization);
+    const token = parseBearerToken(authorization);
     if (token !== null) {
       const verdict = await checkToken(request, token);
       if (verdict === 'right') return;
-      if (verdict !== 'wrong') return tooMany(reply, verdict.waitSeconds).send({ message: 'too many wrong tokens' });
+      if (verdict !== 'wrong')
+        return setThrottled(reply, verdict.waitSeconds).send({ message: 'too many wrong tokens' });
     }
     await reply
       .code(401)
@@ -112,7 +113,7 @@ async function listen(server: FastifyInstance, host: string, port: number): Prom
   }
 }
 
-function tooMany(reply: FastifyReply, waitSeconds: number): FastifyReply {
+function setThrottled(reply: FastifyReply, waitSeconds: number): FastifyReply {
   return reply.code(429).header('retry-after', String(waitSeconds));
 }
 
@@ -139,15 +140,15 @@ function createServer(tls: CodecServerOptions['tls']): FastifyInstance {
   return server;
 }
 
-function answerHosts(server: FastifyInstance, hosts: ReadonlySet<string>): void {
+function restrictHosts(server: FastifyInstance, hosts: ReadonlySet<string>): void {
   server.addHook('onRequest', async (request, reply) => {
-    if (hosts.has(hostOf(request.headers.host))) return;
+    if (hosts.has(parseHostHeader(request.headers.host))) return;
     await reply.code(421).send({ message: `this server is reached as ${[...hosts].join(', ')}` });
   });
 }
 
 /** CORS: allows credentialed requests from the Temporal UI, and rejects other origins. */
-function answerOrigins(server: FastifyInstance, allowed: ReadonlySet<string>): void {
+function restrictOrigins(server: FastifyInstance, allowed: ReadonlySet<string>): void {
   server.addHook('onRequest', async (request, reply) => {
     reply.header('vary', 'Origin').header('cache-control', 'no-store');
     const { origin, host } = request.headers;
@@ -185,7 +186,9 @@ function addLogin(server: FastifyInstance, sessions: Sessions, checkToken: Token
     const token = (request.body as { token?: unknown } | null)?.token;
     const verdict = typeof token === 'string' ? await checkToken(request, token) : 'wrong';
     if (verdict === 'right') return show(sessions.create(reply, 'codec-token'), 'in');
-    return verdict === 'wrong' ? show(reply.code(401), 'wrong') : show(tooMany(reply, verdict.waitSeconds), 'waiting');
+    return verdict === 'wrong'
+      ? show(reply.code(401), 'wrong')
+      : show(setThrottled(reply, verdict.waitSeconds), 'waiting');
   });
 }
 

@@ -1,4 +1,4 @@
-import { namedClusters } from '../../client/readiness/readiness.ts';
+import { selectClusters } from '../../client/readiness/readiness.ts';
 import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import { subjectOf } from '../../client/recoveries/scenario-input.ts';
 import { listForIndex } from '../../client/reports/history-listing.ts';
@@ -7,12 +7,12 @@ import { html, withCode } from '../../client/reports/html/html.ts';
 import { indexTitle, recoveryIndex } from '../../client/reports/html/index-page.ts';
 import { badge } from '../../client/reports/html/page.ts';
 import type { Api } from '../api/operation.ts';
-import { demand } from '../auth/authorize.ts';
-import { type Caller, isBound, may, seesOf } from '../auth/caller.ts';
-import { addressOf } from './frame.ts';
+import { requireRole } from '../auth/authorize.ts';
+import { type Caller, canViewCluster, hasRole, isScoped } from '../auth/caller.ts';
+import { recoveryPath } from './frame.ts';
 
 /** The same limit as `rekindle report index`. */
-const shown = 50;
+const maxReports = 50;
 const bucketTimeoutMs = 10_000;
 
 /** The reports page of a cluster, filtered by the caller's roles. Defaults to the first visible cluster. */
@@ -21,13 +21,17 @@ export async function clusterReports(
   caller: Caller,
   named: string | undefined,
 ): Promise<{ readonly title: string; readonly content: Html; readonly live: boolean }> {
-  const clusters = namedClusters(inventory, undefined).filter((name) => seesOf(caller, name));
-  const [cluster = ''] = named === undefined ? clusters : namedClusters(inventory, named);
-  if (!clusters.includes(cluster)) demand(caller, 'viewer', { scenario: null, clusters: [cluster] }, 'this page');
-  const filter = { cluster, ...(isBound(caller) && { within: caller.grants }) };
-  const { runs: listed, more, problems } = await listForIndex(history, { ...filter, limit: shown, bucketTimeoutMs });
-  const { runs, pending, trouble } = await endedReports.of(listed.filter((one) => hasReport(caller, one)));
-  const head = { cluster, madeAt: new Date().toISOString(), cutAt: more ? shown : null, problems };
+  const clusters = selectClusters(inventory, undefined).filter((name) => canViewCluster(caller, name));
+  const [cluster = ''] = named === undefined ? clusters : selectClusters(inventory, named);
+  if (!clusters.includes(cluster)) requireRole(caller, 'viewer', { scenario: null, clusters: [cluster] }, 'this page');
+  const filter = { cluster, ...(isScoped(caller) && { within: caller.grants }) };
+  const {
+    runs: listed,
+    more,
+    problems,
+  } = await listForIndex(history, { ...filter, limit: maxReports, bucketTimeoutMs });
+  const { runs, pending, trouble } = await endedReports.of(listed.filter((one) => canViewReport(caller, one)));
+  const head = { cluster, madeAt: new Date().toISOString(), cutAt: more ? maxReports : null, problems };
   const index = recoveryIndex(
     head,
     runs.map(({ listed, report }) => ({ listed, report, page: reportAddress(listed) })),
@@ -40,15 +44,15 @@ export async function clusterReports(
 }
 
 /** Authorizes by workflow id, because others could have written the listed attributes. */
-function hasReport(caller: Caller, { workflowId }: ListedRecovery): boolean {
-  return may(caller, 'viewer', subjectOf(workflowId, 'own'));
+function canViewReport(caller: Caller, { workflowId }: ListedRecovery): boolean {
+  return hasRole(caller, 'viewer', subjectOf(workflowId, 'own'));
 }
 
 function reportAddress({ workflowId, runId }: ListedRecovery): string {
-  return `${addressOf(workflowId)}/report?run=${encodeURIComponent(runId)}`;
+  return `${recoveryPath(workflowId)}/report?run=${encodeURIComponent(runId)}`;
 }
 
-export interface ShownReports {
+export interface ReportsView {
   /** The clusters that the caller can select. */
   readonly clusters: readonly string[];
   readonly cluster: string;
@@ -60,7 +64,7 @@ export interface ShownReports {
 }
 
 /** The index of `rekindle report index`, with a cluster selector. */
-function reportsPage({ clusters, cluster, index, pending, trouble }: ShownReports): Html {
+function reportsPage({ clusters, cluster, index, pending, trouble }: ReportsView): Html {
   const links = clusters.map((name) =>
     name === cluster
       ? html`<a href="/reports?cluster=${name}" aria-current="page">${name}</a>\n`

@@ -14,7 +14,7 @@ export interface Field {
 }
 
 /** Fields that the console sets itself: it starts with a dry run, on behalf of the session's user. */
-const notAsked: readonly string[] = [
+const consoleManagedFields: readonly string[] = [
   'dryRun',
   'approval',
   'planHash',
@@ -34,22 +34,22 @@ interface JsonSchema {
 }
 
 /** The fields of a scenario's input, required ones first. */
-export function fieldsOf(schema: z.ZodType, clusters: readonly string[]): Field[] {
+export function listFormFields(schema: z.ZodType, clusters: readonly string[]): Field[] {
   const { properties = {}, required = [] } = z.toJSONSchema(schema, { io: 'input' }) as JsonSchema;
   const fields = Object.entries(properties)
-    .filter(([name]) => !notAsked.includes(name))
+    .filter(([name]) => !consoleManagedFields.includes(name))
     .map(
       ([name, field]): Field => ({
         name,
         required: required.includes(name),
         description: field.description ?? '',
-        kind: clusterFields.includes(name) ? { type: 'choice', options: clusters } : kindOf(field),
+        kind: clusterFields.includes(name) ? { type: 'choice', options: clusters } : getFieldKind(field),
       }),
     );
   return [...fields.filter((field) => field.required), ...fields.filter((field) => !field.required)];
 }
 
-function kindOf({ type, enum: options, maxLength = 10_000, items }: JsonSchema): Field['kind'] {
+function getFieldKind({ type, enum: options, maxLength = 10_000, items }: JsonSchema): Field['kind'] {
   if (options !== undefined) return { type: 'choice', options: options.map(String) };
   if (type === 'boolean') return { type: 'yes' };
   if (type === 'integer' || type === 'number') return { type: 'number' };
@@ -58,16 +58,16 @@ function kindOf({ type, enum: options, maxLength = 10_000, items }: JsonSchema):
 }
 
 /** Converts a submitted form into unvalidated scenario input. Empty fields are omitted. */
-export function inputFrom(fields: readonly Field[], form: URLSearchParams): Record<string, unknown> {
+export function parseFormInput(fields: readonly Field[], form: URLSearchParams): Record<string, unknown> {
   const given = fields.flatMap(({ name, kind }): [string, unknown][] => {
     const text = (form.get(`input.${name}`) ?? '').trim();
-    return text === '' ? [] : [[name, readAs(kind, text)]];
+    return text === '' ? [] : [[name, parseFieldValue(kind, text)]];
   });
   return Object.fromEntries(given);
 }
 
 /** A value that cannot be parsed is passed on unchanged, so that the schema reports it. */
-function readAs({ type }: Field['kind'], text: string): unknown {
+function parseFieldValue({ type }: Field['kind'], text: string): unknown {
   switch (type) {
     case 'yes':
       return text === 'yes';

@@ -1,13 +1,13 @@
 import type { FastifyRequest } from 'fastify';
 import { type Html, html, type Shown } from '../../client/reports/html/html.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { type Caller, rolesOf } from '../auth/caller.ts';
+import { type Caller, formatRoles } from '../auth/caller.ts';
 
 /** Allows same-origin resources and form targets only, and no inline scripts or styles. */
 export const contentPolicy =
   "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-const places = {
+const navigationLinks = {
   '/': 'Recoveries',
   '/start': 'Start',
   '/reports': 'Reports',
@@ -15,7 +15,7 @@ const places = {
   '/runbook': 'Runbook',
 } as const;
 
-export interface Framed {
+export interface PageOptions {
   readonly title: string;
   readonly caller: Caller | null;
   readonly content: Shown;
@@ -26,7 +26,7 @@ export interface Framed {
 }
 
 /** Renders a console page. It works without the script, which only refreshes it. */
-export function frame({ title, caller, content, csrf = '', live = false }: Framed): string {
+export function renderPage({ title, caller, content, csrf = '', live = false }: PageOptions): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -47,38 +47,38 @@ ${content}
 }
 
 function navigation(caller: Caller, csrf: string): Html {
-  const links = Object.entries(places).map(([href, name]) => html`<a href="${href}">${name}</a>\n`);
+  const links = Object.entries(navigationLinks).map(([href, name]) => html`<a href="${href}">${name}</a>\n`);
   return html`<header><nav aria-label="Console">
 ${links}</nav>
-<form method="post" action="/logout">${hidden({ csrf })}<span class="quiet">${caller.actor}, ${rolesOf(caller)}</span> <button class="plain">Log out</button></form>
+<form method="post" action="/logout">${hiddenFields({ csrf })}<span class="quiet">${caller.actor}, ${formatRoles(caller)}</span> <button class="plain">Log out</button></form>
 </header>
 `;
 }
 
-export function hidden(fields: Readonly<Record<string, string>>): Html {
+export function hiddenFields(fields: Readonly<Record<string, string>>): Html {
   return html`${Object.entries(fields).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}" />`)}`;
 }
 
-export function addressOf(workflowId: string): string {
+export function recoveryPath(workflowId: string): string {
   return `/recoveries/${encodeURIComponent(workflowId)}`;
 }
 
-export function formOf({ body }: FastifyRequest): URLSearchParams {
+export function getForm({ body }: FastifyRequest): URLSearchParams {
   if (body instanceof URLSearchParams) return body;
   throw new RekindleError('request-unreadable', 'the body is no form; nothing was done');
 }
 
 /** Rejects a form that the browser marks as coming from another site. */
-export async function refuseForeign({ headers }: FastifyRequest): Promise<void> {
+export async function rejectCrossSite({ headers }: FastifyRequest): Promise<void> {
   const from = headers['sec-fetch-site'];
-  if (from !== undefined && from !== 'same-origin' && from !== 'none') throw foreignForm();
+  if (from !== undefined && from !== 'same-origin' && from !== 'none') throw createCsrfError();
 }
 
-export function foreignForm(): RekindleError {
+export function createCsrfError(): RekindleError {
   return new RekindleError('form-foreign', 'this form was not made by a page of your session; nothing was done');
 }
 
 /** Accepts only local paths, which prevents open redirects after the login. */
-export function ownPath(given: unknown): string {
+export function toLocalPath(given: unknown): string {
   return typeof given === 'string' && /^\/(?![/\\])[\x21-\x7e]{0,2000}$/.test(given) ? given : '/';
 }

@@ -7,22 +7,22 @@ import type { Progress } from '../../contracts/recovery/progress.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
-import type { Answer, ServerParts } from '../api/operation.ts';
+import type { OperationResponse, ServerParts } from '../api/operation.ts';
 import { operations } from '../api/routes/operations.ts';
-import { entriesOf, perform } from '../api/serve-operation.ts';
+import { buildAuditEntries, runOperation } from '../api/serve-operation.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
-import { demand } from '../auth/authorize.ts';
-import { type Caller, isBound } from '../auth/caller.ts';
+import { requireRole } from '../auth/authorize.ts';
+import { type Caller, isScoped } from '../auth/caller.ts';
 import type { BrowserSession } from '../auth/sessions.ts';
 import { clusterReports } from './cluster-reports.ts';
-import { fieldsOf, inputFrom } from './fields.ts';
-import { addressOf } from './frame.ts';
+import { listFormFields, parseFormInput } from './fields.ts';
+import { recoveryPath } from './frame.ts';
 import { readinessPage } from './pages/readiness.ts';
 import { recoveriesPage } from './pages/recoveries.ts';
 import { recoveryPage } from './pages/recovery.ts';
-import { formPage, nowForReal, startPage } from './pages/start.ts';
+import { confirmStartForm, formPage, startPage } from './pages/start.ts';
 
-interface Asked {
+interface ConsoleRequest {
   readonly parts: ServerParts;
   readonly request: FastifyRequest;
   readonly session: BrowserSession;
@@ -33,7 +33,7 @@ interface Asked {
 }
 
 /** Content for the page layout, a complete document, or a redirect. */
-type ConsoleAnswer =
+type ConsoleResponse =
   | { readonly title: string; readonly content: Html; readonly live?: boolean }
   | { readonly whole: string; readonly headers?: Readonly<Record<string, string>> }
   | { readonly goTo: string };
@@ -41,7 +41,7 @@ type ConsoleAnswer =
 export interface ConsoleRoute {
   readonly method: 'GET' | 'POST';
   readonly path: string;
-  handle(asked: Asked): Promise<ConsoleAnswer>;
+  handle(asked: ConsoleRequest): Promise<ConsoleResponse>;
   /** Writes the audit entries of a submitted form. */
   audit(request: FastifyRequest, reply: FastifyReply, write: (entry: AuditEntry) => void): void;
 }
@@ -58,7 +58,7 @@ const verbs = ['approve', 'reject', 'pause', 'resume', 'cancel', 'decide'] as co
 export const routes: readonly ConsoleRoute[] = [
   get('/', async ({ parts, caller }) => {
     const { recoveries, history } = parts.api;
-    const within = isBound(caller) && { within: caller.grants };
+    const within = isScoped(caller) && { within: caller.grants };
     const [running, last] = await Promise.all([
       recoveries.list({ running: true, limit: 200, ...within }),
       // A slow bucket must not delay the list of what waits for an operator.
@@ -68,11 +68,12 @@ export const routes: readonly ConsoleRoute[] = [
     return { title: 'Recoveries', content: recoveriesPage([...running, ...ended], last.problems), live: true };
   }),
   get('/recoveries/:workflowId', async ({ parts, request, session, csrf, caller }) => {
-    const workflowId = idOf(request);
-    demand(caller, 'viewer', subjectOf(workflowId, 'own'), 'this page');
+    const workflowId = getWorkflowId(request);
+    requireRole(caller, 'viewer', subjectOf(workflowId, 'own'), 'this page');
     const { progress, status, trouble } = await parts.api.historyLooks.at(workflowId);
     if (progress === null) throw new RekindleError('unavailable', trouble ?? 'no worker answers');
-    const after = progress.result?.status === 'planned' ? again(request, session, csrf, parts, progress) : '';
+    const after =
+      progress.result?.status === 'planned' ? renderStartAfterDryRun(request, session, csrf, parts, progress) : '';
     const shown = {
       progress,
       status,
@@ -85,8 +86,8 @@ export const routes: readonly ConsoleRoute[] = [
     return { title: `${progress.slug}: ${progress.target}`, content: recoveryPage(shown), live: status === 'running' };
   }),
   get('/recoveries/:workflowId/report', async (asked) => {
-    const { body, headers = {} } = await call(asked, 'showReport', {
-      workflowId: idOf(asked.request),
+    const { body, headers = {} } = await callOperation(asked, 'showReport', {
+      workflowId: getWorkflowId(asked.request),
       query: asked.request.query,
       accept: 'text/html',
     });
@@ -96,25 +97,25 @@ export const routes: readonly ConsoleRoute[] = [
     method: 'POST',
     path: '/recoveries/:workflowId/act',
     async handle(asked) {
-      const workflowId = idOf(asked.request);
+      const workflowId = getWorkflowId(asked.request);
       const { form } = asked;
       const fields = ['planHash', 'stepId', 'decision', 'comment'].flatMap((name) => {
         const value = form.get(name)?.replaceAll('\r\n', '\n');
         return value === undefined || value === '' ? [] : [[name, value]];
       });
-      await call(asked, `${verbOf(form)}Recovery`, { workflowId, body: Object.fromEntries(fields) });
-      return { goTo: addressOf(workflowId) };
+      await callOperation(asked, `${getVerb(form)}Recovery`, { workflowId, body: Object.fromEntries(fields) });
+      return { goTo: recoveryPath(workflowId) };
     },
     audit: (request, reply, write) => {
       const form = request.body instanceof URLSearchParams ? request.body : new URLSearchParams();
       const verb = verbs.find((one) => one === form.get('verb')) ?? 'steer';
-      for (const entry of entriesOf(`${verb}Recovery`, request, reply)) write(entry);
+      for (const entry of buildAuditEntries(`${verb}Recovery`, request, reply)) write(entry);
     },
   },
   get('/start', async () => ({ title: 'Start a recovery', content: startPage(scenarios) })),
   get('/start/:slug', async ({ parts, request, csrf }) => {
-    const { slug, summary, schema } = scenarioOf(request);
-    const fields = fieldsOf(schema, Object.keys(parts.api.inventory.clusters));
+    const { slug, summary, schema } = getScenario(request);
+    const fields = listFormFields(schema, Object.keys(parts.api.inventory.clusters));
     return { title: slug, content: formPage(slug, summary, fields, { csrf, key: randomUUID() }) };
   }),
   {
@@ -122,20 +123,21 @@ export const routes: readonly ConsoleRoute[] = [
     path: '/start/:slug',
     async handle(asked) {
       const { parts, request, session, form } = asked;
-      const { slug, schema } = scenarioOf(request);
-      const kept = parts.sessions.unseal(session, form.get('kept')) as Kept | null;
+      const { slug, schema } = getScenario(request);
+      const kept = parts.sessions.unseal(session, form.get('kept')) as DryRunInput | null;
       if (form.has('kept') && kept?.slug !== slug)
         throw new RekindleError('form-foreign', 'this page is of another session');
-      const input = kept?.input ?? inputFrom(fieldsOf(schema, Object.keys(parts.api.inventory.clusters)), form);
+      const input =
+        kept?.input ?? parseFormInput(listFormFields(schema, Object.keys(parts.api.inventory.clusters)), form);
       const dryRun = kept === null;
       const key = form.get('key') ?? '';
-      const { workflowId = '' } = await call(asked, `start-${slug}`, { body: { ...input, dryRun }, key });
-      const then = dryRun ? `?then=${parts.sessions.seal(session, { slug, input } satisfies Kept)}` : '';
-      return { goTo: `${addressOf(workflowId)}${then}` };
+      const { workflowId = '' } = await callOperation(asked, `start-${slug}`, { body: { ...input, dryRun }, key });
+      const then = dryRun ? `?then=${parts.sessions.seal(session, { slug, input } satisfies DryRunInput)}` : '';
+      return { goTo: `${recoveryPath(workflowId)}${then}` };
     },
     audit: (request, reply, write) => {
       const { slug } = request.params as { readonly slug: string };
-      for (const entry of entriesOf(`start-${slug.slice(0, 100)}`, request, reply)) write(entry);
+      for (const entry of buildAuditEntries(`start-${slug.slice(0, 100)}`, request, reply)) write(entry);
     },
   },
   get('/reports', ({ parts, request, caller }) => {
@@ -143,24 +145,24 @@ export const routes: readonly ConsoleRoute[] = [
     return clusterReports(parts.api, caller, typeof cluster === 'string' ? cluster : undefined);
   }),
   get('/readiness', async (asked) => {
-    const { body } = await call(asked, 'showReadiness', {});
+    const { body } = await callOperation(asked, 'showReadiness', {});
     const { clusters, pending } = body as { clusters: ClusterReadiness[]; pending: string[] };
     return { title: 'Readiness', content: readinessPage(clusters, pending), live: pending.length > 0 };
   }),
   get('/runbook', async (asked) => {
-    const { body } = await call(asked, 'showRunbook', { accept: 'text/markdown' });
+    const { body } = await callOperation(asked, 'showRunbook', { accept: 'text/markdown' });
     return { title: 'Runbook', content: fromMarkdown(String(body)) };
   }),
 ];
 
 /** The input of a dry run, carried over to the real run. */
-interface Kept {
+interface DryRunInput {
   readonly slug: string;
   readonly input: Readonly<Record<string, unknown>>;
 }
 
 /** The button that starts the planned recovery. Only the session that requested the dry run gets it. */
-function again(
+function renderStartAfterDryRun(
   request: FastifyRequest,
   session: BrowserSession,
   csrf: string,
@@ -168,14 +170,14 @@ function again(
   { runId, plan }: Progress,
 ): Shown {
   const { then } = request.query as { readonly then?: unknown };
-  const kept = sessions.unseal(session, typeof then === 'string' ? then : null) as Kept | null;
+  const kept = sessions.unseal(session, typeof then === 'string' ? then : null) as DryRunInput | null;
   if (kept === null) return '';
   const input = { ...kept.input, planHash: plan?.hash };
-  return nowForReal(kept.slug, {
+  return confirmStartForm(kept.slug, {
     csrf,
     // Stable across page loads, so that one dry run starts at most one recovery.
     key: `console-${runId}`,
-    kept: sessions.seal(session, { slug: kept.slug, input } satisfies Kept),
+    kept: sessions.seal(session, { slug: kept.slug, input } satisfies DryRunInput),
   });
 }
 
@@ -188,29 +190,29 @@ interface CallOptions {
 }
 
 /** Runs an API operation as the session's user. */
-async function call(
-  { parts, request }: Asked,
+async function callOperation(
+  { parts, request }: ConsoleRequest,
   id: string,
   { workflowId, query = {}, body = {}, accept, key }: CallOptions,
-): Promise<Answer> {
+): Promise<OperationResponse> {
   const operation = operations.find((one) => one.id === id);
   if (operation === undefined) throw new RekindleError('route-unknown', `there is no ${id}`);
   const headers = { ...(accept !== undefined && { accept }), ...(key !== undefined && { 'idempotency-key': key }) };
-  return perform(parts.api, operation, request.served, { workflowId, query, body, headers });
+  return runOperation(parts.api, operation, request.served, { workflowId, query, body, headers });
 }
 
-function idOf({ params }: FastifyRequest): string {
+function getWorkflowId({ params }: FastifyRequest): string {
   return (params as { readonly workflowId: string }).workflowId;
 }
 
-function scenarioOf({ params }: FastifyRequest): StartableScenario {
+function getScenario({ params }: FastifyRequest): StartableScenario {
   const { slug } = params as { readonly slug: string };
   const scenario = scenarios.find((one) => one.slug === slug);
   if (scenario === undefined) throw new RekindleError('route-unknown', 'there is no such scenario');
   return scenario;
 }
 
-function verbOf(form: URLSearchParams): (typeof verbs)[number] {
+function getVerb(form: URLSearchParams): (typeof verbs)[number] {
   const verb = verbs.find((one) => one === form.get('verb'));
   if (verb === undefined)
     throw new RekindleError('request-unreadable', 'the form does not say what to do; nothing was done');

@@ -11,10 +11,10 @@ import { list } from '../../client/reports/html/page.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { ServerParts } from '../api/operation.ts';
 import type { Problem } from '../api/problem.ts';
-import { problemOf } from '../api/problem.ts';
+import { toProblem } from '../api/problem.ts';
 import { enforceRateLimit, type RateLimiter } from '../auth/rate-limiter.ts';
 import type { BrowserSession } from '../auth/sessions.ts';
-import { contentPolicy, foreignForm, formOf, frame, refuseForeign } from './frame.ts';
+import { contentPolicy, createCsrfError, getForm, rejectCrossSite, renderPage } from './frame.ts';
 import { type ConsoleRoute, routes } from './routes.ts';
 import { serveLogin } from './serve-login.ts';
 
@@ -26,8 +26,8 @@ declare module 'fastify' {
 }
 
 /** The largest field is a comment. */
-const longestForm = 64 * 1024;
-const page = 'text/html; charset=utf-8';
+const maxFormBytes = 64 * 1024;
+const htmlContentType = 'text/html; charset=utf-8';
 
 export function serveConsole(server: FastifyInstance, parts: ServerParts, limiter: RateLimiter): void {
   server.decorateRequest('session', null);
@@ -37,17 +37,17 @@ export function serveConsole(server: FastifyInstance, parts: ServerParts, limite
       // In this mode the plugin reads the secret from `request.session`, and sets no cookie of its own.
       sessionPlugin: '@fastify/session',
       sessionKey: 'secret',
-      getToken: (request) => formOf(request).get('csrf') ?? '',
+      getToken: (request) => getForm(request).get('csrf') ?? '',
     });
     scope.addContentTypeParser(
       'application/x-www-form-urlencoded',
-      { parseAs: 'string', bodyLimit: longestForm },
+      { parseAs: 'string', bodyLimit: maxFormBytes },
       async (_request: FastifyRequest, body: string | Buffer) => new URLSearchParams(String(body)),
     );
     scope.addHook('onRequest', async (_request, reply) => {
       reply.header('content-security-policy', contentPolicy);
     });
-    scope.setErrorHandler((error, request, reply) => refuse(parts, error, request, reply));
+    scope.setErrorHandler((error, request, reply) => sendProblemPage(parts, error, request, reply));
     serveLogin(scope, parts);
     for (const route of routes) servePage(scope, parts, limiter, route);
   });
@@ -61,7 +61,8 @@ function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimi
     config: { console: true },
     onRequest: async (request, reply) => {
       request.session = parts.sessions.find(request);
-      const known = request.session !== null && (await knows(parts, limiter, request, request.session.proof));
+      const known =
+        request.session !== null && (await authenticateSession(parts, limiter, request, request.session.proof));
       // A form submitted after the session expired is discarded. The login returns to the form's page.
       if (!known) return reply.redirect(`/login?next=${encodeURIComponent(request.url.replace(/\/act$/, ''))}`, 303);
     },
@@ -69,26 +70,26 @@ function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimi
       const { session, served } = request;
       if (session === null || served.caller === null)
         throw new RekindleError('caller-unknown', 'nobody is known to call');
-      const form = method === 'POST' ? formOf(request) : new URLSearchParams();
+      const form = method === 'POST' ? getForm(request) : new URLSearchParams();
       const csrf = reply.generateCsrf();
       const answer = await handle({ parts, request, session, csrf, caller: served.caller, form });
       if ('goTo' in answer) return reply.redirect(answer.goTo, 303);
       if ('whole' in answer)
         return reply
           .headers(answer.headers ?? {})
-          .type(page)
+          .type(htmlContentType)
           .send(answer.whole);
-      return reply.type(page).send(frame({ ...answer, caller: served.caller, csrf }));
+      return reply.type(htmlContentType).send(renderPage({ ...answer, caller: served.caller, csrf }));
     },
     ...(method === 'POST' && {
-      preHandler: [refuseForeign, scope.csrfProtection],
+      preHandler: [rejectCrossSite, scope.csrfProtection],
       onSend: async (request: FastifyRequest, reply: FastifyReply) => route.audit(request, reply, parts.audit),
     }),
   });
 }
 
 /** Authenticates the session's token again, because it may have been revoked. */
-async function knows(
+async function authenticateSession(
   { access }: ServerParts,
   limiter: RateLimiter,
   request: FastifyRequest,
@@ -104,17 +105,17 @@ async function knows(
   }
 }
 
-function refuse({ defect }: ServerParts, error: unknown, request: FastifyRequest, reply: FastifyReply): void {
+function sendProblemPage({ defect }: ServerParts, error: unknown, request: FastifyRequest, reply: FastifyReply): void {
   const isCsrfError = (error as { readonly code?: unknown } | null)?.code === 'FST_CSRF_INVALID_TOKEN';
-  const problem = problemOf(isCsrfError ? foreignForm() : error);
+  const problem = toProblem(isCsrfError ? createCsrfError() : error);
   request.served.code = problem.code;
   if (problem.status === 500) defect(error, request.id);
   const content: Html = problemPage(problem);
   const csrf = request.session === null ? '' : reply.generateCsrf();
   reply
     .code(problem.status)
-    .type(page)
-    .send(frame({ title: problem.title, caller: request.served.caller, csrf, content }));
+    .type(htmlContentType)
+    .send(renderPage({ title: problem.title, caller: request.served.caller, csrf, content }));
 }
 
 function problemPage({ title, detail, next, problems = [] }: Problem): Html {

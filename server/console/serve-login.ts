@@ -5,7 +5,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { ServerParts } from '../api/operation.ts';
 import { groupOverage } from '../auth/caller.ts';
 import { createRateLimiter, type RateLimiter } from '../auth/rate-limiter.ts';
-import { formOf, frame, hidden, ownPath, refuseForeign } from './frame.ts';
+import { getForm, hiddenFields, rejectCrossSite, renderPage, toLocalPath } from './frame.ts';
 
 /** Buttons are sized for touch screens. */
 const consoleStyle = `${style.text}
@@ -70,13 +70,13 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
   scope.get('/console.js', { config }, async (_request, reply) =>
     reply.type('text/javascript; charset=utf-8').send(consoleScript),
   );
-  scope.get('/login', { config }, async (request, reply) => show(parts, reply, nextOf(request), null));
-  scope.post('/login', { config, preHandler: refuseForeign }, async (request, reply) => {
-    const form = formOf(request);
-    const next = ownPath(form.get('next'));
+  scope.get('/login', { config }, async (request, reply) => sendLoginPage(parts, reply, getNextPath(request), null));
+  scope.post('/login', { config, preHandler: rejectCrossSite }, async (request, reply) => {
+    const form = getForm(request);
+    const next = toLocalPath(form.get('next'));
     // Checked before the token, so that a throttled attempt learns nothing, even if it is correct.
-    if (await tooSoon(failures, request, reply))
-      return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+    if (await isThrottled(failures, request, reply))
+      return sendLoginPage(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
     const token = (form.get('token') ?? '').trim();
     try {
       request.served.caller = await access.callerOf(`Bearer ${token}`);
@@ -85,7 +85,7 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
       await failures(request);
       const problem =
         error.message === groupOverage ? groupOverage : 'The server does not know this token, or it is over.';
-      return show(parts, reply, next, problem, 401);
+      return sendLoginPage(parts, reply, next, problem, 401);
     }
     return sessions.create(reply, token).redirect(next, 303);
   });
@@ -94,7 +94,7 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
     request.session = sessions.find(request);
     if (request.session === null) return reply.redirect('/login', 303);
   };
-  const preHandler = [refuseForeign, requireSession, scope.csrfProtection];
+  const preHandler = [rejectCrossSite, requireSession, scope.csrfProtection];
   scope.post('/logout', { config, preHandler }, async ({ session }, reply) => {
     if (session !== null) sessions.revoke(reply, session);
     return reply.redirect('/login', 303);
@@ -110,15 +110,15 @@ function serveProvider(
 ): void {
   const { sessions } = parts;
   scope.get('/login/provider', { config }, async (request, reply) => {
-    const { address, begun } = await provider.begin(nextOf(request));
+    const { address, begun } = await provider.begin(getNextPath(request));
     return sessions.saveLogin(reply, begun).redirect(address, 303);
   });
   scope.get('/login/callback', { config }, async (request, reply) => {
     const login = sessions.takeLogin(request, reply);
-    if (login === null) return show(parts, reply, '/', 'This login was not begun here, or too long ago.', 401);
+    if (login === null) return sendLoginPage(parts, reply, '/', 'This login was not begun here, or too long ago.', 401);
     const { next } = login;
-    if (await tooSoon(failures, request, reply))
-      return show(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+    if (await isThrottled(failures, request, reply))
+      return sendLoginPage(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
     const query = request.url.split('?')[1] ?? '';
     const scopeRejected = new URLSearchParams(query).get('error') === 'invalid_scope';
     if (scopeRejected && login.addedGroups) {
@@ -136,23 +136,29 @@ function serveProvider(
       problem = error.message;
     }
     await failures(request);
-    return show(parts, reply, next, problem, 401);
+    return sendLoginPage(parts, reply, next, problem, 401);
   });
 }
 
-function show({ provider }: ServerParts, reply: FastifyReply, next: string, problem: string | null, status = 200) {
+function sendLoginPage(
+  { provider }: ServerParts,
+  reply: FastifyReply,
+  next: string,
+  problem: string | null,
+  status = 200,
+) {
   const content = loginPage(next, problem, provider?.name ?? null);
   return reply
     .code(status)
     .type('text/html; charset=utf-8')
-    .send(frame({ title: 'Log in', caller: null, content }));
+    .send(renderPage({ title: 'Log in', caller: null, content }));
 }
 
-function nextOf({ query }: FastifyRequest): string {
-  return ownPath((query as { readonly next?: unknown }).next);
+function getNextPath({ query }: FastifyRequest): string {
+  return toLocalPath((query as { readonly next?: unknown }).next);
 }
 
-async function tooSoon(failures: RateLimiter, request: FastifyRequest, reply: FastifyReply): Promise<boolean> {
+async function isThrottled(failures: RateLimiter, request: FastifyRequest, reply: FastifyReply): Promise<boolean> {
   const waitSeconds = await failures(request, { increment: false });
   if (waitSeconds > 0) reply.header('retry-after', `${waitSeconds}`);
   return waitSeconds > 0;
@@ -161,7 +167,7 @@ async function tooSoon(failures: RateLimiter, request: FastifyRequest, reply: Fa
 /** `next` is the local path to open after the login. `provider` is null without OIDC. */
 function loginPage(next: string, problem: string | null, provider: string | null): Html {
   return html`<h1>Rekindle</h1>
-${problem === null ? '' : html`<p class="problem" role="alert">${problem}</p>\n`}${provider === null ? '' : html`<p><a class="button" href="/login/provider?next=${encodeURIComponent(next)}">Log in with ${provider}</a></p>\n`}<form class="fields" method="post" action="/login">${hidden({ next })}
+${problem === null ? '' : html`<p class="problem" role="alert">${problem}</p>\n`}${provider === null ? '' : html`<p><a class="button" href="/login/provider?next=${encodeURIComponent(next)}">Log in with ${provider}</a></p>\n`}<form class="fields" method="post" action="/login">${hiddenFields({ next })}
 <label>Token of the API
 <input type="password" name="token" autocomplete="current-password" required maxlength="3000" autofocus /></label>
 <button class="main">Log in</button>

@@ -13,7 +13,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 const PayloadMessage = proto.temporal.api.common.v1.Payload;
 const encrypted = 'binary/encrypted';
 const keyIdField = 'encryption-key-id';
-const placeField = 'encryption-place';
+const bindingField = 'encryption-place';
 /** Absent in version 1. */
 const versionField = 'encryption-version';
 
@@ -39,12 +39,12 @@ export class EncryptionCodec implements PayloadCodec {
 
   async encode(payloads: Payload[], context?: SerializationContext): Promise<Payload[]> {
     const key = this.#ring.current;
-    const place = placeOf(context);
+    const place = formatBinding(context);
     return payloads.map((payload) => ({
       metadata: {
         encoding: Buffer.from(encrypted),
         [keyIdField]: Buffer.from(key.id),
-        [placeField]: Buffer.from(place),
+        [bindingField]: Buffer.from(place),
       },
       data: encryptFor(key, 'temporal-payload', place, PayloadMessage.encode(payload).finish()),
     }));
@@ -56,18 +56,18 @@ export class EncryptionCodec implements PayloadCodec {
 
   #decodeOne(payload: Payload, context: SerializationContext | undefined): Payload {
     if (text(payload.metadata?.encoding) !== encrypted) return this.#foreign(payload, 'it is not encrypted');
-    const location = `Temporal payload of ${text(payload.metadata?.[placeField]).slice(0, 300) || 'an unknown workflow'}`;
+    const location = `Temporal payload of ${text(payload.metadata?.[bindingField]).slice(0, 300) || 'an unknown workflow'}`;
     checkFormatVersion('temporal-payload', location, text(payload.metadata?.[versionField]) || undefined);
     const key = this.#ring.find(text(payload.metadata?.[keyIdField]));
-    const declared = payload.metadata?.[placeField];
+    const declared = payload.metadata?.[bindingField];
     if (!declared) {
       const opened = this.#open(key, payload, (data) => openGcm(key.bytes, Buffer.from(key.id), data));
       return this.#reader === 'agent' ? this.#foreign(opened, 'it is bound to no workflow') : opened;
     }
     const place = text(declared);
     const opened = this.#open(key, payload, (data) => decryptFor(key, 'temporal-payload', place, data));
-    if (context === undefined || place === placeOf(context)) return opened;
-    if (place === unplaced) return this.#foreign(opened, 'it is bound to no workflow', true);
+    if (context === undefined || place === formatBinding(context)) return opened;
+    if (place === unbound) return this.#foreign(opened, 'it is bound to no workflow', true);
     return this.#foreign(opened, `it was written for ${place}`);
   }
 
@@ -84,19 +84,19 @@ export class EncryptionCodec implements PayloadCodec {
   #foreign(payload: Payload, because: string, byCodecServer = false): Payload {
     if (this.#reader === 'codec-server') return payload;
     const data = Buffer.from(
-      wrapUnauthenticated({ because: because.slice(0, 300), value: jsonOf(payload), byCodecServer }),
+      wrapUnauthenticated({ because: because.slice(0, 300), value: parseJsonPayload(payload), byCodecServer }),
     );
     return { metadata: { encoding: Buffer.from('json/plain') }, data };
   }
 }
 
 /** The id of the key that encrypted a payload; null if it is not encrypted. */
-export function keyIdOf({ metadata }: Payload): string | null {
+export function getKeyId({ metadata }: Payload): string | null {
   return text(metadata?.encoding) === encrypted ? text(metadata?.[keyIdField]) : null;
 }
 
 /** Returns null for other encodings: Rekindle accepts only JSON from manual input. */
-function jsonOf({ metadata, data }: Payload): unknown {
+function parseJsonPayload({ metadata, data }: Payload): unknown {
   if (text(metadata?.encoding) !== 'json/plain') return null;
   try {
     return JSON.parse(text(data));
@@ -113,18 +113,18 @@ function text(bytes: Uint8Array | null | undefined): string {
  * Temporal appends a timestamp to a scheduled run's workflow id after its input is encrypted. Runs of a schedule also
  * pass results to each other.
  */
-const addedBySchedule = /-\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z$/;
+const scheduleSuffix = /-\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z$/;
 
 /**
  * The binding of payloads encoded without a context: a schedule's memo, and everything that the codec server encodes
  * for the Temporal UI.
  */
-const unplaced = '';
+const unbound = '';
 
 /** Serialises a payload's binding unambiguously. */
-export function placeOf(context: SerializationContext | undefined): string {
-  if (context === undefined) return unplaced;
+export function formatBinding(context: SerializationContext | undefined): string {
+  if (context === undefined) return unbound;
   const { namespace, workflowId = '' } = context;
   const activity = context.type === 'activity' ? [context.activityId ?? ''] : [];
-  return JSON.stringify([namespace, workflowId.replace(addedBySchedule, ''), ...activity]);
+  return JSON.stringify([namespace, workflowId.replace(scheduleSuffix, ''), ...activity]);
 }

@@ -12,7 +12,7 @@ import {
 } from '@temporalio/common';
 import { isCodecCause, type Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { keyIdOf } from './encryption-codec.ts';
+import { getKeyId } from './encryption-codec.ts';
 
 const placeholderField = 'rekindle.io/undecodable';
 
@@ -87,7 +87,7 @@ function explainDecodeError(error: unknown, payload: Payload): Unreadable {
     const cause = isCodecCause(error.code) ? error.code : 'codec-payload-damaged';
     return { cause, detail: error.message };
   }
-  const keyId = keyIdOf(payload);
+  const keyId = getKeyId(payload);
   if (keyId === null) return { cause: 'codec-payload-damaged', detail: 'a payload is malformed' };
   const detail = `a payload is encrypted with the key ${JSON.stringify(keyId.slice(0, 80))}, and no key file is configured (REKINDLE_CODEC_KEYS)`;
   return { cause: 'codec-key-missing', detail };

@@ -12,7 +12,7 @@ import type {
   ListSelection,
   MergePatch,
   Precondition,
-  Watched,
+  WatchResult,
 } from '../../activities/kubernetes/api/port.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
@@ -77,7 +77,7 @@ export class FakeKubernetes implements KubernetesPort {
     for (const object of await this.list(kind, selection)) await take([object]);
   }
 
-  async watch(): Promise<Watched> {
+  async watch(): Promise<WatchResult> {
     return { expired: false, events: [] };
   }
 

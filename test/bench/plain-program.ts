@@ -15,7 +15,7 @@ import { checks as nodeChecks } from '../../workflows/scenarios/node-replacement
 import { assess as assessVolume } from '../../workflows/scenarios/volume-rebind/assess.ts';
 import type { VolumeRebindInput } from '../../workflows/scenarios/volume-rebind/contract.ts';
 import { decide as decideVolume } from '../../workflows/scenarios/volume-rebind/decide.ts';
-import type { RebindMemory } from '../../workflows/scenarios/volume-rebind/model.ts';
+import type { RebindStepState } from '../../workflows/scenarios/volume-rebind/model.ts';
 import { steps as volumeSteps } from '../../workflows/scenarios/volume-rebind/steps.ts';
 import { checks as volumeChecks } from '../../workflows/scenarios/volume-rebind/verify.ts';
 import { callActivitiesBy } from './outside-temporal.ts';
@@ -39,7 +39,7 @@ const recover = {
         decide: decideVolume,
         steps: volumeSteps,
         verify: volumeChecks,
-        memory: ({ claimUid }): RebindMemory => ({
+        memory: ({ claimUid }): RebindStepState => ({
           attempt: 1,
           volumeId: null,
           claimUid,

@@ -1,7 +1,7 @@
 /** A scenario's own assessment, steps and checks in order, without Temporal: no report, no lease, no approval. */
 import { randomUUID } from 'node:crypto';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import { onlyLooking, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
+import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
 
 export type PlainScenario<Input extends RecoveryInput, Facts, Work, Memory> = Pick<
   Scenario<Input, Facts, Work, Memory>,
@@ -21,7 +21,7 @@ export async function recoverPlainly<Input extends RecoveryInput, Facts, Work, M
     recoveryId: randomUUID(),
     workflowId: `plain/${scenario.slug}`,
     settings: admitted.settings,
-    ...onlyLooking,
+    ...readOnlyContext,
     report: () => {},
   };
   const verdict = scenario.decide(admitted, await scenario.assess(admitted, context), Date.now());

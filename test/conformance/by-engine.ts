@@ -5,7 +5,7 @@ import { applyObjects } from '../../activities/restore/apply/apply-objects.ts';
 import { linkOwners } from '../../activities/restore/apply/link-owners.ts';
 import { tarArchives } from '../../activities/restore/archive/client.ts';
 import type { RestoreDependencies } from '../../activities/restore/archive/dependencies.ts';
-import { KeptContents } from '../../activities/restore/archive/read-tarball.ts';
+import { BackupContentCache } from '../../activities/restore/archive/read-tarball.ts';
 import type { AppliedObject, PlannedObject } from '../../activities/restore/core/contract.ts';
 import { nameOf } from '../../activities/restore/core/saved-objects.ts';
 import { readList } from '../../activities/restore/core/stored-list.ts';
@@ -46,7 +46,7 @@ export function openDirectEngine(context: SandboxContext, { name: cluster, clust
   const bucket = findCluster(context, 'prod').veleroBucket;
   const deps: RestoreDependencies = {
     ...{ clusters, files: httpSignedFiles(), regions: awsS3Regions({ forcePathStyle: true }), pace: realPace },
-    contents: new KeptContents(tarArchives, { directory }),
+    contents: new BackupContentCache(tarArchives, { directory }),
     stores: () => ({ region, bucket }),
     sealing: () => null,
   };

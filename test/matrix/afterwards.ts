@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { restoreProofs } from '../../client/readiness/restore-points.ts';
-import { listedRecovery } from '../../client/recoveries/listed-recovery.ts';
+import { toListedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import type { ClusterBackups, PointKind } from '../../workflows/shared/restore-points/contract.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
@@ -36,7 +36,7 @@ export async function unlessProved(
   { workflowId, namespace }: { readonly workflowId: string; readonly namespace: string },
   kinds: readonly PointKind[],
 ): Promise<string[]> {
-  const recovery = listedRecovery(await ground.temporal.client.workflow.getHandle(workflowId).describe());
+  const recovery = toListedRecovery(await ground.temporal.client.workflow.getHandle(workflowId).describe());
   const input = { cluster: 'prod', namespace, claim: null, proofs: restoreProofs('prod', [recovery]) };
   const { points } = await afterwards(ground, namespace, (run) => run<ClusterBackups>('clusterBackups', input));
   const proved = points.filter(({ provedAt }) => provedAt !== null).map(({ kind }) => kind);

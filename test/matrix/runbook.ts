@@ -1,5 +1,5 @@
 /** Storing a runbook is no recovery; it stands with the other thing that saves documents. */
-import type { RunbookFiles, RunbookStanding } from '../../contracts/runbook.ts';
+import type { RunbookFiles, RunbookStatus } from '../../contracts/runbook.ts';
 import { workflowId, workflowType } from '../../workflows/services/runbook/contract.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
 
@@ -16,7 +16,7 @@ export const matrix: ScenarioMatrix<'runbook'> = {
         input: { cluster, inventorySha256: '0'.repeat(64), markdown: name, html: name } satisfies RunbookFiles,
         // Both files are there as they were stored, and of no worker's inventory.
         problems: async (result) =>
-          (result as unknown as RunbookStanding).state === 'outdated' ? [] : [JSON.stringify(result)],
+          (result as unknown as RunbookStatus).state === 'outdated' ? [] : [JSON.stringify(result)],
         remove: async () => {},
       }),
     },

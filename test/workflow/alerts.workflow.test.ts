@@ -8,10 +8,10 @@ import { readServerEnvironment } from '../../config/environment/server-environme
 import { alertsSchema } from '../../config/schema/alerts.ts';
 import type { Settings } from '../../config/settings.ts';
 import { AlertStarts } from '../../server/alerts/alert-starts.ts';
-import { notificationSchema, signalsOf } from '../../server/alerts/alertmanager.ts';
+import { notificationSchema, toAlertSignals } from '../../server/alerts/alertmanager.ts';
 import { DeferredStarts } from '../../server/alerts/deferred-starts.ts';
-import { usableRules } from '../../server/alerts/rules.ts';
-import { wishOf } from '../../server/alerts/wanted-start.ts';
+import { matchAlert } from '../../server/alerts/match-alert.ts';
+import { validateAlertRules } from '../../server/alerts/rules.ts';
 import { StartOnce } from '../../server/api/start-once.ts';
 import { startServer } from '../../server/main.ts';
 import { CliWorld } from './cli/cli-world.ts';
@@ -78,11 +78,11 @@ const outcome = (expected: string) => ({ alerts: [{ outcome: expected }] });
 /** The same alert as `notify` posts it, two hours later. */
 async function broughtLater({ settings: { inventory }, recoveries, client }: Session): Promise<unknown[]> {
   const later = () => Date.now() + 2 * 60 * 60_000;
-  const [signal] = signalsOf(notificationSchema.parse(notification('firing', 'a1')));
+  const [signal] = toAlertSignals(notificationSchema.parse(notification('firing', 'a1')));
   if (signal === undefined) throw new Error('the notification has no alert');
-  const wish = wishOf(signal, usableRules(inventory), [world.cluster], 'token:operator');
+  const wish = matchAlert(signal, validateAlertRules(inventory), [world.cluster], 'token:operator');
   if (wish.kind !== 'start') throw new Error(`the alert asks for nothing: ${wish.kind}`);
-  const deferred = new DeferredStarts(client, recoveries, inventory, usableRules(inventory), null);
+  const deferred = new DeferredStarts(client, recoveries, inventory, validateAlertRules(inventory), null);
   const starts = new AlertStarts(recoveries, new StartOnce(client, recoveries), deferred, later);
   return [...(await starts.bring([wish.start], () => {})).values()];
 }

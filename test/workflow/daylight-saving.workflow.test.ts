@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { msToTs, tsToMs } from '@temporalio/common/lib/time.js';
 import { afterAll, beforeAll, expect, inject, it, onTestFinished } from 'vitest';
-import { wantedSchedules } from '../../client/schedules/wanted.ts';
+import { listDesiredSchedules } from '../../client/schedules/desired-schedules.ts';
 import { findAffectedStarts } from '../../config/daylight-saving.ts';
 import { parseInventory } from '../../config/load.ts';
 import { runRekindle } from '../sandbox/cli/run-rekindle.ts';
@@ -29,7 +29,7 @@ function createInventory(schedule: object, cluster = 'prod'): string {
 
 /** The local times at which Temporal would start the schedule in 2027. */
 async function listLocalStarts(schedule: object, timeZone: string): Promise<string[]> {
-  const [wanted] = wantedSchedules(parseInventory(createInventory({ ...schedule, timeZone }), 'rekindle.yaml'));
+  const [wanted] = listDesiredSchedules(parseInventory(createInventory({ ...schedule, timeZone }), 'rekindle.yaml'));
   const handle = await client.schedule.create({
     scheduleId: `dst-${randomUUID()}`,
     spec: wanted?.options.spec ?? {},

@@ -10,7 +10,7 @@ import { readServerEnvironment } from '../../config/environment/server-environme
 import { alertsSchema } from '../../config/schema/alerts.ts';
 import { DeferredStarter } from '../../server/alerts/deferred-starter.ts';
 import { DeferredStarts, type DeferredSummary } from '../../server/alerts/deferred-starts.ts';
-import { usableRules } from '../../server/alerts/rules.ts';
+import { validateAlertRules } from '../../server/alerts/rules.ts';
 import { StartOnce } from '../../server/api/start-once.ts';
 import { digest } from '../../server/auth/tokens.ts';
 import { startServer } from '../../server/main.ts';
@@ -83,7 +83,7 @@ async function openInstallation() {
   }
 
   /** One pass of a server whose clock is `minutes` ahead. */
-  async function startDue(minutes: number, inForce = usableRules(inventory)) {
+  async function startDue(minutes: number, inForce = validateAlertRules(inventory)) {
     const result = { started: [] as string[], problems: [] as string[] };
     await new DeferredStarter({
       deferred: new DeferredStarts(client, recoveries, inventory, inForce, signer),

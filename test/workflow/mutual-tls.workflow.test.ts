@@ -10,7 +10,7 @@ import { readEnvironment } from '../../config/environment/environment.ts';
 import { readProxy } from '../../config/environment/proxy.ts';
 import { loadSettings } from '../../config/settings.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../sandbox/cluster/certificates.ts';
-import { connectionOptions, forWorker } from '../../temporal/connection-options.ts';
+import { connectionOptions, toWorkerOptions } from '../../temporal/connection-options.ts';
 import { runRekindle } from '../sandbox/cli/run-rekindle.ts';
 import { startProxy } from '../worlds/connect-proxy.ts';
 
@@ -80,7 +80,9 @@ it.each([
     expect(listed.code, listed.stderr).toBe(0);
     expect(JSON.parse(listed.stdout)).toEqual([]);
     const { temporal } = loadSettings(readEnvironment(environment)).inventory;
-    const connection = await NativeConnection.connect(forWorker(connectionOptions(temporal), readProxy(environment)));
+    const connection = await NativeConnection.connect(
+      toWorkerOptions(connectionOptions(temporal), readProxy(environment)),
+    );
     await expect(connection.workflowService.getSystemInfo({})).resolves.toMatchObject({
       serverVersion: expect.stringMatching(/\d/),
     });

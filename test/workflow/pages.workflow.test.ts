@@ -9,7 +9,7 @@ import { fromMarkdown } from '../../client/reports/html/from-markdown.ts';
 import { indexPage } from '../../client/reports/html/index-page.ts';
 import { page as wholePage } from '../../client/reports/html/page.ts';
 import { reportPage } from '../../client/reports/html/report-page.ts';
-import { makeRunbook } from '../../client/runbook/runbook.ts';
+import { renderRunbook } from '../../client/runbook/runbook.ts';
 import { loadInventory } from '../../config/load.ts';
 import type { DrillReport } from '../../contracts/recovery/drill.ts';
 import { reportOf } from '../unit/client/reports/html/report-of.ts';
@@ -52,7 +52,7 @@ const listed = {
   ...{ workflowId: 'recovery-drill/prod/dr', runId: report.runId },
 };
 const inventory = loadInventory('config/rekindle.example.yaml');
-const runbook = makeRunbook({ inventory, cluster: 'prod', inventorySha256: 'a'.repeat(64), now: 0 });
+const runbook = renderRunbook({ inventory, cluster: 'prod', inventorySha256: 'a'.repeat(64), now: 0 });
 const pages = {
   runbook: wholePage('Runbook', fromMarkdown(runbook ?? '')),
   report: reportPage(report),

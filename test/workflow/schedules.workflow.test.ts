@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
+import { listDesiredSchedules } from '../../client/schedules/desired-schedules.ts';
 import { Schedules } from '../../client/schedules/schedules.ts';
-import { wantedSchedules } from '../../client/schedules/wanted.ts';
 import { readEnvironment } from '../../config/environment/environment.ts';
 import { parseInventory } from '../../config/load.ts';
 import { loadSettings } from '../../config/settings.ts';
@@ -54,7 +54,7 @@ clusters:
 
 const apply = (cluster: string, written: string) => {
   const inventory = parseInventory(inventoryText(cluster, written), file);
-  return schedules.apply(wantedSchedules(inventory), [cluster]);
+  return schedules.apply(listDesiredSchedules(inventory), [cluster]);
 };
 
 const name = () => `c-${randomBytes(3).toString('hex')}`;

@@ -7,7 +7,7 @@ import type {
   V1PersistentVolumeClaim,
   V1VolumeAttachment,
 } from '@kubernetes/client-node';
-import { holdAnnotation, recoveryAnnotation } from '../../activities/kubernetes/api/marks.ts';
+import { holdAnnotation, recoveryAnnotation } from '../../activities/kubernetes/api/annotations.ts';
 import type { Snapshot } from '../../sandbox/controllers/csi/snapshot-objects.ts';
 import { volumeSource } from '../../sandbox/controllers/csi/volume-source.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';

@@ -3,7 +3,7 @@ import { type AccountSystems, checkAccount } from '../../activities/kubernetes/n
 import type { Cluster } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { quote } from '../../lib/shell-quote.ts';
-import { type Finding, fail, look, ok, warn } from './finding.ts';
+import { type Finding, fail, ok, runCheck, warn } from './finding.ts';
 
 /** In another account, every volume of the cluster would look deleted. `eks` is null for a cluster without `eks.name`. */
 export function checkAwsAccount(
@@ -14,7 +14,7 @@ export function checkAwsAccount(
 ): Promise<readonly Finding[]> {
   const check = `cluster ${name}: AWS account`;
   const fix = `Use AWS credentials for the account of the cluster, or set clusters.${name}.roleArn to a role in that account.`;
-  return look(check, fix, async (signal) => {
+  return runCheck(check, fix, async (signal) => {
     const found = `${await systems.ec2.region(cluster.region).callerAccountId(signal)} in ${cluster.region}`;
     const isListed = await eks?.getCluster().then(
       () => true,
@@ -47,7 +47,7 @@ export interface EksTarget {
 export function checkEksCluster(name: string, target: EksTarget): Promise<readonly Finding[]> {
   const check = `cluster ${name}: EKS`;
   const fix = 'Grant ReadEksCluster of deploy/iam/orchestrator.json to the role of the cluster.';
-  return look(check, fix, async () => {
+  return runCheck(check, fix, async () => {
     const cluster = await target.api.getCluster();
     const found = [`${target.name} is ${cluster.status}`, ...cluster.healthIssues].join('; ');
     const describe = `aws eks describe-cluster --region ${target.region} --name ${quote(target.name)}`;
@@ -55,7 +55,7 @@ export function checkEksCluster(name: string, target: EksTarget): Promise<readon
     const entry = `cluster ${name}: access entry`;
     return [
       isHealthy ? ok(check, found) : warn(check, found, `See \`${describe}\`.`),
-      ...(await look(entry, fix, async () => [await checkAccessEntry(entry, cluster, target)])),
+      ...(await runCheck(entry, fix, async () => [await checkAccessEntry(entry, cluster, target)])),
     ];
   });
 }

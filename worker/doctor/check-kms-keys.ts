@@ -10,7 +10,7 @@ import type { Cluster } from '../../config/schema.ts';
 import { autoModeDriver, ebsDriver, inTreeEbs } from '../../contracts/ebs-driver.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { quote } from '../../lib/shell-quote.ts';
-import { type Finding, fail, look, ok, warn } from './finding.ts';
+import { type Finding, fail, ok, runCheck, warn } from './finding.ts';
 
 export interface KeyUse {
   readonly key: string;
@@ -67,7 +67,7 @@ export function checkKmsKeys(
   listUses: (signal: AbortSignal) => Promise<readonly KeyUse[]>,
   getState: KeyStateReader,
 ): Promise<readonly Finding[]> {
-  return look(check, 'Check that this machine can reach KMS, and fix the other failures first.', async (signal) => {
+  return runCheck(check, 'Check that this machine can reach KMS, and fix the other failures first.', async (signal) => {
     let uses: readonly KeyUse[];
     try {
       uses = await listUses(signal);

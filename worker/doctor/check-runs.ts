@@ -12,7 +12,7 @@ import { connectClient } from '../../temporal/client.ts';
 import { createTolerantClient, findUndecodable, listWorkflows } from '../../temporal/codec/tolerant-client.ts';
 import { RunChecker } from '../../temporal/run-checker.ts';
 import type { Basis } from '../../workflows/engine/checkpoints/checkpoints.ts';
-import { type Finding, fail, look, ok, warn } from './finding.ts';
+import { type Finding, fail, ok, runCheck, warn } from './finding.ts';
 
 const check = 'runs';
 /** Within the time limit of a check. */
@@ -27,7 +27,7 @@ export function checkRuns(settings: Settings): Promise<readonly Finding[]> {
   const { temporal, clusters } = settings.inventory;
   const queues = queuesOf(temporal, Object.keys(clusters)).map((name) => JSON.stringify(name));
   const ours = `TaskQueue IN (${queues.join(', ')})`;
-  return look(check, 'This check needs permission to list and query workflows in Temporal.', async (signal) => {
+  return runCheck(check, 'This check needs permission to list and query workflows in Temporal.', async (signal) => {
     // The check of Temporal itself reports a server or namespace that cannot be used.
     const connected = await connectClient(settings, 5_000).catch(() => null);
     if (connected === null) return [];
@@ -93,7 +93,7 @@ function formatIds(runs: readonly WorkflowExecutionInfo[]): string {
  * Finds checkpoints of recoveries that this Temporal has no record of, per cluster. Without Temporal, only unreadable
  * checkpoints are reported.
  */
-export function lookAtLostRuns(
+export function checkLostRuns(
   settings: Settings,
   regions: S3Regions,
   hasTemporal = true,
@@ -103,7 +103,7 @@ export function lookAtLostRuns(
   return Object.entries(inventory.clusters).map(([cluster, { region, buckets }]) => {
     const check = `cluster ${cluster}: lost runs`;
     const mend = `This needs Temporal, and the right to list and read checkpoints/${cluster}/ in ${buckets.artefacts} (deploy/iam).`;
-    return look(check, mend, async (signal) => {
+    return runCheck(check, mend, async (signal) => {
       const temporal = hasTemporal ? await connectClient(settings, 5_000) : null;
       try {
         const folder = new CheckpointFolder(

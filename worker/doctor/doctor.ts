@@ -12,12 +12,12 @@ import { loadSettings, type Settings } from '../../config/settings.ts';
 import { redirectWarnings } from '../../config/warnings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { clusterAddresses, connectAws } from '../aws-systems.ts';
-import { checkRuns, lookAtLostRuns } from './check-runs.ts';
+import { checkCluster } from './check-cluster.ts';
+import { checkEtcdClusters } from './check-etcd.ts';
+import { checkLostRuns, checkRuns } from './check-runs.ts';
+import { checkStoredBackups } from './check-storage.ts';
+import { checkTemporalService, checkTemporalUnused } from './check-temporal.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
-import { checkStoredBackups } from './look-at-bucket.ts';
-import { lookAtCluster } from './look-at-cluster.ts';
-import { lookAtEtcds } from './look-at-etcd.ts';
-import { checkTemporalUnused, lookAtTemporal } from './look-at-temporal.ts';
 
 export async function runDoctor(): Promise<readonly Finding[]> {
   const warnings: Finding[] = [];
@@ -32,7 +32,7 @@ export async function runDoctor(): Promise<readonly Finding[]> {
 }
 
 async function runChecks(): Promise<readonly Finding[]> {
-  const node = lookAtNode(process.versions.node);
+  const node = checkNodeVersion(process.versions.node);
   let settings: Settings;
   try {
     settings = loadSettings();
@@ -48,19 +48,19 @@ async function runChecks(): Promise<readonly Finding[]> {
   };
   const checkTemporal = async (): Promise<readonly Finding[]> => {
     const unused = await checkTemporalUnused(settings);
-    if (unused !== null) return [unused, ...(await Promise.all(lookAtLostRuns(settings, systems.s3, false))).flat()];
+    if (unused !== null) return [unused, ...(await Promise.all(checkLostRuns(settings, systems.s3, false))).flat()];
     const checks = [
-      lookAtTemporal(settings),
+      checkTemporalService(settings),
       checkRuns(settings),
-      lookAtEtcds(settings),
-      ...lookAtLostRuns(settings, systems.s3),
+      checkEtcdClusters(settings),
+      ...checkLostRuns(settings, systems.s3),
     ];
     return (await Promise.all(checks)).flat();
   };
   const looks = [
     checkTemporal(),
     ...Object.entries(inventory.clusters).map(([name, cluster]) =>
-      withAwsCluster(name, () => lookAtCluster(name, cluster, systems)),
+      withAwsCluster(name, () => checkCluster(name, cluster, systems)),
     ),
     ...checkStoredBackups(settings, systems.s3),
   ];
@@ -68,16 +68,22 @@ async function runChecks(): Promise<readonly Finding[]> {
   const schedules = listScheduleWarnings(inventory).map(({ schedule, problem, fix }) =>
     warn(`schedule ${schedule}`, problem, fix),
   );
-  return [node, inventoryFound, ...schedules, lookAtKeys(settings.codecKeyFile), ...(await Promise.all(looks)).flat()];
+  return [
+    node,
+    inventoryFound,
+    ...schedules,
+    checkCodecKeys(settings.codecKeyFile),
+    ...(await Promise.all(looks)).flat(),
+  ];
 }
 
-function lookAtNode(version: string): Finding {
+function checkNodeVersion(version: string): Finding {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > 20 || (major === 20 && minor >= 19)) return ok('Node.js', version);
   return fail('Node.js', version, 'Install Node.js 20.19 or newer.');
 }
 
-function lookAtKeys(file: string | null): Finding {
+function checkCodecKeys(file: string | null): Finding {
   if (file === null) {
     return warn(
       'codec keys',

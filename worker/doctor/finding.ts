@@ -17,7 +17,7 @@ export const fail = (check: string, found: string, mend: string): Finding => ({ 
 const limitMs = 15_000;
 
 /** Runs a check, and reports an error or a timeout as a failed finding. */
-export async function look(check: string, mend: string, run: (signal: AbortSignal) => Promise<readonly Finding[]>) {
+export async function runCheck(check: string, mend: string, run: (signal: AbortSignal) => Promise<readonly Finding[]>) {
   const signal = AbortSignal.timeout(limitMs);
   // Many concurrent requests listen on this signal, which is not a leak.
   setMaxListeners(0, signal);

@@ -16,7 +16,7 @@ import { createLogger } from '../logger.ts';
 import { createOrchestrator } from '../orchestrator.ts';
 import { installRuntime } from '../runtime.ts';
 import { createAllActivities } from '../wiring.ts';
-import { temporalProgram } from './program.ts';
+import { findTemporalCli } from './program.ts';
 import { startServer } from './server.ts';
 
 export interface Embedded {
@@ -40,14 +40,14 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
   const folder = join(environment.stateFolder, name);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   ensureStateFormat(folder);
-  const release = await holdFolder(folder);
+  const release = await lockDirectory(folder);
   if (release === null) {
     const message = `another \`rekindle run\` is at work for ${environment.inventoryPath}: wait for its end, or use a Temporal server for several at once`;
     throw new RekindleError('precondition-unmet', message);
   }
   const logger = createLogger(environment.logLevel, join(folder, 'worker.log'));
   installRuntime(logger, environment.metricsAddress);
-  const server = await startServer(await temporalProgram(environment.cacheFolder, report), folder);
+  const server = await startServer(await findTemporalCli(environment.cacheFolder, report), folder);
   const { taskQueue } = inventory.temporal;
   const temporal = { address: server.address, namespace: 'default', taskQueue, ...localHeartbeat };
   // The console does not know these recoveries, so notifications must not link to it.
@@ -82,12 +82,12 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
  * Locks a directory with a Unix socket, which is released however the process ends. Returns the unlock function, or
  * null if another process holds the lock.
  */
-export async function holdFolder(folder: string): Promise<(() => void) | null> {
+export async function lockDirectory(folder: string): Promise<(() => void) | null> {
   const path = join(folder, 'held');
   for (;;) {
     const server = await listen(path);
     if (server !== null) return () => server.close();
-    if (await answered(path)) return null;
+    if (await isListening(path)) return null;
     rmSync(path, { force: true }); // left by a process that was killed
   }
 }
@@ -102,7 +102,7 @@ function listen(path: string): Promise<Server | null> {
   });
 }
 
-function answered(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {
       socket.destroy();

@@ -10,7 +10,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 const oldestServer = [1, 29] as const;
 
 /** Finds the Temporal CLI in PATH or the cache, or downloads it through the SDK. Throws `precondition-unmet`. */
-export async function temporalProgram(cacheFolder: string, report: (line: string) => void): Promise<string> {
+export async function findTemporalCli(cacheFolder: string, report: (line: string) => void): Promise<string> {
   const fetched = join(cacheFolder, 'temporal');
   const known = [
     'temporal',

@@ -17,7 +17,7 @@ export interface EmbeddedServer {
 /** Generous, for a busy machine. */
 const startLimitMs = 90_000;
 /** How long to wait for the server of a killed command to exit. */
-const formerLimitMs = 15_000;
+const previousExitLimitMs = 15_000;
 /** Short, because all state is already on disk. */
 const stopLimitMs = 5_000;
 
@@ -27,7 +27,7 @@ const stopLimitMs = 5_000;
  */
 export async function startServer(program: string, folder: string): Promise<EmbeddedServer> {
   const portFile = join(folder, 'port');
-  await formerEnded(portFile);
+  await waitForPreviousServer(portFile);
   const port = await freePort();
   writeFileSync(portFile, `${port}`);
   const logFile = join(folder, 'temporal.log');
@@ -47,7 +47,7 @@ export async function startServer(program: string, folder: string): Promise<Embe
   closeSync(log);
   const address = `127.0.0.1:${port}`;
   const limit = Date.now() + startLimitMs;
-  while (!(await answers(address))) {
+  while (!(await isReady(address))) {
     if (child.exitCode !== null || child.signalCode !== null || Date.now() > limit) {
       await stop(0);
       const last = readFileSync(logFile, 'utf8').trimEnd().split('\n').at(-1) ?? '';
@@ -61,7 +61,7 @@ export async function startServer(program: string, folder: string): Promise<Embe
   return { address, stop: () => stop(stopLimitMs) };
 }
 
-async function answers(address: string): Promise<boolean> {
+async function isReady(address: string): Promise<boolean> {
   try {
     const connection = await Connection.connect({ address, connectTimeout: '2s' });
     try {
@@ -76,21 +76,21 @@ async function answers(address: string): Promise<boolean> {
 }
 
 /** Two servers must never open the same database. */
-async function formerEnded(portFile: string): Promise<void> {
+async function waitForPreviousServer(portFile: string): Promise<void> {
   let port: number;
   try {
     port = Number(readFileSync(portFile, 'utf8'));
   } catch {
     return; // first run in this directory
   }
-  for (const limit = Date.now() + formerLimitMs; await listens(port); await sleep(50)) {
+  for (const limit = Date.now() + previousExitLimitMs; await isListening(port); await sleep(50)) {
     if (Date.now() < limit) continue;
     const message = `something listens on port ${port}, as the Temporal of the last \`rekindle run\` did: end it, or remove ${portFile} if it is another program`;
     throw new RekindleError('precondition-unmet', message);
   }
 }
 
-function listens(port: number): Promise<boolean> {
+function isListening(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
     socket.once('connect', () => resolve(true)).once('error', () => resolve(false));

@@ -9,7 +9,7 @@ import { objectKey, s3Location } from '../../contracts/names.ts';
 import { checkFormat, isUnsupportedFormat } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../lib/objects.ts';
-import { longestUnpacked, unpack } from '../../lib/streams.ts';
+import { maxUnpackedBytes, unpack } from '../../lib/streams.ts';
 
 /** The files that one recovery saved from one host. */
 export interface ArchiveAddress {
@@ -114,7 +114,7 @@ function decrypt(keys: KeyRing | null, { uri, key }: ArchiveAddress, envelope: {
 
 function decompress(packed: Buffer, uri: string): string {
   try {
-    return unpack(packed, longestUnpacked.saved).toString('utf8');
+    return unpack(packed, maxUnpackedBytes.saved).toString('utf8');
   } catch (cause) {
     throw damagedError(uri, `decompression failed (${(cause as Error).message})`);
   }

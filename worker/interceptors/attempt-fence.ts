@@ -15,7 +15,7 @@ export const attemptFenceInterceptor: ActivityInterceptorsFactory = (context) =>
   inbound: {
     async execute(input, next) {
       if (mayOverlapConfirmation(context.info)) await sleep(confirmationValidityMs);
-      return new AttemptFence(() => askTemporal(context)).run(() => next(input));
+      return new AttemptFence(() => confirmAttempt(context)).run(() => next(input));
     },
   },
 });
@@ -53,7 +53,7 @@ function mayOverlapConfirmation(info: Info): boolean {
 }
 
 /** `Context.heartbeat` is throttled and has no reply. This call reaches the server, which rejects the token of any attempt but the current one. */
-async function askTemporal(context: Context): Promise<void> {
+async function confirmAttempt(context: Context): Promise<void> {
   const { client, info } = context;
   const serializationContext = {
     type: 'activity',

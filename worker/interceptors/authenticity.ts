@@ -1,8 +1,8 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { withAwsCluster } from '../../activities/aws/core/cluster-scope.ts';
-import { distrusted } from '../../contracts/unauthenticated.ts';
+import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { unmarkedArguments } from '../../workflows/engine/interceptors/run-mark.ts';
+import { unmarkArguments } from '../../workflows/engine/interceptors/run-mark.ts';
 
 /**
  * With codec keys, an activity runs only on input that was encrypted for this workflow run. So write access to
@@ -21,10 +21,10 @@ export function authenticityInterceptor(hasKeys: boolean): ActivityInterceptorsF
       inbound: {
         async execute(input, next) {
           for (const argument of input.args) {
-            const because = distrusted(argument);
+            const because = findAuthenticityProblem(argument);
             if (because !== null) throw refusal(because);
           }
-          const { args, writtenFor, cluster, answer } = unmarkedArguments(workflowExecution?.runId ?? '', input.args);
+          const { args, writtenFor, cluster, answer } = unmarkArguments(workflowExecution?.runId ?? '', input.args);
           if (writtenFor === 'another run' || (writtenFor === 'none' && hasKeys)) {
             throw refusal('it was not written for this run of the workflow');
           }

@@ -33,7 +33,7 @@ export function toApplicationFailure(error: unknown, activityType: string, cance
   if (error instanceof TemporalFailure) return error;
   if (cancelled && isAbort(error)) return new CancelledFailure(`${activityType} was cancelled`);
   if (error instanceof RekindleError) return fromRekindleError(error);
-  const { name, message } = foreign(error);
+  const { name, message } = summarizeError(error);
   const failure = ApplicationFailure.create({
     type: 'internal',
     message: `${activityType} failed with ${name}: ${message}`,
@@ -56,11 +56,11 @@ function fromRekindleError(error: RekindleError): ApplicationFailure {
 
 function cause(error: unknown, depth: number): { cause?: Error } {
   if (!(error instanceof Error) || error.cause === undefined || depth === 0) return {};
-  const { name, message } = foreign(error.cause);
+  const { name, message } = summarizeError(error.cause);
   return { cause: ApplicationFailure.create({ type: name, message, ...cause(error.cause, depth - 1) }) };
 }
 
-function foreign(error: unknown): { name: string; message: string } {
+function summarizeError(error: unknown): { name: string; message: string } {
   const name = error instanceof Error ? error.name : typeof error;
   const [line = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
   return { name, message: vendorMessage(line, messageLimit) };

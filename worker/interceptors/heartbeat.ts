@@ -1,5 +1,5 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { startHeartbeats, startOf } from '../../activities/runtime/activity-runtime.ts';
+import { getAttemptStart, startHeartbeats } from '../../activities/runtime/activity-runtime.ts';
 import { getHeartbeatIntervalMs, type Heartbeat, heartbeatTimeoutField } from '../../contracts/heartbeat.ts';
 import { isMarkedResult } from '../../workflows/engine/interceptors/run-mark.ts';
 
@@ -12,7 +12,7 @@ export function heartbeatInterceptor(heartbeat: Heartbeat): ActivityInterceptors
     inbound: {
       async execute(input, next) {
         if (context.info.isLocal) return next(input);
-        startOf(context);
+        getAttemptStart(context);
         const stop = startHeartbeats(context, getHeartbeatIntervalMs(heartbeat, context.info.heartbeatTimeoutMs));
         try {
           return await next(input);

@@ -59,7 +59,7 @@ export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal:
   if (drill === undefined) return null;
   const owner = contacts[0] ?? null;
   const started = new Date(startedAt).toISOString();
-  const problems = found(journal).map(({ about, ...problem }): DrillProblem => {
+  const problems = collectDrillProblems(journal).map(({ about, ...problem }): DrillProblem => {
     const id = problemId(about, drill.backup);
     return { id, owner, ...problem, openSince: openSince(id, drill.previous) ?? started };
   });
@@ -67,7 +67,7 @@ export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal:
 }
 
 /** The refusal, the checks that did not pass, and all other problems. */
-function found({ evidence, problems, result }: JournalState): readonly Found[] {
+function collectDrillProblems({ evidence, problems, result }: JournalState): readonly Found[] {
   const open = evidence.filter(({ outcome }) => outcome !== 'proved');
   const unproved = open.map(
     ({ claim, target, outcome, detail, next }): Found => ({

@@ -38,14 +38,14 @@ export async function runChildRecovery(
       parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
     });
     begun(child.firstExecutionRunId);
-    return await followed(child, context);
+    return await awaitChild(child, context);
   } finally {
     context.partEnded(workflowId);
   }
 }
 
 /** Waits for the child's result and forwards pause and resume to it. */
-async function followed(child: ChildWorkflowHandle<Recovery>, context: ScenarioContext): Promise<PartResult> {
+async function awaitChild(child: ChildWorkflowHandle<Recovery>, context: ScenarioContext): Promise<PartResult> {
   let over = false;
   const end = child.result().finally(() => {
     over = true;

@@ -63,6 +63,6 @@ function median(all: readonly number[]): number {
 }
 
 /** Replaces a step's estimate with the duration that drills measured. */
-export function asRehearsed(step: Step, measured: Readonly<Record<string, number>> = {}): Step {
+export function withMeasuredDuration(step: Step, measured: Readonly<Record<string, number>> = {}): Step {
   return { ...step, expectedSeconds: measured[step.id] ?? step.expectedSeconds };
 }

@@ -2,7 +2,7 @@ import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio
 import type { Decision } from '../../contracts/recovery/progress.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import type { Journal } from './journal.ts';
-import { doing } from './journal.ts';
+import { setActivitySummary } from './journal.ts';
 import type { Step } from './scenario.ts';
 import type { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
@@ -29,20 +29,20 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
     stopWhenCancelled();
     undo.begin(step);
     journal.begin(step.id);
-    doing(step.title);
-    const detail = await untilSettled(step.id, step.title, allowedFor(step), execution, step.run);
+    setActivitySummary(step.title);
+    const detail = await runUntilResolved(step.id, step.title, allowedFor(step), execution, step.run);
     if (detail === null) {
       journal.end(step.id, 'skipped', 'skipped by an operator');
-      journal.state.problems.push(skipped(step.target, step.title));
+      journal.state.problems.push(toSkippedProblem(step.target, step.title));
     } else {
       journal.end(step.id, 'done', detail);
     }
   }
   if (checkpoints !== null) await checkpoints.before(null);
   for (const { step, undo: putBack } of undo.putBacks()) {
-    doing(putBack.title);
-    const detail = await untilSettled(step.id, putBack.title, ['retry', 'skip', 'abort'], execution, putBack.run);
-    if (detail === null) journal.state.problems.push(skipped(step.target, putBack.title));
+    setActivitySummary(putBack.title);
+    const detail = await runUntilResolved(step.id, putBack.title, ['retry', 'skip', 'abort'], execution, putBack.run);
+    if (detail === null) journal.state.problems.push(toSkippedProblem(step.target, putBack.title));
     else journal.note(`${putBack.title}: ${typeof detail === 'string' ? detail : detail.left}`);
     undo.settled(step);
   }
@@ -61,7 +61,7 @@ function allowedFor(step: Step): readonly Decision[] {
 }
 
 /** Runs until it succeeds or an operator skips or aborts it. Returns null if skipped. */
-export async function untilSettled<T>(
+export async function runUntilResolved<T>(
   id: string,
   title: string,
   allowed: readonly Decision[],
@@ -80,7 +80,7 @@ export async function untilSettled<T>(
   }
 }
 
-function skipped(target: string, title: string) {
+function toSkippedProblem(target: string, title: string) {
   return {
     code: 'step-skipped' as const,
     target,

@@ -17,13 +17,13 @@ export function failureFacts(error: unknown): FailureFacts {
   const code = codeOf(inner);
   const entry = entryOf(code);
   const message =
-    inner instanceof TimeoutFailure ? timedOut(inner) : inner instanceof Error ? inner.message : String(inner);
+    inner instanceof TimeoutFailure ? describeTimeout(inner) : inner instanceof Error ? inner.message : String(inner);
   const advice = inner instanceof ApplicationFailure ? findAdvice(inner.details) : undefined;
   return { code, message, next: advice ?? entry.next, ends: entry.kind !== 'failure' };
 }
 
 /** Temporal's message does not say which timeout expired, so name it and add the last heartbeat. */
-function timedOut({ timeoutType, lastHeartbeatDetails: seen }: TimeoutFailure): string {
+function describeTimeout({ timeoutType, lastHeartbeatDetails: seen }: TimeoutFailure): string {
   const last = typeof seen === 'string' && seen !== '' ? `; the last that was seen: ${seen}` : '';
   return `${overrun[timeoutType ?? ''] ?? 'it did not end in its time'}${last}`;
 }
@@ -35,11 +35,12 @@ const overrun: Readonly<Record<string, string>> = {
 
 function innermost(error: unknown): unknown {
   let current = error;
-  while (current instanceof Error && current.cause instanceof Error && !registered(current)) current = current.cause;
+  while (current instanceof Error && current.cause instanceof Error && !hasRegisteredCode(current))
+    current = current.cause;
   return current;
 }
 
-function registered(error: Error): boolean {
+function hasRegisteredCode(error: Error): boolean {
   return error instanceof ApplicationFailure && isCode(error.type);
 }
 

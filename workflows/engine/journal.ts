@@ -11,7 +11,7 @@ import type {
   TimelineEntry,
 } from '../../contracts/recovery/progress.ts';
 import type { Evidence, Problem, RecoveryResult } from '../../contracts/recovery/result.ts';
-import { shownLine } from '../../lib/shown-text.ts';
+import { sanitizeLine } from '../../lib/sanitize.ts';
 
 /**
  * The state of a recovery, as JSON. Queries show it, the report is built from it, and it is carried through
@@ -62,8 +62,8 @@ export interface JournalState {
 /** A large recovery logs waves, not nodes, so this limit should never be reached. */
 const timelineLimit = 2_000;
 /** External notes are accepted only below this length, which leaves room for the recovery's own entries. */
-const heardLimit = 500;
-const longestHeard = 2_000;
+const externalNoteLimit = 500;
+const maxExternalNoteLength = 2_000;
 
 export function newJournal(now: number): JournalState {
   return {
@@ -151,8 +151,13 @@ export class Journal {
 
   /** Adds an external note, once. Invalid input is ignored, because an error would end the recovery. */
   hear(line: unknown): void {
-    if (typeof line !== 'string' || line.length > longestHeard || this.state.timeline.length >= heardLimit) return;
-    const what = shownLine(line).trim();
+    if (
+      typeof line !== 'string' ||
+      line.length > maxExternalNoteLength ||
+      this.state.timeline.length >= externalNoteLimit
+    )
+      return;
+    const what = sanitizeLine(line).trim();
     if (what !== '' && this.state.timeline.every((entry) => entry.what !== what)) this.note(what);
   }
 
@@ -214,34 +219,34 @@ interface CurrentStep {
 }
 
 /** Modules are shared by all runs on a worker; the global object is each run's own. */
-function ofThisRun(): CurrentStep {
+function getRunState(): CurrentStep {
   return globalThis as CurrentStep;
 }
 
 /** Sets the summary that the Temporal UI shows for every activity scheduled from now on. */
-export function doing(what: string): void {
-  ofThisRun().rekindleStep = what;
+export function setActivitySummary(what: string): void {
+  getRunState().rekindleStep = what;
   reportWait(null);
 }
 
 export function currentStep(): string | null {
-  return ofThisRun().rekindleStep ?? null;
+  return getRunState().rekindleStep ?? null;
 }
 
 /** Names the cluster that the workflow acts on. Activities whose input names no cluster call AWS with its role. */
 export function setCurrentCluster(cluster: string): void {
-  ofThisRun().rekindleCluster = cluster;
+  getRunState().rekindleCluster = cluster;
 }
 
 export function getCurrentCluster(): string | undefined {
-  return ofThisRun().rekindleCluster;
+  return getRunState().rekindleCluster;
 }
 
 /** What workflow code is waiting for. Shown until the next report or step. */
 export function reportWait(detail: string | null): void {
-  ofThisRun().rekindleWait = detail;
+  getRunState().rekindleWait = detail;
 }
 
 export function currentWait(): string | null {
-  return ofThisRun().rekindleWait ?? null;
+  return getRunState().rekindleWait ?? null;
 }

@@ -2,7 +2,7 @@ import { isCancellation, patched, proxyActivities, workflowInfo } from '@tempora
 import type { Outcome, OutcomeActivities } from '../../activities/kubernetes/outcome/contract.ts';
 import type { Evidence } from '../../contracts/recovery/result.ts';
 import { failureFacts } from './failure.ts';
-import { doing } from './journal.ts';
+import { setActivitySummary } from './journal.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import { waiting } from './retries.ts';
 import { problemsOf } from './verify.ts';
@@ -31,7 +31,7 @@ export async function verifyOutcome(run: RecoveryRun, state: 'after-change' | 'u
     return;
   }
   if (!patched('outcome-check')) return;
-  doing('Check the applications');
+  setActivitySummary('Check the applications');
   const failed = journal.state.evidence.filter(({ outcome }) => outcome === 'disproved');
   const wait = failed.some(({ claim }) => claim === 'ready' || claim === 'bound') ? 'none' : state;
   let evidence: readonly Evidence[];

@@ -4,18 +4,18 @@ import type { Plan, PlanDraft } from '../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import type { Code } from '../../errors/codes.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
-import { untilSettled } from './execute.ts';
+import { buildScenarioPlan, haveSameSteps, identifyWork } from './build-plan.ts';
+import { runUntilResolved } from './execute.ts';
 import { failureFacts } from './failure.ts';
-import { doing } from './journal.ts';
+import { setActivitySummary } from './journal.ts';
 import { type ActivityCall, logActivities } from './legacy/activity-log.ts';
 import { findLegacyPlan, isReplayingLegacyPlan } from './legacy/legacy-plans.ts';
 import { verifyOutcome } from './outcome.ts';
-import { haveSameSteps, identifyWork, plannedBy } from './plan-of.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
 /** How a recovery relates to its parent's plan. */
-export interface PartOfPlan {
+export interface ParentApproval {
   /** Whether it has a parent. A client cannot fake this. */
   readonly isPart: boolean;
   /** The parent's approval covers this recovery and its data loss, whatever its plan is. */
@@ -27,7 +27,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
   scenario: Scenario<Input, Facts, Work, Memory>,
   admitted: Admitted<Input>,
   run: RecoveryRun,
-  { isPart, agreed }: PartOfPlan,
+  { isPart, agreed }: ParentApproval,
 ): Promise<{ work: Work } | { result: RecoveryResult }> {
   const { settings } = admitted;
   let approved: PlanHashes | null = null;
@@ -46,8 +46,13 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     if (verdict.kind === 'nothing-to-do') return { result: await endUnchanged(run, verdict.code, verdict.message) };
     const { work } = verdict;
     const { lostRunUnknown } = run.journal.state;
-    const draft = lostRunUnknown ? despiteUnknownRun(verdict.draft) : verdict.draft;
-    const { because, unmet, ...planned } = plannedBy(scenario, { work, draft }, { ...admitted, facts }, context);
+    const draft = lostRunUnknown ? requireApprovalForUnknownRun(verdict.draft) : verdict.draft;
+    const { because, unmet, ...planned } = buildScenarioPlan(
+      scenario,
+      { work, draft },
+      { ...admitted, facts },
+      context,
+    );
     const round = { admitted, context, facts, calls, work, plan: planned.plan };
     const hashes: PlanHashes = await resolveHashes(scenario, round, approved);
     if (approved !== null && isSamePlan(approved, hashes)) return { work };
@@ -62,7 +67,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     if (isPart && seen === plan.hash && !lostRunUnknown) return { work };
     const drifted = seen !== undefined && seen !== plan.hash;
     if (drifted) run.journal.note(`The facts give another plan than ${seen.slice(0, 12)}, which was seen before`);
-    if (!drifted && !mustAsk(admitted, draft, because, agreed)) return { work };
+    if (!drifted && !needsApproval(admitted, draft, because, agreed)) return { work };
     run.journal.enter('awaiting-approval');
     const refused = await run.askFor();
     if (refused !== null) return { result: run.ending(refused.code, refused.message) };
@@ -123,7 +128,7 @@ function isSamePlan(approved: PlanHashes, planned: PlanHashes): boolean {
 }
 
 /** A new plan could misread the half-finished changes of a lost run, and only an operator can rule that out. */
-function despiteUnknownRun(draft: PlanDraft): PlanDraft {
+function requireApprovalForUnknownRun(draft: PlanDraft): PlanDraft {
   const doubt =
     "the checkpoints in the artefact bucket could not be read: make sure that no earlier run for this target was lost with Temporal's store. While the bucket is unreachable, definitions are saved in the workflow history instead";
   const approvalBecause = draft.approvalBecause === undefined ? doubt : `${draft.approvalBecause}; ${doubt}`;
@@ -131,7 +136,7 @@ function despiteUnknownRun(draft: PlanDraft): PlanDraft {
 }
 
 /** Whether the plan needs an operator's approval. `because` is the reason that the data loss or the scenario gives. */
-export function mustAsk(
+export function needsApproval(
   { input }: Pick<Admitted<RecoveryInput>, 'input'>,
   draft: PlanDraft,
   because: string | null,
@@ -152,9 +157,9 @@ export async function attempt<T>(
   title: string,
   call: () => Promise<T>,
 ): Promise<{ value: T } | { ended: RecoveryResult }> {
-  doing(title);
+  setActivitySummary(title);
   let ended: RecoveryResult | null = null;
-  const value = await untilSettled<T | null>(id, title, ['retry', 'abort'], run, async () => {
+  const value = await runUntilResolved<T | null>(id, title, ['retry', 'abort'], run, async () => {
     try {
       return await call();
     } catch (error) {

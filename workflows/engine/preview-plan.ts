@@ -2,13 +2,13 @@ import { isCancellation } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
+import { buildScenarioPlan } from './build-plan.ts';
 import { failureFacts } from './failure.ts';
-import { plannedBy } from './plan-of.ts';
 import { admitRecovery } from './retries.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
 /** What a recovery would do if it were started now. */
-export type Foreseen =
+export type PlanPreview =
   | { readonly kind: 'planned'; readonly plan: Omit<Plan, 'steps'> }
   | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
   | { readonly kind: 'refused'; readonly code: Code; readonly message: string; readonly next: string };
@@ -22,41 +22,41 @@ export async function previewPlan<Input extends RecoveryInput, Facts, Work, Memo
   input: Input,
   context: ScenarioContext,
   look: (facts: Facts) => void = () => {},
-): Promise<Foreseen> {
+): Promise<PlanPreview> {
   try {
     const request = { slug: scenario.slug, input: input as unknown as Record<string, unknown> };
     const admitted = (await admitRecovery(request)) as Admitted<Input>;
     const own = { ...context, settings: admitted.settings };
     const facts = await scenario.assess(admitted, own);
     look(facts);
-    const found = planned(scenario, admitted, facts, own);
+    const found = previewFromFacts(scenario, admitted, facts, own);
     if (found.kind !== 'refused' || found.code !== 'precondition-unmet') return found;
     const approved = { ...admitted, input: { ...admitted.input, approval: 'required' as const } };
-    const asked = planned(scenario, approved, facts, own);
+    const asked = previewFromFacts(scenario, approved, facts, own);
     return asked.kind === 'planned' ? { ...asked, plan: { approvalBecause: found.message, ...asked.plan } } : found;
   } catch (error) {
     const { ends, code, message, next } = failureFacts(error);
     if (isCancellation(error) || !ends) throw error;
-    return ending(code, message, next);
+    return toEndedPreview(code, message, next);
   }
 }
 
-function planned<Input extends RecoveryInput, Facts, Work, Memory>(
+function previewFromFacts<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
   admitted: Admitted<Input>,
   facts: Facts,
   context: ScenarioContext,
-): Foreseen {
+): PlanPreview {
   const verdict = scenario.decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed')
-    return ending(verdict.code, verdict.message, 'next' in verdict ? verdict.next : undefined);
-  const { plan: whole, unmet } = plannedBy(scenario, verdict, { input: admitted.input, facts }, context);
-  if (unmet !== null) return ending('precondition-unmet', unmet.message, unmet.next);
+    return toEndedPreview(verdict.code, verdict.message, 'next' in verdict ? verdict.next : undefined);
+  const { plan: whole, unmet } = buildScenarioPlan(scenario, verdict, { input: admitted.input, facts }, context);
+  if (unmet !== null) return toEndedPreview('precondition-unmet', unmet.message, unmet.next);
   const { steps: _steps, ...plan } = whole;
   return { kind: 'planned', plan };
 }
 
-function ending(code: Code, message: string, next: string = entryOf(code).next): Foreseen {
+function toEndedPreview(code: Code, message: string, next: string = entryOf(code).next): PlanPreview {
   return entryOf(code).kind === 'nothing-to-do'
     ? { kind: 'nothing-to-do', code, message }
     : { kind: 'refused', code, message, next };

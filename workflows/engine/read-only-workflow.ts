@@ -6,22 +6,22 @@ import {
   setHandler,
   workflowInfo,
 } from '@temporalio/workflow';
-import { lookingAtName } from '../../contracts/looking-at.ts';
+import { currentCheckQueryName } from '../../contracts/current-check.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { failureFacts } from './failure.ts';
-import { doing } from './journal.ts';
+import { setActivitySummary } from './journal.ts';
 
-const lookingAtQuery = defineQuery<string>(lookingAtName);
+const currentCheckQuery = defineQuery<string>(currentCheckQueryName);
 
 /** Runs a read-only workflow, which holds no lease, needs no approval, and reports what it is checking. */
 export async function runReadOnlyWorkflow<Found>(
   see: (report: (what: string) => void) => Promise<Found>,
 ): Promise<Found> {
   let lookingAt = 'the inventory';
-  setHandler(lookingAtQuery, () => lookingAt);
+  setHandler(currentCheckQuery, () => lookingAt);
   const report = (what: string) => {
     lookingAt = what;
-    doing(`Look at ${what}`);
+    setActivitySummary(`Look at ${what}`);
     setCurrentDetails(`Looking at ${what}.`);
   };
   try {

@@ -13,6 +13,7 @@ import { type Code, entryOf } from '../../errors/codes.ts';
 import { createBucketOutage } from './bucket-outage.ts';
 import { buildReport } from './build-report.ts';
 import type { Checkpoints } from './checkpoints/checkpoints.ts';
+import { ChildQuestions } from './child-questions.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
 import type { EndedByStep } from './failure.ts';
 import { noteAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
@@ -27,12 +28,11 @@ import {
   setCurrentCluster,
 } from './journal.ts';
 import { Listing } from './listing.ts';
-import { type Announced, Announcements } from './notifications/announcements.ts';
-import { Parts } from './parts.ts';
+import { type AnnouncementContext, Announcements } from './notifications/announcements.ts';
 import { renderDetails } from './render/details.ts';
 import type { ReportAddition, ScenarioContext } from './scenario.ts';
-import { Acting, proofOf } from './steering/acting.ts';
-import { Answers, TakenMessages } from './steering/answers.ts';
+import { Answers, ReplayGuard } from './steering/answers.ts';
+import { ActorAuthenticator, proofOf } from './steering/authenticate-actor.ts';
 import { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 import { problemsOf } from './verify.ts';
@@ -43,9 +43,9 @@ export class RecoveryRun {
   readonly journal: Journal;
   readonly gate: Gate;
   readonly answers: Answers;
-  readonly messages: TakenMessages;
+  readonly messages: ReplayGuard;
   readonly announcements: Announcements;
-  readonly acting: Acting;
+  readonly acting: ActorAuthenticator;
   /** Cancelled by the `cancel` Update and by workflow cancellation. */
   readonly scope = new CancellationScope();
   undo: UndoStack | null = null;
@@ -54,7 +54,7 @@ export class RecoveryRun {
   settings: RunSettings | null = null;
   /** The scenario's additions to the report. */
   addition: () => ReportAddition = () => ({});
-  readonly #parts = new Parts();
+  readonly #parts = new ChildQuestions();
   readonly #listing = new Listing();
   /** The cluster whose lease holds the scopes. */
   leased: string;
@@ -72,11 +72,11 @@ export class RecoveryRun {
     this.gate = new Gate(this.journal);
     const { parent } = workflowInfo();
     const whole = parent === undefined ? null : { workflowId: parent.workflowId, recoveryId: parent.runId };
-    this.acting = new Acting(this.identity, this.journal, () => this.settings, whole);
+    this.acting = new ActorAuthenticator(this.identity, this.journal, () => this.settings, whole);
     this.answers = new Answers(this.gate, this.#parts, this.journal, this.acting);
     this.announcements = new Announcements(this.journal, () => this.#announced());
     this.journal.state.takenMessages ??= [];
-    this.messages = new TakenMessages(firstExecutionRunId, this.journal.state.takenMessages);
+    this.messages = new ReplayGuard(firstExecutionRunId, this.journal.state.takenMessages);
     noteAbandonedAttempts((message) => this.journal.note(message));
     showInTemporalUi(() => renderDetails(this.progress()));
   }
@@ -274,7 +274,7 @@ export class RecoveryRun {
     return question.kind === 'approval' ? 'awaiting-approval' : 'needs-operator';
   }
 
-  #announced(): Announced {
+  #announced(): AnnouncementContext {
     const { dryRun = false, incident = null } = this.#input;
     const { question } = this.gate;
     const { target } = this.journal.state;

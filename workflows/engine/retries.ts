@@ -18,7 +18,7 @@ export interface CallOptions extends ActivityOptions {
  * `heartbeatTimeout`. Cancellation waits for the activity to finish, so that a rollback never races with the change
  * that it reverts.
  */
-const noticed = {
+const baseOptions = {
   // `interceptors/heartbeat-timeout.ts` replaces it with the configured timeout.
   heartbeatTimeout: minHeartbeatTimeoutMs,
   cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
@@ -34,7 +34,7 @@ const backoff = { initialInterval: '100 milliseconds', backoffCoefficient: 2.5 }
 
 /** Reads: retried long enough to outlast an API server restart. */
 export const reading: CallOptions = {
-  ...noticed,
+  ...baseOptions,
   inFlightMs: 0,
   startToCloseTimeout: '1 minute',
   scheduleToCloseTimeout: '5 minutes',
@@ -42,11 +42,11 @@ export const reading: CallOptions = {
 };
 
 /** Reads in a read-only workflow, where one minute without a response is reported as a finding. */
-export const soon: ActivityOptions = { ...reading, scheduleToCloseTimeout: '1 minute' };
+export const shortReadOptions: ActivityOptions = { ...reading, scheduleToCloseTimeout: '1 minute' };
 
 /** Changes: one idempotent call. Five minutes outlast a throttling burst or a restart; then an operator is asked. */
 export const changing: ActivityOptions = {
-  ...noticed,
+  ...baseOptions,
   startToCloseTimeout: '2 minutes',
   scheduleToCloseTimeout: '5 minutes',
   retry: { ...backoff, maximumInterval: '10 seconds' },
@@ -55,7 +55,7 @@ export const changing: ActivityOptions = {
 /** Waits: one activity polls and heartbeats until the caller's limit. */
 export function waiting(limitSeconds: number): ActivityOptions {
   return {
-    ...noticed,
+    ...baseOptions,
     startToCloseTimeout: limitSeconds * 1000,
     scheduleToCloseTimeout: limitSeconds * 1000,
     retry: { ...backoff, maximumInterval: '5 seconds' },
@@ -71,11 +71,11 @@ export function writingInBulk(limitSeconds: number): CallOptions {
 export const undoing: ActivityOptions = { ...changing, scheduleToCloseTimeout: '10 minutes' };
 
 /** The result of a read, or why it failed. One failed read does not stop the rest of an assessment. */
-export type Asked<Answer> =
+export type ReadResult<Answer> =
   | { readonly kind: 'answer'; readonly answer: Answer }
   | { readonly kind: 'silence'; readonly because: string; readonly next: string };
 
-export async function asked<Answer>(ask: () => Promise<Answer>): Promise<Asked<Answer>> {
+export async function tryRead<Answer>(ask: () => Promise<Answer>): Promise<ReadResult<Answer>> {
   try {
     return { kind: 'answer', answer: await ask() };
   } catch (error) {

@@ -23,7 +23,7 @@ import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
 import { openingOf, resume, type TakenOver, takeOver } from './checkpoints/take-over.ts';
 import { executeSteps } from './execute.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
-import { doing } from './journal.ts';
+import { setActivitySummary } from './journal.ts';
 import { listRestoredFrom } from './listing.ts';
 import { verifyOutcome } from './outcome.ts';
 import { attempt, planAndApprove } from './plan-and-approve.ts';
@@ -31,7 +31,7 @@ import { RecoveryRun } from './recovery-run.ts';
 import { renderReport } from './render/report.ts';
 import { acquireScopes, admitRecovery, closingActivities, releaseScopes } from './retries.ts';
 import type { Scenario } from './scenario.ts';
-import { listen } from './steering/listen.ts';
+import { registerHandlers } from './steering/handlers.ts';
 import { UndoStack } from './undo-stack.ts';
 import { problemsOf, verifyAll } from './verify.ts';
 
@@ -51,7 +51,7 @@ export async function runRecovery<Input extends RecoveryInput, Facts, Work, Memo
   // This fails the workflow task, not the workflow, so a worker of the newer release can continue the recovery.
   checkFormat('recovery-state', `workflow ${workflowInfo().workflowId}`, carry);
   const run = new RecoveryRun(scenario.slug, input, carry?.journal ?? null);
-  listen(run);
+  registerHandlers(run);
   try {
     const result = await run.scope.run(() => lifecycle(scenario, input, run, carry));
     return run.forStarter(await CancellationScope.nonCancellable(() => close(run, result)));
@@ -114,7 +114,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     run.journal,
   );
   if (carry === undefined) {
-    const refused = await claimScopes(scenario.scopes(work), run);
+    const refused = await acquireLease(scenario.scopes(work), run);
     if (refused !== null) return refused;
   }
   // A lost run's changes may be rolled back only after this run has acquired the scopes.
@@ -151,7 +151,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
 
   run.journal.enter('verifying');
   await run.gate.pass();
-  doing('Verify');
+  setActivitySummary('Verify');
   const evidence = await verifyAll(scenario.verify(work, memory, run.context(admitted.settings)), run.gate);
   run.journal.state.evidence.push(...evidence);
   const { evidence: allEvidence, problems, plan } = run.journal.state;
@@ -168,14 +168,14 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   return { status: 'recovered', summary: plan?.summary ?? '' };
 }
 
-async function claimScopes(scopes: readonly string[], run: RecoveryRun): Promise<RecoveryResult | null> {
+async function acquireLease(scopes: readonly string[], run: RecoveryRun): Promise<RecoveryResult | null> {
   const { leased: cluster } = run;
   // A run without scopes changes nothing in the cluster and needs no lease.
   if (scopes.length === 0) return null;
   // Set first, so that the scopes are released even if the reply is lost.
   run.scopes = scopes;
   const answer = await attempt(run, 'scope', 'Claim of the scope', () =>
-    acquireScopes({ cluster, scopes: [...scopes], holder: run.identity, ...withinOthers() }),
+    acquireScopes({ cluster, scopes: [...scopes], holder: run.identity, ...getAncestors() }),
   );
   if ('ended' in answer) return answer.ended;
   if (answer.value.granted) return null;
@@ -183,7 +183,7 @@ async function claimScopes(scopes: readonly string[], run: RecoveryRun): Promise
 }
 
 /** The ancestors of this recovery, whose scopes do not conflict with it. */
-function withinOthers(): { readonly within?: readonly string[] } {
+function getAncestors(): { readonly within?: readonly string[] } {
   const { parent, root } = workflowInfo();
   const ids = new Set([parent, root].flatMap((one) => one?.workflowId ?? []));
   return ids.size === 0 ? {} : { within: [...ids] };
@@ -193,7 +193,7 @@ function withinOthers(): { readonly within?: readonly string[] } {
 async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryResult> {
   run.journal.enter('undoing');
   const { checkpoints } = run;
-  if (checkpoints !== null) await soft(run, 'Saving of the checkpoint', () => checkpoints.undoing());
+  if (checkpoints !== null) await bestEffort(run, 'Saving of the checkpoint', () => checkpoints.undoing());
   const error = checkpoints?.superseded ? supersededFailure() : cause;
   if (!checkpoints?.superseded) await run.undo?.unwind();
   const { undone, left } = run.journal.state;
@@ -222,7 +222,7 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
   run.announcements.ended(result);
   const { leased: cluster } = run;
   if (run.scopes.length > 0) {
-    await soft(run, 'Release of the scope', () =>
+    await bestEffort(run, 'Release of the scope', () =>
       releaseScopes({ cluster, scopes: [...run.scopes], holder: run.identity }),
     );
   }
@@ -231,7 +231,7 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
     const { region, artefactBucket: bucket } = run.settings;
     const report = run.report();
     const prefix = reportFolder(run.identity);
-    await soft(run, 'Saving of the report', async () => {
+    await bestEffort(run, 'Saving of the report', async () => {
       const json = JSON.stringify(report, null, 2);
       const { saveReport } = closingActivities(isOutageAccepted(run.journal.state));
       const saved = await saveReport({ region, bucket, prefix, json, markdown: renderReport(report) });
@@ -239,14 +239,14 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
     });
   }
   const { checkpoints } = run;
-  if (checkpoints !== null) await soft(run, 'Closing of the checkpoint', () => checkpoints.end());
+  if (checkpoints !== null) await bestEffort(run, 'Closing of the checkpoint', () => checkpoints.end());
   run.journal.enter('done');
   await condition(allHandlersFinished);
   return result;
 }
 
-async function soft(run: RecoveryRun, title: string, call: () => Promise<unknown>): Promise<void> {
-  doing(title);
+async function bestEffort(run: RecoveryRun, title: string, call: () => Promise<unknown>): Promise<void> {
+  setActivitySummary(title);
   try {
     await call();
   } catch (error) {

@@ -35,7 +35,7 @@ export interface ScenarioContext extends RecoveryIdentity {
 }
 
 /** The context of a read-only workflow, which starts no child and asks no operator. */
-export const onlyLooking: Pick<
+export const readOnlyContext: Pick<
   ScenarioContext,
   'requestedBy' | 'isPart' | 'paused' | 'partBegun' | 'partEnded' | 'approvalOf' | 'plan' | 'record' | 'bucketOutage'
 > = {

@@ -2,7 +2,7 @@ import { CancellationScope } from '@temporalio/workflow';
 import { failureFacts } from './failure.ts';
 import { delayForAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
 import type { Journal } from './journal.ts';
-import { doing } from './journal.ts';
+import { setActivitySummary } from './journal.ts';
 import type { Step, StepUndo } from './scenario.ts';
 
 /** The serializable state: the steps with a registered rollback, and whether a point of no return has begun. */
@@ -73,7 +73,7 @@ export class UndoStack {
   }
 
   async #takeBack(step: Step, undo: StepUndo): Promise<void> {
-    doing(undo.title);
+    setActivitySummary(undo.title);
     try {
       const outcome = await undo.run();
       if (typeof outcome !== 'string') {

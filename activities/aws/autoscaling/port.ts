@@ -76,7 +76,7 @@ export interface AutoScalingRegions {
 export const terminationBatch = 100;
 
 /** The group is terminating or detaching the instance. */
-export function isEnding({ lifecycle }: GroupMember): boolean {
+export function isTerminating({ lifecycle }: GroupMember): boolean {
   return memberState(lifecycle).handling === 'ending';
 }
 
@@ -86,15 +86,15 @@ export function isCounted({ lifecycle }: GroupMember): boolean {
 }
 
 /** An operator or another process manages the instance, so it is never terminated here. */
-export function isLeftAlone({ lifecycle }: GroupMember): boolean {
+export function isExternallyManaged({ lifecycle }: GroupMember): boolean {
   return memberState(lifecycle).handling === 'leave-alone';
 }
 
 /** The only accepted evidence that nothing runs on the instance. */
-export function isProvedDead({ state }: Machine): boolean {
+export function isConfirmedDead({ state }: Machine): boolean {
   return state !== 'missing' && state !== 'unknown' && instanceStates[state].provesDeath;
 }
 
-export function isWell({ state, checks }: Machine): boolean {
+export function isHealthyMachine({ state, checks }: Machine): boolean {
   return state === 'running' && checks === 'ok';
 }

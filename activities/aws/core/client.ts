@@ -17,7 +17,7 @@ import { translateAwsError } from './translate.ts';
  * What the SDK retries. `what-failed` is for idempotent calls. `throttled-only` is for the others: a throttled call
  * had no effect, but after a lost reply the activity must check the resulting state.
  */
-export type Repeats = 'what-failed' | 'throttled-only';
+export type RetryMode = 'what-failed' | 'throttled-only';
 
 class ThrottledOnly extends AdaptiveRetryStrategy {
   override async refreshRetryTokenForRetry(
@@ -38,7 +38,7 @@ export function sharedRetryStrategy(
   service: string,
   region: string,
   attempts: number,
-  repeats: Repeats = 'what-failed',
+  repeats: RetryMode = 'what-failed',
 ): AdaptiveRetryStrategy {
   const key = `${service}/${region}`;
   const rateLimiter = limiters.get(key) ?? new DefaultRateLimiter();

@@ -3,7 +3,7 @@ import { Agent as HttpsAgent } from 'node:https';
 import { readProxy } from '../../../config/environment/proxy.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fenceAgent } from '../../runtime/attempt-fence.ts';
-import { assumeRole, defaultCredentials, proxiedAgent, type Repeats, sharedRetryStrategy } from './client.ts';
+import { assumeRole, defaultCredentials, proxiedAgent, type RetryMode, sharedRetryStrategy } from './client.ts';
 import type { AwsAccess, AwsCredentials, AwsRole } from './port.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { AwsAccess, AwsCredentials, AwsRole } from './port.ts';
 export function awsConnection(
   service: string,
   region: string,
-  repeats: Repeats = 'what-failed',
+  repeats: RetryMode = 'what-failed',
   role: AwsRole | null = null,
 ) {
   const sockets = { keepAlive: true, maxSockets: 128 } as const;
@@ -38,7 +38,7 @@ export function getRoleAccount({ roleArn }: AwsRole): string {
 }
 
 /** The options of a client that acts as the role, if there is one. */
-export function roleConnection(service: string, access: AwsAccess, repeats?: Repeats) {
+export function roleConnection(service: string, access: AwsAccess, repeats?: RetryMode) {
   const connection = awsConnection(service, access.region, repeats, access.role);
   return { ...connection, ...(access.role !== null && { credentials: credentialsFor(access) }) };
 }

@@ -13,7 +13,7 @@ export interface AwsCall {
 }
 
 /** All optional, because anything can be thrown. */
-interface ErrorMarks {
+interface ErrorFields {
   readonly name?: unknown;
   readonly Code?: unknown;
   readonly code?: unknown;
@@ -27,8 +27,8 @@ interface ErrorMarks {
  * programming errors are returned unchanged.
  */
 export function translateAwsError(error: unknown, call: AwsCall, own: Readonly<Record<string, Code>> = {}): unknown {
-  if (error instanceof RekindleError || isAbort(error) || isDefect(error)) return error;
-  const marks = marksOf(error);
+  if (error instanceof RekindleError || isAbort(error) || isProgrammingError(error)) return error;
+  const marks = getErrorFields(error);
   const name = nameOf(marks);
   const status = marks.$metadata?.httpStatusCode;
   const code = own[name] ?? awsErrorCodes[name] ?? codeOfConnection(marks, call) ?? codeOfStatus(status, call);
@@ -48,7 +48,7 @@ export function translateAwsError(error: unknown, call: AwsCall, own: Readonly<R
 
 /** The documented error code, such as `InvalidVolume.NotFound`. */
 export function awsErrorName(error: unknown): string {
-  return nameOf(marksOf(error));
+  return nameOf(getErrorFields(error));
 }
 
 /** The SDK's error contains the signed request and session token, which must not reach a log or a history. */
@@ -60,23 +60,23 @@ function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
 
-function isDefect(error: unknown): boolean {
+function isProgrammingError(error: unknown): boolean {
   return error instanceof TypeError || error instanceof ReferenceError || error instanceof RangeError;
 }
 
-function marksOf(error: unknown): ErrorMarks {
+function getErrorFields(error: unknown): ErrorFields {
   return typeof error === 'object' && error !== null ? error : { message: String(error) };
 }
 
 /** For an unparsable response body, the SDK reports `UnknownError` and keeps the real name in `Code`. */
-function nameOf(marks: ErrorMarks): string {
+function nameOf(marks: ErrorFields): string {
   const name = typeof marks.name === 'string' && marks.name !== '' ? marks.name : 'UnknownError';
   const generic = name === 'Error' || name === 'UnknownError' || name === 'Unknown';
   return generic && typeof marks.Code === 'string' && marks.Code !== '' ? marks.Code : name;
 }
 
-function codeOfConnection(marks: ErrorMarks, call: AwsCall): Code | null {
-  const inner = marksOf(marks.cause);
+function codeOfConnection(marks: ErrorFields, call: AwsCall): Code | null {
+  const inner = getErrorFields(marks.cause);
   for (const mark of [marks.name, marks.code, inner.name, inner.code]) {
     const outcome = typeof mark === 'string' ? connectionOutcome(mark) : null;
     if (outcome !== null) return outcome === 'silent' && call.effect ? 'reply-lost' : 'unavailable';
@@ -138,7 +138,7 @@ export const awsErrorCodes: Readonly<Record<string, Code>> = {
 };
 
 /** The connection was never established, so the call had no effect. */
-const neverConnected: ReadonlySet<string> = new Set([
+const neverConnectedCodes: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
   'EHOSTUNREACH',
   'ENETUNREACH',
@@ -147,7 +147,7 @@ const neverConnected: ReadonlySet<string> = new Set([
 ]);
 
 /** The connection broke or timed out, so the call may have taken effect. */
-const silent: ReadonlySet<string> = new Set([
+const interruptedCodes: ReadonlySet<string> = new Set([
   'TimeoutError',
   'RequestTimeout',
   'RequestTimeoutException',
@@ -159,6 +159,6 @@ const silent: ReadonlySet<string> = new Set([
 ]);
 
 function connectionOutcome(mark: string): 'never-connected' | 'silent' | null {
-  if (neverConnected.has(mark)) return 'never-connected';
-  return silent.has(mark) ? 'silent' : null;
+  if (neverConnectedCodes.has(mark)) return 'never-connected';
+  return interruptedCodes.has(mark) ? 'silent' : null;
 }

@@ -3,14 +3,14 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type {
-  AwsVantage,
-  CreationRehearsal,
+  AwsCallerContext,
   Ec2Activities,
+  Ec2DryRunResult,
   VolumeFacts,
   VolumeInitialization,
   WaitVolumeInput,
 } from './contract.ts';
-import { type Settlement, settle, volumeRequest } from './creation-request.ts';
+import { classifyVolumePoll, type VolumeWaitState, volumeRequest } from './creation-request.ts';
 import { deleteRecoveryVolume } from './deletion.ts';
 import type { Ec2Region, Ec2Regions, Ec2Volume } from './port.ts';
 import {
@@ -19,11 +19,11 @@ import {
   snapshotCandidates,
   snapshotQueries,
   startFetch,
-  surveyed,
+  summarizeSnapshots,
   surveyQueries,
   waitFetched,
 } from './snapshot-search.ts';
-import { copyTags, madeForTags, recoveryTags, volumeCandidates, volumeQueries } from './tags.ts';
+import { copyTags, recoveryResourceTags, recoveryTags, volumeCandidates, volumeQueries } from './tags.ts';
 
 export type { Ec2Activities } from './contract.ts';
 
@@ -35,22 +35,22 @@ export interface Ec2Dependencies {
 const pauses = { firstMs: 250, longestMs: 3_000, perLook: 1 } as const;
 
 /** EC2 appends thousands of encoded characters to an authorization error. */
-const longestRefusal = 400;
+const maxErrorLength = 400;
 
 /** Across all sharing accounts. An operator has to inspect each one. */
-const mostShared = 10;
+const maxSharedSnapshots = 10;
 /** An account may share tens of thousands of snapshots, unordered. */
-const mostSharedPages = 10;
+const maxSharedPages = 10;
 
 const initializationUnknown: VolumeInitialization = { state: 'unknown', progressPercent: null };
 
 export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Dependencies): Ec2Activities {
   /** Never cached, because the account is part of the evidence for a loss. */
-  async function vantageOf(region: Ec2Region): Promise<AwsVantage> {
+  async function vantageOf(region: Ec2Region): Promise<AwsCallerContext> {
     return { accountId: await region.callerAccountId(pace.signal()), region: region.region };
   }
 
-  async function factsOf(region: Ec2Region, volumeId: string, vantage: AwsVantage): Promise<VolumeFacts> {
+  async function factsOf(region: Ec2Region, volumeId: string, vantage: AwsCallerContext): Promise<VolumeFacts> {
     const answer = await region.volume(volumeId, pace.signal());
     if ('notFound' in answer) return missingVolume(volumeId, vantage, answer.notFound);
     return { ...answer, vantage, notFoundMessage: null, ...(await readStatus(region, answer)) };
@@ -64,7 +64,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
       return volume.sourceSnapshotId === null ? { ...status, initialization: initializationUnknown } : status;
     } catch (error) {
       if (!(error instanceof RekindleError)) throw error;
-      const detail = error.message.slice(0, longestRefusal);
+      const detail = error.message.slice(0, maxErrorLength);
       return { initialization: initializationUnknown, health: { status: 'unreadable', isIoDisabled: false, detail } };
     }
   }
@@ -109,11 +109,8 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
       ]);
       const answer = { vantage, ...snapshotCandidates(found.flat(), input) };
       if (sharedBy.length === 0) return answer;
-      const shared = await region.snapshots(
-        { owner: sharedBy, filters: {}, mostPages: mostSharedPages },
-        pace.signal(),
-      );
-      return { ...answer, shared: shared.toSorted(newestFirst).slice(0, mostShared) };
+      const shared = await region.snapshots({ owner: sharedBy, filters: {}, mostPages: maxSharedPages }, pace.signal());
+      return { ...answer, shared: shared.toSorted(newestFirst).slice(0, maxSharedSnapshots) };
     },
 
     /** Safe to retry: reads only. Source: EC2 DescribeSnapshots, DescribeVolumes, all pages. */
@@ -124,7 +121,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
         region.volumesLike({ 'tag-key': [recoveryTags.recovery] }, pace.signal()),
         ...surveyQueries(input).map((query) => region.snapshots(query, pace.signal())),
       ]);
-      const survey = surveyed(found.flat(), input);
+      const survey = summarizeSnapshots(found.flat(), input);
       const known = new Set(survey.snapshots.map(({ snapshotId }) => snapshotId));
       const restored = made.flatMap(({ sourceSnapshotId: snapshotId, tags }) =>
         snapshotId !== null && known.has(snapshotId)
@@ -135,14 +132,15 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     },
 
     /** Safe to retry: a dry run. */
-    rehearseCreateVolume: (input) => rehearsed(regions.region(input.region).rehearseCreateVolume(volumeRequest(input))),
+    rehearseCreateVolume: (input) =>
+      toDryRunResult(regions.region(input.region).rehearseCreateVolume(volumeRequest(input))),
 
     /** Safe to retry: reads only. */
     findFastRestores: ({ region, snapshotId }) => regions.region(region).fastRestoreZones(snapshotId, pace.signal()),
 
     /** Safe to retry: a dry run. */
     rehearseSnapshotFetch: ({ region, fetch, recoveryId, pvName }) =>
-      rehearsed(regions.region(region).fetchSnapshot(fetch, copyTags(recoveryId, pvName), true)),
+      toDryRunResult(regions.region(region).fetchSnapshot(fetch, copyTags(recoveryId, pvName), true)),
 
     /** Safe to retry: finds an existing copy by its tags, and an archive restore by its status. */
     startSnapshotFetch: (input) => startFetch(regions.region(input.region), input, pace),
@@ -161,7 +159,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     async createVolumeFromSnapshot(input) {
       const region = regions.region(input.region);
       const tagged = await region.volumesTagged(
-        madeForTags(input.recoveryId, input.pvName, input.attempt),
+        recoveryResourceTags(input.recoveryId, input.pvName, input.attempt),
         pace.signal(),
       );
       const found = tagged.filter((volume) => volume.state !== 'deleting' && volume.state !== 'deleted');
@@ -188,7 +186,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
      */
     async waitVolumeAvailable(input) {
       const region = regions.region(input.region);
-      const settlement = await settled(region, input, pace);
+      const settlement = await waitForVolumeState(region, input, pace);
       const volume = await factsOf(region, input.volumeId, await vantageOf(region));
       return settlement === 'available'
         ? { outcome: 'available', volume }
@@ -200,21 +198,21 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
   };
 }
 
-async function rehearsed(dryRun: Promise<unknown>): Promise<CreationRehearsal> {
+async function toDryRunResult(dryRun: Promise<unknown>): Promise<Ec2DryRunResult> {
   try {
     await dryRun;
     return { outcome: 'accepted' };
   } catch (error) {
     if (!(error instanceof RekindleError) || error.retryable) throw error;
-    return { outcome: 'refused', code: error.code, message: error.message.slice(0, longestRefusal) };
+    return { outcome: 'refused', code: error.code, message: error.message.slice(0, maxErrorLength) };
   }
 }
 
-async function settled(
+async function waitForVolumeState(
   region: Ec2Region,
   input: WaitVolumeInput,
   pace: ActivityRuntime,
-): Promise<Exclude<Settlement, 'wait'>> {
+): Promise<Exclude<VolumeWaitState, 'wait'>> {
   let seenBefore = false;
   let missingSince: number | null = null;
   return poll(
@@ -226,7 +224,11 @@ async function settled(
       const now = pace.now();
       const state = 'notFound' in answer ? 'missing' : answer.state;
       missingSince = state === 'missing' ? (missingSince ?? now) : null;
-      const settlement = settle({ state, seenBefore, missingForMs: missingSince === null ? 0 : now - missingSince });
+      const settlement = classifyVolumePoll({
+        state,
+        seenBefore,
+        missingForMs: missingSince === null ? 0 : now - missingSince,
+      });
       if (settlement !== 'wait') return { done: settlement };
       seenBefore ||= state !== 'missing';
       return { missing: `${input.volumeId} is ${state} in ${input.region}` };
@@ -236,7 +238,7 @@ async function settled(
   );
 }
 
-function missingVolume(volumeId: string, vantage: AwsVantage, notFoundMessage: string): VolumeFacts {
+function missingVolume(volumeId: string, vantage: AwsCallerContext, notFoundMessage: string): VolumeFacts {
   return {
     volumeId,
     state: 'missing',

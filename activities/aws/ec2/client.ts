@@ -51,7 +51,7 @@ const valuesPerFilter = 200;
 /** DetachVolume errors for a volume that is deleted, detached, or attached to another instance. */
 const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'];
 
-type SeenVolume = Ec2Volume | { readonly notFound: string };
+type VolumeLookup = Ec2Volume | { readonly notFound: string };
 
 export function awsEc2Regions(getRole: RoleResolver = () => null): Ec2Regions & { close(): void } {
   return clientsByAccess(getRole, (access) => new AwsEc2Region(access));
@@ -62,7 +62,7 @@ class AwsEc2Region implements Ec2Region {
   readonly #ec2: EC2Client;
   readonly #sts: STSClient;
   readonly #shared = new SharedReads();
-  readonly #volumes = new BatchedReads<SeenVolume>((ids) => this.#volumesById(ids));
+  readonly #volumes = new BatchedReads<VolumeLookup>((ids) => this.#volumesById(ids));
 
   constructor(access: AwsAccess) {
     this.region = access.region;
@@ -85,12 +85,12 @@ class AwsEc2Region implements Ec2Region {
   }
 
   /** Concurrent recoveries share calls, because EC2 limits the request rate per account. */
-  volume(volumeId: string, signal?: AbortSignal): Promise<SeenVolume> {
+  volume(volumeId: string, signal?: AbortSignal): Promise<VolumeLookup> {
     return this.#volumes.read(volumeId, signal);
   }
 
-  async #volumesById(ids: readonly string[]): Promise<ReadonlyMap<string, SeenVolume>> {
-    const seen = new Map<string, SeenVolume>();
+  async #volumesById(ids: readonly string[]): Promise<ReadonlyMap<string, VolumeLookup>> {
+    const seen = new Map<string, VolumeLookup>();
     for (let start = 0; ids.length > 1 && start < ids.length; start += valuesPerFilter) {
       const filters = { 'volume-id': ids.slice(start, start + valuesPerFilter) };
       for (const volume of await this.#volumesWhere(filters, `${ids.length} volumes`))
@@ -102,7 +102,7 @@ class AwsEc2Region implements Ec2Region {
     return seen;
   }
 
-  #volumeAlone(volumeId: string): Promise<SeenVolume> {
+  #volumeAlone(volumeId: string): Promise<VolumeLookup> {
     return this.#call('EC2 DescribeVolumes', volumeId, false, async () => {
       try {
         const answer = await this.#ec2.send(
@@ -251,7 +251,7 @@ class AwsEc2Region implements Ec2Region {
 
   createVolume(request: VolumeRequest): Promise<Ec2Volume> {
     return this.#call('EC2 CreateVolume', `a volume from ${request.snapshotId}`, true, async () => {
-      return volumeOf(await this.#ec2.send(new CreateVolumeCommand(creationOf(request))));
+      return volumeOf(await this.#ec2.send(new CreateVolumeCommand(toCreateVolumeCommand(request))));
     });
   }
 
@@ -259,7 +259,7 @@ class AwsEc2Region implements Ec2Region {
     return this.#call('EC2 CreateVolume (dry run)', `a volume from ${request.snapshotId}`, false, async () => {
       try {
         // The dry run must not consume the client token of the real call.
-        const { ClientToken: _token, ...rehearsed } = creationOf(request);
+        const { ClientToken: _token, ...rehearsed } = toCreateVolumeCommand(request);
         await this.#ec2.send(new CreateVolumeCommand({ ...rehearsed, DryRun: true }));
       } catch (error) {
         if (awsErrorName(error) !== 'DryRunOperation') throw error;
@@ -312,7 +312,7 @@ function describeTags(tags: Readonly<Record<string, string>>): string {
   return `volumes tagged ${words.join(', ')}`;
 }
 
-function creationOf(request: VolumeRequest): CreateVolumeCommandInput {
+function toCreateVolumeCommand(request: VolumeRequest): CreateVolumeCommandInput {
   return {
     ClientToken: request.clientToken,
     SnapshotId: request.snapshotId,

@@ -22,7 +22,7 @@ import {
 } from '../../runtime/input-fields.ts';
 
 /** The account and region that were queried. "Not found" proves a loss only if the volume belonged to both. */
-export interface AwsVantage {
+export interface AwsCallerContext {
   readonly accountId: string;
   readonly region: string;
 }
@@ -52,7 +52,7 @@ export interface VolumeShape {
 export interface VolumeFacts {
   readonly volumeId: string;
   readonly state: VolumeState;
-  readonly vantage: AwsVantage;
+  readonly vantage: AwsCallerContext;
   /** EC2's error message if the state is `missing`, kept as evidence. */
   readonly notFoundMessage: string | null;
   /** Null when the volume is missing. */
@@ -94,7 +94,7 @@ export interface VolumeCandidate extends VolumeFacts {
 }
 
 export interface VolumeSearchResult {
-  readonly vantage: AwsVantage;
+  readonly vantage: AwsCallerContext;
   /** Newest first, in every state. */
   readonly candidates: readonly VolumeCandidate[];
 }
@@ -141,7 +141,7 @@ export interface SnapshotCandidate extends SnapshotFacts {
 }
 
 export interface SnapshotSearchResult {
-  readonly vantage: AwsVantage;
+  readonly vantage: AwsCallerContext;
   /** Newest first by `startedAt`. Includes unusable states, so that a refusal can give its reason. */
   readonly candidates: readonly SnapshotCandidate[];
   /** Requested IDs that EC2 did not find. */
@@ -168,7 +168,7 @@ export interface SurveyedSnapshot
 }
 
 export interface SnapshotSurvey {
-  readonly vantage: AwsVantage;
+  readonly vantage: AwsCallerContext;
   /** The newest snapshots of each volume, and its newest usable one; newest first. */
   readonly snapshots: readonly SurveyedSnapshot[];
   readonly omitted: number;
@@ -179,7 +179,7 @@ export interface SnapshotSurvey {
 }
 
 /** `refused` needs an operator. Transient errors are thrown and retried. */
-export type CreationRehearsal =
+export type Ec2DryRunResult =
   | { readonly outcome: 'accepted' }
   | { readonly outcome: 'refused'; readonly code: Code; readonly message: string };
 
@@ -193,7 +193,7 @@ export interface CreatedVolume {
 }
 
 /** `failed` is a result instead of an error, because the workflow decides whether to try again. */
-export type VolumeSettled =
+export type VolumeWaitResult =
   | { readonly outcome: 'available'; readonly volume: VolumeFacts }
   | {
       readonly outcome: 'failed';
@@ -215,17 +215,17 @@ export interface Ec2Activities {
   /** Lists the snapshots of many volumes, from any backup tool. */
   surveySnapshots(input: SnapshotSurveyInput): Promise<SnapshotSurvey>;
   /** A dry run of CreateVolume, which checks the permission, zone, type and snapshot. */
-  rehearseCreateVolume(input: CreateVolumeInput): Promise<CreationRehearsal>;
+  rehearseCreateVolume(input: CreateVolumeInput): Promise<Ec2DryRunResult>;
   /** Zones in which Fast Snapshot Restore is enabled for the snapshot. */
   findFastRestores(input: SnapshotName): Promise<readonly string[]>;
-  rehearseSnapshotFetch(input: FetchInput): Promise<CreationRehearsal>;
+  rehearseSnapshotFetch(input: FetchInput): Promise<Ec2DryRunResult>;
   /** Returns the ID to wait for: that of the copy, or of the archived snapshot. */
   startSnapshotFetch(input: FetchInput): Promise<string>;
   waitSnapshotFetched(input: Input<typeof ec2Inputs.waitSnapshotFetched>): Promise<void>;
   /** Returns the deleted IDs. */
   deleteSnapshotCopies(input: Omit<FetchInput, 'fetch'>): Promise<readonly string[]>;
   createVolumeFromSnapshot(input: CreateVolumeInput): Promise<CreatedVolume>;
-  waitVolumeAvailable(input: WaitVolumeInput): Promise<VolumeSettled>;
+  waitVolumeAvailable(input: WaitVolumeInput): Promise<VolumeWaitResult>;
   deleteRecoveryVolume(input: DeleteRecoveryVolumeInput): Promise<DeletedVolumes>;
 }
 
@@ -260,8 +260,8 @@ const createVolume = z.strictObject({
   lineageTags: z.exactOptional(labels),
 });
 
-const madeFor = z.strictObject({ region, ...identity, pvName: objectName });
-const fetchSnapshot = madeFor.extend({
+const recoveryPvInput = z.strictObject({ region, ...identity, pvName: objectName });
+const fetchSnapshot = recoveryPvInput.extend({
   /** What must happen to a snapshot before a volume can be created from it. */
   fetch: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('unarchive'), snapshotId: awsId }),
@@ -315,7 +315,7 @@ export const ec2Inputs = {
   rehearseSnapshotFetch: fetchSnapshot,
   startSnapshotFetch: fetchSnapshot,
   waitSnapshotFetched: z.strictObject({ region, snapshotId: awsId, limitSeconds: seconds }),
-  deleteSnapshotCopies: madeFor,
+  deleteSnapshotCopies: recoveryPvInput,
   rehearseCreateVolume: createVolume,
   createVolumeFromSnapshot: createVolume,
   waitVolumeAvailable: z.strictObject({ region, volumeId: awsId, limitSeconds: seconds }),

@@ -38,7 +38,7 @@ export function volumeClientToken(recoveryId: string, pvName: string, attempt: n
 }
 
 /** One poll of a volume that is being created. */
-export interface Look {
+export interface VolumePoll {
   readonly state: VolumeState;
   /** Whether an earlier poll found the volume. */
   readonly seenBefore: boolean;
@@ -46,14 +46,14 @@ export interface Look {
   readonly missingForMs: number;
 }
 
-export type Settlement = 'wait' | 'available' | 'error' | 'missing' | 'deleting' | 'deleted';
+export type VolumeWaitState = 'wait' | 'available' | 'error' | 'missing' | 'deleting' | 'deleted';
 
 /** EC2 is eventually consistent: a new volume may be missing for several seconds. */
 const listLagMs = 20_000;
 const seenListLagMs = 3_000;
 
 /** A volume with an unusable KMS key never reaches `error`; it disappears. */
-export function settle(look: Look): Settlement {
+export function classifyVolumePoll(look: VolumePoll): VolumeWaitState {
   switch (look.state) {
     case 'available':
     case 'in-use':

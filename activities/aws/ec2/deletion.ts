@@ -3,14 +3,14 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { DeletedVolumes, DeleteRecoveryVolumeInput } from './contract.ts';
 import type { Ec2Region, Ec2Volume } from './port.ts';
-import { madeForTags, recoveryTags } from './tags.ts';
+import { recoveryResourceTags, recoveryTags } from './tags.ts';
 
 /**
  * EC2 may not list a new volume yet. A rollback without a volume ID searches this many times before it concludes that
  * none exists.
  */
-const looks = 3;
-const pauseBetweenLooksMs = 1_000;
+const maxSearches = 3;
+const searchIntervalMs = 1_000;
 
 /**
  * Deletes only volumes that this recovery created. The recovery tag is read from EC2 just before each deletion.
@@ -23,26 +23,26 @@ export async function deleteRecoveryVolume(
   pace: ActivityRuntime,
 ): Promise<DeletedVolumes> {
   if (input.volumeId === null) {
-    const volumes = await madeByRecovery(region, input, pace);
+    const volumes = await findRecoveryVolumes(region, input, pace);
     const outcomes = [];
     for (const volume of volumes) outcomes.push(await deleteOne(region, volume, input));
-    return merged(outcomes);
+    return mergeDeletions(outcomes);
   }
   const answer = await region.volume(input.volumeId, pace.signal());
   if ('notFound' in answer) return { deleted: [], alreadyGone: [input.volumeId] };
   return deleteOne(region, answer, input);
 }
 
-async function madeByRecovery(
+async function findRecoveryVolumes(
   region: Ec2Region,
   input: DeleteRecoveryVolumeInput,
   pace: ActivityRuntime,
 ): Promise<readonly Ec2Volume[]> {
-  const tags = madeForTags(input.recoveryId, input.pvName, input.attempt);
+  const tags = recoveryResourceTags(input.recoveryId, input.pvName, input.attempt);
   for (let look = 1; ; look += 1) {
     const found = await region.volumesTagged(tags, pace.signal());
-    if (found.length > 0 || look === looks) return found;
-    await pace.sleep(pauseBetweenLooksMs);
+    if (found.length > 0 || look === maxSearches) return found;
+    await pace.sleep(searchIntervalMs);
   }
 }
 
@@ -70,7 +70,7 @@ async function deleteOne(
   return outcome === 'accepted' ? { deleted: [volumeId], alreadyGone: [] } : { deleted: [], alreadyGone: [volumeId] };
 }
 
-function merged(outcomes: readonly DeletedVolumes[]): DeletedVolumes {
+function mergeDeletions(outcomes: readonly DeletedVolumes[]): DeletedVolumes {
   return {
     deleted: outcomes.flatMap((outcome) => outcome.deleted),
     alreadyGone: outcomes.flatMap((outcome) => outcome.alreadyGone),

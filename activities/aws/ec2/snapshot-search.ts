@@ -107,7 +107,7 @@ export function chunks(ids: readonly string[]): readonly (readonly string[])[] {
   return found;
 }
 
-const mostOfVolume = 5;
+const maxPerVolume = 5;
 
 /** Queries for the given snapshots, those of the given volumes, and those of deleted PVCs. */
 export function surveyQueries({ volumeIds, snapshotIds, namespaces }: SnapshotSurveyInput): readonly SnapshotQuery[] {
@@ -121,19 +121,22 @@ export function surveyQueries({ volumeIds, snapshotIds, namespaces }: SnapshotSu
 }
 
 /** The newest snapshots of each volume, without duplicates. */
-export function surveyed(found: readonly Ec2Snapshot[], { snapshotIds }: Pick<SnapshotSurveyInput, 'snapshotIds'>) {
+export function summarizeSnapshots(
+  found: readonly Ec2Snapshot[],
+  { snapshotIds }: Pick<SnapshotSurveyInput, 'snapshotIds'>,
+) {
   const byId = new Map(found.map((snapshot) => [snapshot.snapshotId, snapshot]));
-  const { kept, omitted } = newestOfEach([...byId.values()].map(surveyedSnapshot), {
+  const { kept, omitted } = newestOfEach([...byId.values()].map(toSurveyedSnapshot), {
     groupOf: ({ volumeId, claim, snapshotId }) =>
       volumeId ?? (claim === null ? snapshotId : `${claim.namespace}/${claim.name}`),
     takenAt: ({ startedAt }) => startedAt,
     isGood: ({ state, storageTier }) => state === 'completed' && storageTier !== 'archive',
-    most: mostOfVolume,
+    most: maxPerVolume,
   });
   return { snapshots: kept, omitted, missing: snapshotIds.filter((id) => !byId.has(id)) };
 }
 
-function surveyedSnapshot(snapshot: Ec2Snapshot): SurveyedSnapshot {
+function toSurveyedSnapshot(snapshot: Ec2Snapshot): SurveyedSnapshot {
   const { snapshotId, state, progressPercent, ownerAccountId, startedAt, sizeGiB, storageTier, tags } = snapshot;
   const { [claimTags.namespace]: namespace, [claimTags.name]: name } = tags;
   return {

@@ -23,21 +23,21 @@ export const claimTags = {
 const csiClusterTag = 'ebs.csi.aws.com/cluster';
 
 /** EC2 limits: tags per resource, characters per value. */
-const mostTags = 50;
-const longestValue = 256;
+const maxTags = 50;
+const maxValueLength = 256;
 
 /** Identifies the resources that a recovery created for one PV or attempt. Also used as a search filter. */
-export function madeForTags(recoveryId: string, pvName: string, attempt?: number): Record<string, string> {
+export function recoveryResourceTags(recoveryId: string, pvName: string, attempt?: number): Record<string, string> {
   return {
     [recoveryTags.recovery]: recoveryId,
-    [recoveryTags.pv]: fitted(pvName),
+    [recoveryTags.pv]: truncateTagValue(pvName),
     ...(attempt === undefined ? {} : { [recoveryTags.attempt]: String(attempt) }),
   };
 }
 
 /** Tags of a snapshot copy. The tag that permits deletion is never set on a volume, so no later backup inherits it. */
 export function copyTags(recoveryId: string, pvName: string): Record<string, string> {
-  return { ...madeForTags(recoveryId, pvName), 'rekindle.io/copy': 'true' };
+  return { ...recoveryResourceTags(recoveryId, pvName), 'rekindle.io/copy': 'true' };
 }
 
 /**
@@ -45,10 +45,10 @@ export function copyTags(recoveryId: string, pvName: string): Record<string, str
  * volume name, by which the driver would mistake the volume for one that it is provisioning.
  */
 function keptTags(tags: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(tags).filter(([key]) => !misleading(key)));
+  return Object.fromEntries(Object.entries(tags).filter(([key]) => !isMisleadingTag(key)));
 }
 
-function misleading(key: string): boolean {
+function isMisleadingTag(key: string): boolean {
   const prefixes = ['aws:', 'rekindle.io/', 'velero.io/', 'dlm:'];
   const names = ['Name', 'CSIVolumeName', 'CSIVolumeSnapshotName', csiClusterTag];
   return names.includes(key) || prefixes.some((prefix) => key.toLowerCase().startsWith(prefix));
@@ -70,31 +70,31 @@ export function volumeTags(input: {
   const ours = {
     ...getRequiredTags(input.tags ?? {}),
     ...input.lineageTags,
-    ...madeForTags(input.recoveryId, input.pvName, input.attempt),
-    [recoveryTags.workflowId]: fitted(input.workflowId),
+    ...recoveryResourceTags(input.recoveryId, input.pvName, input.attempt),
+    [recoveryTags.workflowId]: truncateTagValue(input.workflowId),
     [csiClusterTag]: 'true',
-    Name: fitted(input.name),
+    Name: truncateTagValue(input.name),
   };
   // A later recovery finds the volume by the tags that name its PVC.
   const rank = (key: string) => (key.startsWith('kubernetes.io/created-for/') ? 0 : 1);
   const kept = Object.entries(keptTags(input.tags ?? {}))
     .filter(([key]) => !Object.hasOwn(ours, key))
     .sort(([left], [right]) => rank(left) - rank(right) || (left < right ? -1 : 1));
-  return { ...Object.fromEntries(kept.slice(0, mostTags - Object.keys(ours).length)), ...ours };
+  return { ...Object.fromEntries(kept.slice(0, maxTags - Object.keys(ours).length)), ...ours };
 }
 
 /** Truncates a value to EC2's limit. A digest suffix keeps long values distinct. */
-function fitted(value: string): string {
-  if (value.length <= longestValue) return value;
+function truncateTagValue(value: string): string {
+  if (value.length <= maxValueLength) return value;
   const digest = createHash('sha256').update(value).digest('hex').slice(0, 16);
-  return `${value.slice(0, longestValue - digest.length - 1)}-${digest}`;
+  return `${value.slice(0, maxValueLength - digest.length - 1)}-${digest}`;
 }
 
 /** EC2 takes at most 200 values in one filter. */
 const valuesPerFilter = 200;
 
 /** An operator must choose among this many anyway, and more would only enlarge the history. */
-const mostCandidates = 50;
+const maxCandidates = 50;
 
 /** Tags whose value is the PV name, set by the EBS CSI driver, its provisioner, Velero and Rekindle. */
 const pvTags = ['CSIVolumeName', 'kubernetes.io/created-for/pv/name', 'velero.io/pv', recoveryTags.pv] as const;
@@ -138,7 +138,7 @@ export function volumeCandidates(found: readonly Ec2Volume[], search: VolumeSear
     .map((volume) => ({ ...volume, clusters: clustersOf(volume.tags), matches: volumeMatches(volume, search) }))
     .filter(({ matches }) => matches.length > 0)
     .sort((left, right) => keyOf(right).localeCompare(keyOf(left)))
-    .slice(0, mostCandidates);
+    .slice(0, maxCandidates);
 }
 
 function keyOf({ createdAt, volumeId }: Ec2Volume): string {

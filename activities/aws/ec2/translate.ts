@@ -39,7 +39,7 @@ export const ec2ErrorCodes: Readonly<Record<string, Code>> = {
 export function volumeOf(volume: Volume): Ec2Volume {
   return {
     volumeId: volume.VolumeId ?? '',
-    state: known<VolumeState>(volume.State, volumeStates),
+    state: parseState<VolumeState>(volume.State, volumeStates),
     shape: {
       type: volume.VolumeType ?? 'unknown',
       iops: volume.Iops ?? null,
@@ -55,7 +55,7 @@ export function volumeOf(volume: Volume): Ec2Volume {
     attachments: (volume.Attachments ?? []).map((attachment) => ({
       instanceId: attachment.InstanceId ?? '',
       device: attachment.Device ?? '',
-      state: known<VolumeAttachment['state']>(attachment.State, attachmentStates),
+      state: parseState<VolumeAttachment['state']>(attachment.State, attachmentStates),
       attachedAt: isoTime(attachment.AttachTime),
     })),
     tags: tagsOf(volume.Tags),
@@ -65,7 +65,7 @@ export function volumeOf(volume: Volume): Ec2Volume {
 export function snapshotOf(snapshot: Snapshot): Ec2Snapshot {
   return {
     snapshotId: snapshot.SnapshotId ?? '',
-    state: known<SnapshotState>(snapshot.State, snapshotStates),
+    state: parseState<SnapshotState>(snapshot.State, snapshotStates),
     progressPercent: percentOf(snapshot.Progress),
     ownerAccountId: snapshot.OwnerId ?? '',
     startedAt: isoTime(snapshot.StartTime),
@@ -149,7 +149,7 @@ function tierOf(tier: string): Ec2Snapshot['storageTier'] {
 }
 
 /** An unrecognized state becomes `unknown`. */
-function known<State extends string>(
+function parseState<State extends string>(
   word: string | undefined,
   states: Readonly<Record<string, unknown>>,
 ): State | 'unknown' {

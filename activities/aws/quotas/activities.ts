@@ -1,5 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { QuotaActivities } from './contract.ts';
 import type { QuotaRegions } from './port.ts';
@@ -24,7 +24,7 @@ export function createQuotaActivities({ regions, pace = activityRuntime }: Quota
           region.standardVcpus(pace.signal()),
           region.machines(pace.signal()),
         ]);
-        const byGroup = grouped(machines, ({ group }) => group ?? '');
+        const byGroup = groupBy(machines, ({ group }) => group ?? '');
         return {
           limit,
           used: machines.reduce((sum, { runs, vcpus }) => sum + (runs ? vcpus : 0), 0),

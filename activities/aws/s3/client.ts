@@ -14,7 +14,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { receivedParts } from '../../../lib/streams.ts';
+import { translateStreamErrors } from '../../../lib/streams.ts';
 import { abortOptions, withMiddleware } from '../core/client.ts';
 import { formatRole } from '../core/cluster-scope.ts';
 import { roleConnection, roleOrOwnCredentials } from '../core/connection.ts';
@@ -56,13 +56,13 @@ const partsAtOnce = 3;
  * S3 can take minutes to complete a multipart upload. After an earlier timeout, the retry would get NoSuchUpload
  * although the object is stored.
  */
-const whileJoining = { requestTimeout: 5 * 60_000 } as const;
+const multipartTimeout = { requestTimeout: 5 * 60_000 } as const;
 
 /**
  * Makes S3 reject a bucket that belongs to another account than the inventory says. Anyone can reuse the name of a
  * deleted bucket, and could then read Rekindle's writes and supply its reads.
  */
-export function demandOwners(client: S3Client, owners: ReadonlyMap<string, string> = new Map()): S3Client {
+export function requireBucketOwners(client: S3Client, owners: ReadonlyMap<string, string> = new Map()): S3Client {
   client.middlewareStack.add(
     (next) => (args) => {
       const { Bucket } = args.input as { Bucket?: string };
@@ -125,10 +125,10 @@ class BucketClients {
       ...connection,
       ...(role !== null && fallBackToOwnCredentials && { credentials: roleOrOwnCredentials({ region, role }) }),
       ...(userAgent !== undefined && { customUserAgent: userAgent }),
-      requestHandler: { ...connection.requestHandler, ...(isUpload && whileJoining) },
+      requestHandler: { ...connection.requestHandler, ...(isUpload && multipartTimeout) },
       forcePathStyle,
     });
-    this.#opened.set(id, demandOwners(withMiddleware(client), owners));
+    this.#opened.set(id, requireBucketOwners(withMiddleware(client), owners));
     return client;
   }
 
@@ -157,14 +157,14 @@ class AwsS3Region implements S3Region {
 
   put(object: NewObject): Promise<void> {
     return this.#call('S3 PutObject', object, true, async (client) => {
-      await client.send(new PutObjectCommand({ ...putOf(object), Body: object.body }));
+      await client.send(new PutObjectCommand({ ...toPutInput(object), Body: object.body }));
     });
   }
 
   putIfAbsent(object: NewObject): Promise<'stored' | 'already-there'> {
     return this.#call('S3 PutObject', object, true, async (client) => {
       try {
-        await client.send(new PutObjectCommand({ ...putOf(object), Body: object.body, IfNoneMatch: '*' }));
+        await client.send(new PutObjectCommand({ ...toPutInput(object), Body: object.body, IfNoneMatch: '*' }));
         return 'stored';
       } catch (error) {
         if (!isAlreadyThere(awsErrorName(error))) throw error;
@@ -207,7 +207,7 @@ class AwsS3Region implements S3Region {
         client,
         partSize: partBytes,
         queueSize: partsAtOnce,
-        params: { ...putOf(object), Body: body },
+        params: { ...toPutInput(object), Body: body },
       });
       const abort = () => void upload.abort();
       signal?.addEventListener('abort', abort, { once: true });
@@ -249,7 +249,7 @@ class AwsS3Region implements S3Region {
       const answer = await client.send(new GetObjectCommand({ Bucket: bucket, Key: key }), abortOptions(signal));
       const translate = (error: unknown) => (signal?.aborted ? error : translateAwsError(error, about, s3ErrorCodes));
       return {
-        body: receivedParts(answer.Body as Readable, translate),
+        body: translateStreamErrors(answer.Body as Readable, translate),
         bytes: answer.ContentLength ?? 0,
         version: answer.ETag ?? '',
         metadata: answer.Metadata ?? {},
@@ -360,7 +360,7 @@ class AwsS3Region implements S3Region {
   }
 }
 
-function putOf(object: Omit<NewObject, 'body'>): Omit<PutObjectCommandInput, 'Body'> {
+function toPutInput(object: Omit<NewObject, 'body'>): Omit<PutObjectCommandInput, 'Body'> {
   const { bucket, key, contentType, metadata, lockedUntil } = object;
   return {
     Bucket: bucket,

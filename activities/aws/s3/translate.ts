@@ -41,9 +41,9 @@ export function isNoSuchObject(errorName: string): boolean {
 }
 
 /** Limit for objects that are read into memory. The largest records and configuration archives have a few MB. */
-const longest = 64 * 1024 * 1024;
+const maxObjectBytes = 64 * 1024 * 1024;
 
-interface Answer {
+interface ObjectResponse {
   readonly ContentLength?: number | undefined;
   readonly Body?: { transformToString(encoding: 'utf-8'): Promise<string>; destroy?: () => unknown } | undefined;
 }
@@ -52,15 +52,15 @@ interface Answer {
  * Checks the size before reading, because others may write to the bucket.
  * @throws RekindleError `object-too-large`
  */
-export async function textOf({ Body, ContentLength = 0 }: Answer, uri: string): Promise<string> {
-  demandReadable(Body, ContentLength, uri);
+export async function textOf({ Body, ContentLength = 0 }: ObjectResponse, uri: string): Promise<string> {
+  requireReadableSize(Body, ContentLength, uri);
   return (await Body?.transformToString('utf-8')) ?? '';
 }
 
 /** Closes a body whose content would not fit in memory. @throws RekindleError `object-too-large` */
-export function demandReadable(body: { destroy?: () => unknown } | undefined, bytes: number, uri: string): void {
-  if (bytes <= longest) return;
+export function requireReadableSize(body: { destroy?: () => unknown } | undefined, bytes: number, uri: string): void {
+  if (bytes <= maxObjectBytes) return;
   body?.destroy?.();
-  const message = `${uri} has ${bytes} bytes; at most ${longest} are read`;
+  const message = `${uri} has ${bytes} bytes; at most ${maxObjectBytes} are read`;
   throw new RekindleError('object-too-large', message, { details: { uri, bytes } });
 }

@@ -3,7 +3,7 @@
 import pLimit from 'p-limit';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Snapshot } from '../ec2/port.ts';
 import { queriesById } from '../ec2/snapshot-search.ts';
 import type { PlanSharingInput, SharingPlan } from './contract.ts';
@@ -100,7 +100,7 @@ export async function planSharing(
     toShare: checked.filter(({ isShareable }) => isShareable).map(({ id }) => id),
     described: usable.filter(({ snapshotId }) => describe.includes(snapshotId)),
     kmsKeyIds: [...new Set(usable.flatMap(({ kmsKeyId }) => kmsKeyId ?? []))].sort(),
-    obstacles: [...grouped(blocked, ({ problem }) => problem)].map(([problem, some]) => {
+    obstacles: [...groupBy(blocked, ({ problem }) => problem)].map(([problem, some]) => {
       const ids = some.slice(0, maxNamed).map(({ id }) => id);
       const more = some.length > maxNamed ? ` and ${some.length - maxNamed} more` : '';
       return { problem: `${ids.join(', ')}${more}: ${problem}`, fix: some[0]?.fix ?? '' };

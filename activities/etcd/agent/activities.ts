@@ -2,7 +2,7 @@
  * The agent that runs on each control-plane host. It controls static pods (`host/`), etcd's files (`data/`) and etcd's
  * membership (`members/`) for etcd-backup and etcd-restore.
  */
-import type { AgentSettings, OwnPlaces } from '../../../config/agent.ts';
+import type { AgentBuckets, AgentSettings } from '../../../config/agent.ts';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
@@ -10,7 +10,7 @@ import { confirmAttempt } from '../../runtime/attempt-fence.ts';
 import { withCheckedInputs } from '../../runtime/checked-inputs.ts';
 import { translateFileError } from './data/data-layout.ts';
 import { readHostFacts } from './data/facts.ts';
-import { dropPreparedData, prepareData, putBackData, setAsideData, swapData } from './data/restore-data.ts';
+import { dropPreparedData, prepareData, revertData, setAsideData, swapData } from './data/restore-data.ts';
 import { readRewind } from './data/rewind.ts';
 import { saveHostFiles } from './data/saved-files.ts';
 import { checkSnapshot, clearScratch } from './data/snapshot-files.ts';
@@ -35,7 +35,7 @@ export interface HostDependencies {
   readonly stores: S3Regions;
   readonly sealing: KeyRing | null;
   /** From the agent's own inventory. */
-  readonly places: OwnPlaces;
+  readonly places: AgentBuckets;
   readonly pace?: ActivityRuntime;
 }
 
@@ -122,7 +122,7 @@ export function createHostActivities({
     swapEtcdData: ({ recoveryId }) => alone(() => swapData(host, recoveryId, pace)),
 
     /** Safe to retry: resumes from the state of the directories. @throws RekindleError `not-proved-stopped` */
-    putBackEtcdData: ({ recoveryId }) => alone(() => putBackData(host, recoveryId, pace)),
+    putBackEtcdData: ({ recoveryId }) => alone(() => revertData(host, recoveryId, pace)),
 
     /** Safe to retry: resumes from the state of the directories. @throws RekindleError `not-proved-stopped` */
     setAsideEtcdData: ({ recoveryId }) => alone(() => setAsideData(host, recoveryId, pace)),

@@ -12,7 +12,7 @@ import type { S3Region, S3Regions } from '../../aws/s3/port.ts';
 import type { KubernetesClusters } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 
-import { cloudRewind } from './cloud-rewind.ts';
+import { describeCloudImpact } from './cloud-rewind.ts';
 import { checkClusterApi } from './cluster-api.ts';
 import type { EtcdActivities, ListedSnapshots, SnapshotRecord, SnapshotsOfCluster } from './contract.ts';
 import { fenceHosts, proveFenced, unfenceHosts } from './fence-hosts.ts';
@@ -37,7 +37,7 @@ export interface EtcdDependencies {
   readonly pace?: ActivityRuntime;
 }
 
-const listedAtMost = 50;
+const maxSnapshotsListed = 50;
 
 export function createEtcdActivities({
   inventory,
@@ -124,7 +124,7 @@ export function createEtcdActivities({
 
     /** Read-only. */
     readCloudRewind: async (input) =>
-      cloudRewind(
+      describeCloudImpact(
         {
           kubernetes: clusters.cluster(input.cluster),
           ec2: volumes.region(input.region),
@@ -173,7 +173,7 @@ export async function listSnapshots(
 ): Promise<ListedSnapshots> {
   const listed = await store.list(bucket, snapshotPrefix(cluster), signal);
   const stored = listed.map(({ key }) => key).filter((key) => key.endsWith('.db'));
-  const newest = stored.sort().reverse().slice(0, listedAtMost);
+  const newest = stored.sort().reverse().slice(0, maxSnapshotsListed);
   const records: SnapshotRecord[] = [];
   const unusable: string[] = [];
   const unreadable: UnreadableBackup[] = [];
@@ -190,7 +190,7 @@ export async function listSnapshots(
 }
 
 /** Covers more than a week of a daily schedule, and therefore a weekend gap. */
-const runsSeen = 10;
+const scheduleRunsToCheck = 10;
 const seconds: Readonly<Record<string, number>> = { m: 60, h: 3_600, d: 86_400 };
 
 /**
@@ -203,7 +203,7 @@ export function longestInterval(schedule: Pick<Schedule, 'cron' | 'every'> | und
   if (cron === undefined) return null;
   let longest = 0;
   let before = nextRun(cron, now);
-  for (let run = 1; run < runsSeen && before !== null; run += 1) {
+  for (let run = 1; run < scheduleRunsToCheck && before !== null; run += 1) {
     const after = nextRun(cron, before);
     if (after === null) break;
     longest = Math.max(longest, after - before);

@@ -11,7 +11,7 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { CloudRewindInput } from './contract.ts';
 
-interface Surroundings {
+interface CloudClients {
   readonly kubernetes: KubernetesPort;
   readonly ec2: Ec2Region;
   readonly autoScaling: AutoScalingRegion;
@@ -31,8 +31,8 @@ interface NodeObject extends KubernetesObject {
 }
 
 /** Returns one sentence per finding. */
-export async function cloudRewind(around: Surroundings, input: CloudRewindInput): Promise<readonly string[]> {
-  const nodes = await answered(() => around.kubernetes.list<NodeObject>(kinds.node, {}, around.signal));
+export async function describeCloudImpact(around: CloudClients, input: CloudRewindInput): Promise<readonly string[]> {
+  const nodes = await tryRead(() => around.kubernetes.list<NodeObject>(kinds.node, {}, around.signal));
   const volumes = nodes === null ? null : await listVolumes(around);
   const lines = await Promise.all([
     ...input.lostVolumes.map((name) => lostVolume(around, name, volumes)),
@@ -45,7 +45,7 @@ export async function cloudRewind(around: Surroundings, input: CloudRewindInput)
   return [...lines.flat(), ...returning];
 }
 
-async function answered<T>(ask: () => Promise<T>): Promise<T | null> {
+async function tryRead<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask();
   } catch (error) {
@@ -54,13 +54,13 @@ async function answered<T>(ask: () => Promise<T>): Promise<T | null> {
   }
 }
 
-async function listVolumes({ kubernetes, signal }: Surroundings): Promise<ReadonlyMap<string, VolumeObject>> {
+async function listVolumes({ kubernetes, signal }: CloudClients): Promise<ReadonlyMap<string, VolumeObject>> {
   const listed = await kubernetes.list<VolumeObject>(kinds.volume, {}, signal);
   return new Map(listed.map((object) => [object.metadata.name, object]));
 }
 
 async function lostVolume(
-  around: Surroundings,
+  around: CloudClients,
   name: string,
   volumes: ReadonlyMap<string, VolumeObject> | null,
 ): Promise<readonly string[]> {
@@ -70,20 +70,20 @@ async function lostVolume(
   return ids.map((id) => `volume ${id} stays in EC2 without its PersistentVolume ${name}`);
 }
 
-async function returningVolume(around: Surroundings, name: string): Promise<readonly string[]> {
+async function returningVolume(around: CloudClients, name: string): Promise<readonly string[]> {
   const [id] = await taggedVolumes(around, name);
   return id === undefined
     ? [`PersistentVolume ${name} comes back, and no volume of EC2 bears its name`]
     : [`PersistentVolume ${name} comes back; its volume ${id} is still in EC2`];
 }
 
-async function taggedVolumes({ ec2, signal }: Surroundings, name: string): Promise<readonly string[]> {
+async function taggedVolumes({ ec2, signal }: CloudClients, name: string): Promise<readonly string[]> {
   return (await ec2.volumesTagged({ CSIVolumeName: name }, signal)).map(({ volumeId }) => volumeId);
 }
 
 /** Auto Scaling instances that have no Node, or whose Node is not in the snapshot. */
 async function unknownInstances(
-  { autoScaling, groups, signal }: Surroundings,
+  { autoScaling, groups, signal }: CloudClients,
   { lostNodes }: CloudRewindInput,
   nodes: readonly NodeObject[],
 ): Promise<readonly string[]> {

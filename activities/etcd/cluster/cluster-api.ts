@@ -29,17 +29,17 @@ export async function checkClusterApi(
 ): Promise<readonly ApiFinding[]> {
   return Promise.all([
     finding(apiFindingIds.canary, 'POST, GET, DELETE configmaps', () => canary(port, input, signal)),
-    finding(apiFindingIds.kinds, 'GET of each list', () => everyKind(port, signal)),
-    finding(apiFindingIds.secrets, 'GET secrets', () => everySecret(port, signal)),
-    finding(apiFindingIds.tokens, 'POST tokenreviews', () => oldTokens(port, signal)),
-    finding(apiFindingIds.watchers, 'WATCH configmaps', () => oldWatch(port, input, signal)),
+    finding(apiFindingIds.kinds, 'GET of each list', () => listEveryKind(port, signal)),
+    finding(apiFindingIds.secrets, 'GET secrets', () => decryptEverySecret(port, signal)),
+    finding(apiFindingIds.tokens, 'POST tokenreviews', () => reviewOldTokens(port, signal)),
+    finding(apiFindingIds.watchers, 'WATCH configmaps', () => checkStaleWatch(port, input, signal)),
   ]);
 }
 
 /** The evidence, or `nothing` if there was nothing to check, which is inconclusive. */
-type Seen = string | { readonly nothing: string };
+type Observation = string | { readonly nothing: string };
 
-async function finding(target: string, source: string, look: () => Promise<Seen>): Promise<ApiFinding> {
+async function finding(target: string, source: string, look: () => Promise<Observation>): Promise<ApiFinding> {
   try {
     const seen = await look();
     return typeof seen === 'string'
@@ -77,7 +77,7 @@ async function canary(port: KubernetesPort, input: CheckApiInput, signal?: Abort
 }
 
 /** Reviews the non-expiring tokens in Secrets, which were signed before the failure. */
-async function oldTokens(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
+async function reviewOldTokens(port: KubernetesPort, signal?: AbortSignal): Promise<Observation> {
   const selection = { fieldSelector: 'type=kubernetes.io/service-account-token' };
   const secrets = await port.list<KubernetesObject>(secret, selection, signal);
   let accepted = 0;
@@ -98,7 +98,11 @@ async function oldTokens(port: KubernetesPort, signal?: AbortSignal): Promise<Se
   return accepted === 0 ? { nothing: 'no Secret holds a token' } : `${accepted} tokens that Secrets hold are accepted`;
 }
 
-async function oldWatch(port: KubernetesPort, { staleRevision }: CheckApiInput, signal?: AbortSignal): Promise<Seen> {
+async function checkStaleWatch(
+  port: KubernetesPort,
+  { staleRevision }: CheckApiInput,
+  signal?: AbortSignal,
+): Promise<Observation> {
   if (staleRevision === null) return { nothing: 'nothing was rewound' };
   const selection = { namespace: 'kube-system', resourceVersion: String(staleRevision), seconds: watchSeconds };
   const { expired } = await port.watch(kinds.configMap, selection, signal);
@@ -106,7 +110,7 @@ async function oldWatch(port: KubernetesPort, { staleRevision }: CheckApiInput, 
   throw new RekindleError('drifted', `a watch from revision ${staleRevision} goes on as if nothing had been rewound`);
 }
 
-async function everyKind(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
+async function listEveryKind(port: KubernetesPort, signal?: AbortSignal): Promise<Observation> {
   const { kinds, silent } = await port.discover(signal);
   if (kinds.length === 0) return { nothing: 'the API names no kind' };
   let objects = 0;
@@ -115,7 +119,7 @@ async function everyKind(port: KubernetesPort, signal?: AbortSignal): Promise<Se
   return `${kinds.length} kinds listed, ${objects} objects${without}`;
 }
 
-async function everySecret(port: KubernetesPort, signal?: AbortSignal): Promise<Seen> {
+async function decryptEverySecret(port: KubernetesPort, signal?: AbortSignal): Promise<Observation> {
   const secrets = await port.list<KubernetesObject>(secret, {}, signal);
   if (secrets.length === 0) return { nothing: 'there is no Secret that could be decrypted' };
   const namespaces = new Set(secrets.map(({ metadata }) => metadata.namespace));

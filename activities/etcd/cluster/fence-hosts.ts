@@ -3,13 +3,13 @@
  * successful recovery never restarts them, because their etcd would return with old data.
  */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { type AutoScalingRegion, fenceTag, isProvedDead } from '../../aws/autoscaling/port.ts';
+import { type AutoScalingRegion, fenceTag, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { FenceInput } from './contract.ts';
 
 /** Force-stop after this time: a hung system never shuts down by itself. */
-const patienceSeconds = 60;
+const forceStopAfterSeconds = 60;
 
 export async function fenceHosts(
   region: AutoScalingRegion,
@@ -37,11 +37,11 @@ export async function fenceHosts(
     await region.tagMachines(idsOf(running), { [fenceTag]: recoveryId });
     await region.stopMachines(idsOf(running), false);
   }
-  const hardAt = pace.now() + patienceSeconds * 1000;
+  const hardAt = pace.now() + forceStopAfterSeconds * 1000;
   let hard = false;
   return poll(pace, limitSeconds, 'not-fenced', async () => {
-    const alive = (await region.machines(ids, pace.signal())).filter((machine) => !isProvedDead(machine));
-    if (alive.length === 0) return { done: told(machines) };
+    const alive = (await region.machines(ids, pace.signal())).filter((machine) => !isConfirmedDead(machine));
+    if (alive.length === 0) return { done: describeStopped(machines) };
     if (!hard && pace.now() >= hardAt) {
       hard = true;
       await region.stopMachines(idsOf(alive), true);
@@ -60,9 +60,9 @@ export async function proveFenced(
     machines.map(({ instanceId }) => instanceId),
     pace.signal(),
   );
-  const alive = seen.find((machine) => !isProvedDead(machine));
+  const alive = seen.find((machine) => !isConfirmedDead(machine));
   if (alive !== undefined) throw new RekindleError('not-fenced', `EC2 says that ${alive.instanceId} is ${alive.state}`);
-  return told(machines);
+  return describeStopped(machines);
 }
 
 /** Restarts the instances that this recovery fenced. Only for a rollback. */
@@ -88,6 +88,6 @@ function idsOf(machines: readonly { readonly instanceId: string }[]): string[] {
   return machines.map(({ instanceId }) => instanceId);
 }
 
-function told(machines: FenceInput['machines']): string {
+function describeStopped(machines: FenceInput['machines']): string {
   return machines.map(({ host, instanceId }) => `${host} (${instanceId}) is stopped`).join(', ');
 }

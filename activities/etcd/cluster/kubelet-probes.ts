@@ -10,7 +10,7 @@ import { forEachLimited } from '../../../lib/concurrency.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { type Look, poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
 import type { NodeNames, ProbedKubelets, ProbeKubeletsInput } from './contract.ts';
 
 /** Exists in every snapshot, and is usually exempt from admission webhooks, whose backends may still be down. */
@@ -40,7 +40,7 @@ export async function probeKubelets(
   pace: ActivityRuntime,
 ): Promise<ProbedKubelets> {
   let last: ProbedKubelets | null = null;
-  const look = async (): Promise<Look<ProbedKubelets>> => {
+  const look = async (): Promise<PollResult<ProbedKubelets>> => {
     // An API server that stops answering says nothing about the kubelets.
     last = null;
     const nodes = await port.list<Node>(kinds.node, {}, pace.signal());

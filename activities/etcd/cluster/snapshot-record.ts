@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { authenticityOf, signedRecord } from '../../../config/keys/signed-record.ts';
+import { checkAuthenticity, signRecord } from '../../../config/keys/signed-record.ts';
 import { snapshotPrefix } from '../../../contracts/etcd-snapshots.ts';
 import { objectKey, sha256 } from '../../../contracts/name-schemas.ts';
 import { checkFormat } from '../../../errors/formats.ts';
@@ -85,7 +85,7 @@ export function parseSnapshotRecord(text: string, location = 'the record'): Snap
 
 /** Serialises the record with an HMAC. */
 export function storedRecord(keys: KeyRing | null, record: SnapshotRecord): string {
-  return `${JSON.stringify(signedRecord(keys, recordKey(record.key), record), null, 2)}\n`;
+  return `${JSON.stringify(signRecord(keys, recordKey(record.key), record), null, 2)}\n`;
 }
 
 /**
@@ -93,7 +93,7 @@ export function storedRecord(keys: KeyRing | null, record: SnapshotRecord): stri
  */
 export function readStoredRecord(keys: KeyRing | null, key: string, text: string, bucket?: string): SnapshotRecord {
   const record = parseSnapshotRecord(text, bucket === undefined ? recordKey(key) : s3Uri(bucket, recordKey(key)));
-  const authenticity = authenticityOf(keys, recordKey(key), JSON.parse(text));
+  const authenticity = checkAuthenticity(keys, recordKey(key), JSON.parse(text));
   if (authenticity === 'forged') {
     throw new RekindleError('snapshot-tampered', `the record of ${key} was changed, or made for another snapshot`);
   }

@@ -1,6 +1,6 @@
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { isObject, objectsOf, ownValue } from '../../../lib/objects.ts';
-import { deepest } from './nesting.ts';
+import { maxNestingDepth } from './nesting.ts';
 import type { KubernetesObject } from './port.ts';
 
 /** Annotations that controllers, tools and recoveries set, not users. */
@@ -52,7 +52,7 @@ function bodyOf(resource: string, rest: Tree, mapping: Readonly<Record<string, s
       return rest.type === 'kubernetes.io/service-account-token' ? { type: rest.type } : rest;
     case 'rolebindings.rbac.authorization.k8s.io':
     case 'clusterrolebindings.rbac.authorization.k8s.io':
-      return { ...rest, subjects: objectsOf(rest.subjects).map((subject) => mapped(subject, mapping)) };
+      return { ...rest, subjects: objectsOf(rest.subjects).map((subject) => mapSubjectNamespace(subject, mapping)) };
     default:
       return rest;
   }
@@ -64,7 +64,7 @@ function withoutAddresses(spec: Tree): Tree {
   return { ...kept, ports: objectsOf(spec.ports).map((port) => omit(port, ['nodePort'])) };
 }
 
-function mapped(subject: Tree, mapping: Readonly<Record<string, string>>): Tree {
+function mapSubjectNamespace(subject: Tree, mapping: Readonly<Record<string, string>>): Tree {
   const { namespace } = subject;
   return typeof namespace === 'string' && ownValue(mapping, namespace) !== undefined
     ? { ...subject, namespace: mapping[namespace] }
@@ -75,7 +75,7 @@ function mapped(subject: Tree, mapping: Readonly<Record<string, string>>): Tree 
 export function differences(left: unknown, right: unknown, most = 10): string[] {
   const found: string[] = [];
   // The API omits empty values.
-  const isEmpty = emptiness((value) => value === undefined || value === null);
+  const isEmpty = createEmptyCheck((value) => value === undefined || value === null);
   const walk = (one: unknown, other: unknown, path: string): void => {
     if (found.length >= most || one === other || (isEmpty(one) && isEmpty(other))) return;
     if (Array.isArray(one) && Array.isArray(other) && one.length === other.length) {
@@ -84,7 +84,7 @@ export function differences(left: unknown, right: unknown, most = 10): string[] 
       for (const field of [...new Set([...Object.keys(one), ...Object.keys(other)])].sort())
         walk(one[field], other[field], path === '' ? field : `${path}.${field}`);
     } else {
-      found.push(path.slice(0, longestPath));
+      found.push(path.slice(0, maxPathLength));
     }
   };
   walk(left, right, '');
@@ -103,13 +103,13 @@ function without(tree: Readonly<Record<string, string>>, names: RegExp): Tree {
   return Object.fromEntries(Object.entries(tree).filter(([name]) => !names.test(name)));
 }
 
-const mostPaths = 10;
+const maxPaths = 10;
 /** Longer lists are treated as ordered data. */
-const longestMixed = 1_000;
+const maxUnorderedLength = 1_000;
 /** Budget per object for finding reordered list items: a few tenths of a second. */
-const mostSteps = 200_000;
+const maxSteps = 200_000;
 /** Field names can be arbitrarily long. */
-const longestPath = 500;
+const maxPathLength = 500;
 
 /**
  * Up to ten paths at which `found` lacks something in `wanted`. Never includes values. Additions and list order are
@@ -118,15 +118,15 @@ const longestPath = 500;
  */
 export function lostPaths(wanted: unknown, found: unknown): string[] {
   const lost: string[] = [];
-  new Comparison().walk(wanted, found, '', lost, mostPaths);
-  return lost.map((path) => path.slice(0, longestPath));
+  new Comparison().walk(wanted, found, '', lost, maxPaths);
+  return lost.map((path) => path.slice(0, maxPathLength));
 }
 
 class Comparison {
-  readonly #isEmpty = emptiness((value) => value === undefined || value === null || value === '');
+  readonly #isEmpty = createEmptyCheck((value) => value === undefined || value === null || value === '');
   /** Each list's items by name. */
   readonly #named = new Map<readonly unknown[], ReadonlyMap<unknown, unknown>>();
-  #steps = mostSteps;
+  #steps = maxSteps;
 
   /** Stops after `most` paths. With 1, it only tests whether anything is lost. */
   walk(wanted: unknown, found: unknown, path: string, lost: string[], most: number): void {
@@ -181,7 +181,9 @@ class Comparison {
       return lost.length === 0;
     };
     if (isThere(found[index])) return true;
-    return found.length <= longestMixed && found.some((one, at) => at !== index && this.#steps > 0 && isThere(one));
+    return (
+      found.length <= maxUnorderedLength && found.some((one, at) => at !== index && this.#steps > 0 && isThere(one))
+    );
   }
 }
 
@@ -193,7 +195,7 @@ const isQuantity =
  * `1Gi`.
  */
 function isRewritten(wanted: unknown, found: unknown, path: string): boolean {
-  if (path.length > longestPath) return false;
+  if (path.length > maxPathLength) return false;
   if (/(^|\.)caBundle$/.test(path)) return true;
   const amount = isQuantity.test(path) ? amountOf(wanted) : null;
   return amount !== null && amount === amountOf(found);
@@ -207,7 +209,7 @@ function amountOf(value: unknown): number | null {
  * Returns a test for values that the API omits: `isNothing`, empty lists, and objects that contain only such values.
  * Memoized and depth-limited, because objects can be nested arbitrarily.
  */
-function emptiness(isNothing: (value: unknown) => boolean): (value: unknown) => boolean {
+function createEmptyCheck(isNothing: (value: unknown) => boolean): (value: unknown) => boolean {
   const known = new Map<object, boolean>();
   const isEmpty = (value: unknown, depth: number): boolean => {
     if (isNothing(value)) return true;
@@ -215,7 +217,7 @@ function emptiness(isNothing: (value: unknown) => boolean): (value: unknown) => 
     if (!isObject(value)) return false;
     const before = known.get(value);
     if (before !== undefined) return before;
-    const empty = depth < deepest && Object.values(value).every((inner) => isEmpty(inner, depth + 1));
+    const empty = depth < maxNestingDepth && Object.values(value).every((inner) => isEmpty(inner, depth + 1));
     known.set(value, empty);
     return empty;
   };

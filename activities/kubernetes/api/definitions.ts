@@ -1,7 +1,7 @@
 import type { KubernetesObject, ObjectMeta } from './port.ts';
 
 /** Metadata that identifies one instance of an object in one API server. */
-export const ofOneObject = [
+export const instanceMetadataFields = [
   'uid',
   'resourceVersion',
   'generation',
@@ -13,7 +13,7 @@ export const ofOneObject = [
 
 /** Metadata owned by the API server and controllers, which must not be copied. */
 const ownedByServer: ReadonlySet<string> = new Set([
-  ...ofOneObject,
+  ...instanceMetadataFields,
   'managedFields',
   // Controllers add their finalizers again.
   'finalizers',

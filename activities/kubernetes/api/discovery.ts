@@ -1,5 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Kind } from './kinds.ts';
 
 /**
@@ -13,10 +13,10 @@ export interface Discovery {
   /** The same kinds in every version that is served; absent if that is unknown. */
   readonly versions?: readonly Kind[];
   /** Registered groups that do not respond. Their kinds are unknown, not absent. */
-  readonly silent: readonly SilentGroup[];
+  readonly silent: readonly UnreachableGroup[];
 }
 
-export interface SilentGroup {
+export interface UnreachableGroup {
   /** `metrics.k8s.io` */
   readonly group: string;
   readonly why: string;
@@ -26,7 +26,7 @@ export interface SilentGroup {
  * Built-in groups. If one fails, the API server is down and discovery is retried. Any other group may be broken for
  * weeks.
  */
-const ownGroups: ReadonlySet<string> = new Set([
+const builtInGroups: ReadonlySet<string> = new Set([
   '',
   'admissionregistration.k8s.io',
   'apiextensions.k8s.io',
@@ -59,8 +59,8 @@ export function groupOf(apiVersion: string): string {
  * Why a group can be skipped. Null if the error affects the whole cluster: no response, no permission, or a built-in
  * group.
  */
-export function brokenAlone(apiVersion: string, error: unknown): string | null {
-  if (ownGroups.has(groupOf(apiVersion)) || !(error instanceof RekindleError)) return null;
+export function explainGroupFailure(apiVersion: string, error: unknown): string | null {
+  if (builtInGroups.has(groupOf(apiVersion)) || !(error instanceof RekindleError)) return null;
   const { status } = error.details;
   return typeof status === 'number' && (status === 404 || status >= 500) ? error.message : null;
 }
@@ -90,7 +90,7 @@ export async function discoverKinds(get: (path: string) => Promise<unknown>): Pr
   const { groups } = (await get('/apis')) as ApiGroups;
   const served = groups.flatMap(({ preferredVersion, versions = [] }) => [preferredVersion, ...versions]);
   const versions = ['v1', ...new Set(served.map(({ groupVersion }) => groupVersion))];
-  const silent: SilentGroup[] = [];
+  const silent: UnreachableGroup[] = [];
   const scaled = new Set<string>();
   const lists = await Promise.all(
     versions.map(async (version): Promise<readonly Kind[]> => {
@@ -101,14 +101,14 @@ export async function discoverKinds(get: (path: string) => Promise<unknown>): Pr
           .filter(({ name, verbs = [] }) => verbs.includes('list') && !/\/|^componentstatuses$/.test(name))
           .map(({ name, kind, namespaced }): Kind => ({ apiVersion: version, kind, plural: name, namespaced }));
       } catch (error) {
-        const why = brokenAlone(version, error);
+        const why = explainGroupFailure(version, error);
         if (why === null) throw error;
         silent.push({ group: groupOf(version), why });
         return [];
       }
     }),
   );
-  const byName = grouped(lists.flat(), ({ apiVersion, plural }) => `${plural}.${groupOf(apiVersion)}`);
+  const byName = groupBy(lists.flat(), ({ apiVersion, plural }) => `${plural}.${groupOf(apiVersion)}`);
   const kinds = [...byName.values()].flatMap((inVersions) => inVersions.slice(0, 1));
   const scalable = kinds.filter(({ apiVersion, plural }) => scaled.has(`${apiVersion}/${plural}/scale`));
   return {

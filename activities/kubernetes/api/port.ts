@@ -16,7 +16,7 @@ export interface ListSelection {
 }
 
 /** `expired`: the resourceVersion is too old, so the caller must list again. */
-export interface Watched {
+export interface WatchResult {
   readonly expired: boolean;
   /** `ADDED kube-system/canary` */
   readonly events: readonly string[];
@@ -96,7 +96,7 @@ export interface KubernetesPort {
     take: (page: readonly KubernetesObject[]) => Promise<void>,
     signal?: AbortSignal,
   ): Promise<void>;
-  watch(kind: Kind, selection: WatchSelection, signal?: AbortSignal): Promise<Watched>;
+  watch(kind: Kind, selection: WatchSelection, signal?: AbortSignal): Promise<WatchResult>;
   /**
    * An absent API group needs no permission. @throws RekindleError `forbidden` if the group exists and the kind may
    * not be listed

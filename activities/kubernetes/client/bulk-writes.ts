@@ -6,8 +6,8 @@
 import { collectionPath, describeRef, objectPath } from '../api/kinds.ts';
 import type { BulkWrites, KubernetesObject } from '../api/port.ts';
 import type { HttpReply } from './http-exchange.ts';
-import { traced } from './http-exchange.ts';
-import type { SettledServer } from './settled-server.ts';
+import { traceRequest } from './http-exchange.ts';
+import type { ServerStartupGuard } from './server-startup.ts';
 import { type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
 
 /**
@@ -29,14 +29,14 @@ export interface BulkSources {
   readonly cluster: string;
   /** Sends one request over a pooled connection. Rejects with the connection's error. */
   readonly send: (request: BulkRequest) => Promise<HttpReply>;
-  readonly settled: SettledServer;
+  readonly settled: ServerStartupGuard;
 }
 
 export function bulkWrites({ cluster, send, settled }: BulkSources): BulkWrites {
   async function once(request: BulkRequest, target: string): Promise<KubernetesObject> {
     const about: KubernetesCall = { cluster, method: request.method, target };
     try {
-      const { status, text, overNewConnection, retryAfterSeconds } = await traced(about, request.path, () =>
+      const { status, text, overNewConnection, retryAfterSeconds } = await traceRequest(about, request.path, () =>
         send(request),
       );
       settled.answered(overNewConnection);

@@ -33,7 +33,7 @@ import type {
   ListSelection,
   MergePatch,
   Precondition,
-  Watched,
+  WatchResult,
   WatchSelection,
 } from '../api/port.ts';
 import { ApiConnection, type ApiConnectionOptions, type TlsOptions, type Transport } from './api-connection.ts';
@@ -41,10 +41,16 @@ import { type BulkRequest, bulkLimitMs, bulkWrites } from './bulk-writes.ts';
 import { isLoginFailure, storedCredentials, unusableKubeconfig } from './credentials.ts';
 import { type EksAddress, eksCredentials, eksEndpoint } from './eks-login.ts';
 import { execCredentials } from './exec-plugin.ts';
-import { judgeExec, OutputBuffer } from './exec-stream.ts';
-import { type HttpExchange, type HttpReply, httpExchange, retryAfterOf, traced } from './http-exchange.ts';
-import { onceCached, SettledServer } from './settled-server.ts';
-import { evictionOf, type KubernetesCall, statusBody, translateConnection, translateStatus } from './translate.ts';
+import { OutputBuffer, parseExecStatus } from './exec-stream.ts';
+import { type HttpExchange, type HttpReply, httpExchange, retryAfterOf, traceRequest } from './http-exchange.ts';
+import { retryWhileCacheWarms, ServerStartupGuard } from './server-startup.ts';
+import {
+  type KubernetesCall,
+  statusBody,
+  toEvictionResult,
+  translateConnection,
+  translateStatus,
+} from './translate.ts';
 
 export type ClusterAddress = KubeconfigAddress | { readonly eks: EksAddress };
 
@@ -70,8 +76,8 @@ export function connectKubernetes(
   userAgent = 'rekindle',
   wait = sleep,
 ): KubernetesClusters & BulkClusters & ClusterLogins {
-  const open = new Map<string, Connected>();
-  const connected = (name: string): Connected => {
+  const open = new Map<string, ClusterConnection>();
+  const connected = (name: string): ClusterConnection => {
     const known = open.get(name);
     if (known !== undefined) return known;
     const address = Object.hasOwn(addresses, name) ? addresses[name] : undefined;
@@ -119,7 +125,7 @@ function getLoginOptions(
   };
 }
 
-interface Connected {
+interface ClusterConnection {
   readonly api: Api;
   readonly port: KubernetesPort;
   readonly bulk: BulkWrites;
@@ -224,7 +230,7 @@ function poolExchange(pool: Pool, request: Dispatcher.DispatchOptions): Promise<
   });
 }
 
-function connectCluster(cluster: string, api: Api, userAgent: string, wait: typeof sleep): Connected {
+function connectCluster(cluster: string, api: Api, userAgent: string, wait: typeof sleep): ClusterConnection {
   const sendRequest: typeof api.send<HttpReply> = (request, signal) =>
     api.send(async (transport, headers, server) => {
       const reply = await request(transport, headers, server);
@@ -265,7 +271,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
   }
 
   const rest = (milliseconds: number, signal?: AbortSignal) => wait(milliseconds, undefined, signal ? { signal } : {});
-  const settled = new SettledServer({ isReady, sleep: rest });
+  const settled = new ServerStartupGuard({ isReady, sleep: rest });
 
   async function call(method: string, path: string, target: string, extra: CallExtra = {}): Promise<unknown> {
     try {
@@ -289,7 +295,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
   async function once(method: string, path: string, target: string, extra: CallExtra): Promise<unknown> {
     const about: KubernetesCall = { cluster, method, target };
     try {
-      const { status, text, overNewConnection, retryAfterSeconds } = await traced(about, path, () =>
+      const { status, text, overNewConnection, retryAfterSeconds } = await traceRequest(about, path, () =>
         exchange(method, path, extra),
       );
       settled.answered(overNewConnection);
@@ -328,7 +334,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       if (selection.fieldSelector !== undefined) query.set('fieldSelector', selection.fieldSelector);
       if (next !== '') query.set('continue', next);
       const path = `${collectionPath(kind, selection.namespace)}?${query}`;
-      const page = (await onceCached(
+      const page = (await retryWhileCacheWarms(
         () => call('GET', path, kind.plural, { ...(signal && { signal }) }),
         (milliseconds) => rest(milliseconds, signal),
       )) as ObjectPage<T>;
@@ -345,9 +351,11 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     try {
       const { status, text } = await exchange('GET', `${collectionPath(kind, namespace)}?${query}`, {
         ...(signal && { signal }),
-        ...(until !== undefined && { enough: (seen: string) => watched(wholeLines(seen)).events.includes(until) }),
+        ...(until !== undefined && {
+          enough: (seen: string) => parseWatchEvents(wholeLines(seen)).events.includes(until),
+        }),
       });
-      if (status === 200 || status === 410) return watched(text);
+      if (status === 200 || status === 410) return parseWatchEvents(text);
       throw translateStatus(status, statusBody(text), about);
     } catch (error) {
       throw translateConnection(error, about);
@@ -454,7 +462,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
         deleteOptions: { preconditions: { uid } },
       };
       const target = describeRef(kinds.pod, ref);
-      return evictionOf(() => call('POST', `${objectPath(kinds.pod, ref)}/eviction`, target, { body }));
+      return toEvictionResult(() => call('POST', `${objectPath(kinds.pod, ref)}/eviction`, target, { body }));
     },
     exec: (input) => execInPod(api, cluster, input),
     connect: (input) => connectToPod(api, cluster, input),
@@ -467,7 +475,7 @@ function wholeLines(text: string): string {
 }
 
 /** Parses one event per line. The server closes the watch at its timeout, so the response is complete. */
-function watched(text: string): Watched {
+function parseWatchEvents(text: string): WatchResult {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const events = lines.map((line) => JSON.parse(line) as { type?: string; code?: number; object?: WatchedObject });
   return {
@@ -560,7 +568,7 @@ async function execInPod(api: Api, cluster: string, input: ExecInput): Promise<E
     else stop.addEventListener('abort', abort, { once: true });
   });
   input.signal?.throwIfAborted();
-  return { ...judgeExec(status, ended), stdout: stdout.text(), stderr: stderr.text() };
+  return { ...parseExecStatus(status, ended), stdout: stdout.text(), stderr: stderr.text() };
 }
 
 /** Ends when the pod closes the connection. Fails with the kubelet's message if the port is closed. */

@@ -11,7 +11,7 @@ export interface ExecStatus {
     | undefined;
 }
 
-export interface ExecVerdict {
+export interface ExecResultStatus {
   readonly status: 'success' | 'failure' | 'unknown';
   readonly exitCode: number | null;
   readonly reason: string | null;
@@ -23,7 +23,7 @@ const exitTail = /exit status (\d{1,3})$/;
 /**
  * Without a status or an exit code, the outcome is `unknown`: the command may not have run, or may still be running.
  */
-export function judgeExec(status: ExecStatus | null, ended: string): ExecVerdict {
+export function parseExecStatus(status: ExecStatus | null, ended: string): ExecResultStatus {
   if (status === null) return { status: 'unknown', exitCode: null, reason: ended };
   if (status.status === 'Success') return { status: 'success', exitCode: 0, reason: null };
   const structured = status.details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;

@@ -104,7 +104,11 @@ function connectionError(code: string, message: string): Error {
 }
 
 /** Traces a request by its path, without the query. */
-export function traced<T>({ cluster, method }: KubernetesCall, path: string, request: () => Promise<T>): Promise<T> {
+export function traceRequest<T>(
+  { cluster, method }: KubernetesCall,
+  path: string,
+  request: () => Promise<T>,
+): Promise<T> {
   const attributes = {
     'k8s.cluster.name': cluster,
     'http.request.method': method,

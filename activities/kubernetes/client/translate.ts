@@ -92,7 +92,7 @@ export function translateStatus(
 /** A write whose reply was lost may have taken effect, so the step must check before it writes again. */
 export function translateConnection(error: unknown, call: KubernetesCall): unknown {
   if (error instanceof RekindleError || isAbort(error)) return error;
-  const mark = codeMark(error);
+  const mark = getNodeErrorCode(error);
   const certain = neverConnected.has(mark) || isReading(call.method);
   const message = vendorMessage(error instanceof Error ? error.message : String(error));
   return new RekindleError(
@@ -103,7 +103,7 @@ export function translateConnection(error: unknown, call: KubernetesCall): unkno
 }
 
 /** Retryable: a server that is not ready may not have loaded RBAC and CRDs yet. */
-export function doubtedWhileStarting(detail: string): RekindleError {
+export function serverNotReadyError(detail: string): RekindleError {
   return new RekindleError('unavailable', `${detail}; the API server is not ready yet`);
 }
 
@@ -132,19 +132,19 @@ function isAbort(error: unknown): boolean {
 }
 
 /** The innermost Node.js error code, also from an AggregateError. */
-function codeMark(error: unknown): string {
+function getNodeErrorCode(error: unknown): string {
   if (typeof error !== 'object' || error === null) return '';
   const { code, cause, errors } = error as { code?: unknown; cause?: unknown; errors?: unknown };
   if (typeof code === 'string') return code;
-  if (Array.isArray(errors) && errors.length > 0) return codeMark(errors[0]);
-  return cause === undefined ? '' : codeMark(cause);
+  if (Array.isArray(errors) && errors.length > 0) return getNodeErrorCode(errors[0]);
+  return cause === undefined ? '' : getNodeErrorCode(cause);
 }
 
 /**
  * Interprets an eviction response. 429 means a blocking budget or overload, 500 may mean several budgets, and 409
  * means that the pod was replaced.
  */
-export async function evictionOf(ask: () => Promise<unknown>): Promise<Eviction> {
+export async function toEvictionResult(ask: () => Promise<unknown>): Promise<Eviction> {
   try {
     await ask();
     return { outcome: 'accepted', message: '' };

@@ -1,10 +1,10 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { getRecoveryId } from '../api/annotations.ts';
 import { type Kind, kinds, type ObjectRef } from '../api/kinds.ts';
-import { madeBy } from '../api/marks.ts';
 import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../api/port.ts';
-import type { SnapshotActivities, SnapshotSettled, WaitSnapshotInput } from './contract.ts';
+import type { SnapshotActivities, SnapshotWaitResult, WaitSnapshotInput } from './contract.ts';
 import {
   importedName,
   importedPair,
@@ -17,7 +17,7 @@ import { claimSnapshots, classFor, objectOf } from './translate.ts';
 export type { SnapshotActivities } from './contract.ts';
 
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
-import type { HeldSnapshot, HeldSnapshots, SnapshotContent, SnapshotObject } from './contract.ts';
+import type { CsiSnapshotSummaries, CsiSnapshotSummary, SnapshotContent, SnapshotObject } from './contract.ts';
 import { boundTogether, readSnapshots } from './translate.ts';
 
 export interface SnapshotDependencies {
@@ -59,7 +59,7 @@ export function createSnapshotActivities({
         cluster.list<VolumeSnapshotContent>(kinds.volumeSnapshotContent, {}, pace.signal()),
         cluster.list<VolumeSnapshot>(kinds.volumeSnapshot, {}, pace.signal()),
       ]);
-      return heldSnapshots(contents, snapshots);
+      return summarizeClusterSnapshots(contents, snapshots);
     },
 
     /**
@@ -90,7 +90,7 @@ export function createSnapshotActivities({
     },
 
     /** Safe to retry: reads only. @throws RekindleError `not-yet` on timeout */
-    waitClusterSnapshotReady: (input) => settled(clusters.cluster(input.cluster), input, pace, errorPatienceMs),
+    waitClusterSnapshotReady: (input) => waitForSnapshot(clusters.cluster(input.cluster), input, pace, errorPatienceMs),
 
     /**
      * Safe to retry: deletes only objects with this recovery's annotation, by uid. Resets the content to `Retain`
@@ -103,7 +103,7 @@ export function createSnapshotActivities({
         [kinds.volumeSnapshotContent, { name }],
         [kinds.volumeSnapshot, { name, namespace: input.namespace }],
       ];
-      const found = await Promise.all(refs.map(([kind, ref]) => ownOrNull(cluster, kind, ref, input.recoveryId)));
+      const found = await Promise.all(refs.map(([kind, ref]) => findOwnObject(cluster, kind, ref, input.recoveryId)));
       const content = found[0] as VolumeSnapshotContent | null | undefined;
       if (content && content.spec.deletionPolicy !== 'Retain') {
         const body = { spec: { deletionPolicy: 'Retain' } };
@@ -132,20 +132,20 @@ async function ensure<T extends KubernetesObject>(
   recoveryId: string,
 ): Promise<{ readonly object: T; readonly made: boolean }> {
   const ref = refOf(wanted);
-  const before = await ownOrNull<T>(cluster, kind, ref, recoveryId);
+  const before = await findOwnObject<T>(cluster, kind, ref, recoveryId);
   if (before !== null) return { object: before, made: false };
   try {
     return { object: await cluster.create<T>(kind, wanted), made: true };
   } catch (error) {
     // An earlier attempt created it, and its reply was lost.
     const raced = error instanceof RekindleError && error.code === 'already-exists';
-    const after = raced ? await ownOrNull<T>(cluster, kind, ref, recoveryId) : null;
+    const after = raced ? await findOwnObject<T>(cluster, kind, ref, recoveryId) : null;
     if (after === null) throw error;
     return { object: after, made: false };
   }
 }
 
-async function ownOrNull<T extends KubernetesObject>(
+async function findOwnObject<T extends KubernetesObject>(
   cluster: KubernetesPort,
   kind: Kind,
   ref: ObjectRef,
@@ -153,23 +153,23 @@ async function ownOrNull<T extends KubernetesObject>(
 ): Promise<T | null> {
   const object = await cluster.read<T>(kind, ref);
   if (object === null) return null;
-  const owner = madeBy(object);
+  const owner = getRecoveryId(object);
   if (owner === recoveryId) return object;
   throw new RekindleError('already-exists', `${kind.kind} ${ref.name} exists and was not made by this recovery`, {
     details: { name: ref.name, madeBy: owner },
   });
 }
 
-async function settled(
+async function waitForSnapshot(
   cluster: KubernetesPort,
   input: WaitSnapshotInput,
   pace: ActivityRuntime,
   errorPatienceMs: number,
-): Promise<SnapshotSettled> {
+): Promise<SnapshotWaitResult> {
   const ref = { namespace: input.namespace, name: input.snapshotName };
   const label = `VolumeSnapshot ${input.namespace}/${input.snapshotName}`;
-  let error: Complaint | null = null;
-  return poll<SnapshotSettled>(
+  let error: ControllerError | null = null;
+  return poll<SnapshotWaitResult>(
     pace,
     input.limitSeconds,
     'not-yet',
@@ -179,7 +179,7 @@ async function settled(
       const object = objectOf(snapshot);
       if (object.readyToUse) return { done: { outcome: 'ready', object } };
       const now = pace.now();
-      error = complaintAfter(error, object.error, now);
+      error = trackControllerError(error, object.error, now);
       if (error !== null && now - error.since >= errorPatienceMs) {
         return { done: { outcome: 'failed', message: error.message } };
       }
@@ -190,13 +190,17 @@ async function settled(
   );
 }
 
-interface Complaint {
+interface ControllerError {
   readonly message: string;
   readonly since: number;
 }
 
 /** The controller's current error, and when it first appeared. */
-function complaintAfter(before: Complaint | null, message: string | null, now: number): Complaint | null {
+function trackControllerError(
+  before: ControllerError | null,
+  message: string | null,
+  now: number,
+): ControllerError | null {
   if (message === null) return null;
   return before?.message === message ? before : { message, since: now };
 }
@@ -210,16 +214,16 @@ function uidOf(object: KubernetesObject): { readonly uid?: string } {
   return object.metadata.uid === undefined ? {} : { uid: object.metadata.uid };
 }
 
-const mostOfClaim = 5;
+const maxPerPvc = 5;
 
 /**
  * All snapshots in the cluster: each content with its VolumeSnapshot, and VolumeSnapshots without content. Omits those
  * that a recovery imported, which duplicate known snapshots.
  */
-function heldSnapshots(
+function summarizeClusterSnapshots(
   contents: readonly VolumeSnapshotContent[],
   snapshots: readonly VolumeSnapshot[],
-): HeldSnapshots {
+): CsiSnapshotSummaries {
   const read = readSnapshots(contents, snapshots);
   const own = read.contents.filter(({ madeByRecovery }) => madeByRecovery === null);
   const behind = new Map(own.map((content) => [content.name, content]));
@@ -228,22 +232,22 @@ function heldSnapshots(
     .filter(({ madeByRecovery }) => madeByRecovery === null)
     .map((object) => {
       const content = behind.get(object.contentName ?? '');
-      if (content === undefined || !boundTogether(content, object)) return heldSnapshot(null, object);
+      if (content === undefined || !boundTogether(content, object)) return toSnapshotSummary(null, object);
       bound.add(content);
-      return heldSnapshot(content, object);
+      return toSnapshotSummary(content, object);
     });
-  const alone = own.filter((content) => !bound.has(content)).map((content) => heldSnapshot(content, null));
+  const alone = own.filter((content) => !bound.has(content)).map((content) => toSnapshotSummary(content, null));
   const { kept, omitted } = newestOfEach([...held, ...alone], {
     groupOf: ({ claim, volumeHandle, name }) =>
       claim === null ? (volumeHandle ?? name) : `${claim.namespace}/${claim.name}`,
     takenAt: ({ createdAt }) => createdAt,
     isGood: ({ readyToUse }) => readyToUse,
-    most: mostOfClaim,
+    most: maxPerPvc,
   });
   return { snapshots: kept, omitted, skipped: read.skipped };
 }
 
-function heldSnapshot(content: SnapshotContent | null, object: SnapshotObject | null): HeldSnapshot {
+function toSnapshotSummary(content: SnapshotContent | null, object: SnapshotObject | null): CsiSnapshotSummary {
   const claim = object?.claim ?? null;
   return {
     name: object === null ? (content?.name ?? '') : `${object.namespace}/${object.name}`,

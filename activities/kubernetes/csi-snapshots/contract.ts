@@ -58,7 +58,7 @@ export interface ClusterSnapshots {
 }
 
 /** A snapshot of any PVC in the cluster. */
-export interface HeldSnapshot {
+export interface CsiSnapshotSummary {
   /** `namespace/name`, or the content's name if the VolumeSnapshot was deleted. */
   readonly name: string;
   readonly claim: { readonly namespace: string; readonly name: string } | null;
@@ -74,9 +74,9 @@ export interface HeldSnapshot {
 }
 
 /** Empty if the cluster has no snapshot CRDs. */
-export interface HeldSnapshots {
+export interface CsiSnapshotSummaries {
   /** The newest snapshots of each PVC, and its newest ready one; newest first. */
-  readonly snapshots: readonly HeldSnapshot[];
+  readonly snapshots: readonly CsiSnapshotSummary[];
   readonly omitted: number;
   /** Objects that could not be read, each with its reason. */
   readonly skipped: readonly string[];
@@ -91,7 +91,7 @@ export interface ImportedSnapshot {
 }
 
 /** `failed` is final: waiting longer would not help. */
-export type SnapshotSettled =
+export type SnapshotWaitResult =
   | { readonly outcome: 'ready'; readonly object: SnapshotObject }
   | { readonly outcome: 'failed'; readonly message: string };
 
@@ -104,9 +104,9 @@ export interface RemovedSnapshotObjects {
 export interface SnapshotActivities {
   listClusterSnapshots(input: ListClusterSnapshotsInput): Promise<ClusterSnapshots>;
   /** Lists the snapshots of all PVCs. */
-  surveyClusterSnapshots(input: Input<typeof snapshotInputs.surveyClusterSnapshots>): Promise<HeldSnapshots>;
+  surveyClusterSnapshots(input: Input<typeof snapshotInputs.surveyClusterSnapshots>): Promise<CsiSnapshotSummaries>;
   importClusterSnapshot(input: ImportSnapshotInput): Promise<ImportedSnapshot>;
-  waitClusterSnapshotReady(input: WaitSnapshotInput): Promise<SnapshotSettled>;
+  waitClusterSnapshotReady(input: WaitSnapshotInput): Promise<SnapshotWaitResult>;
   removeImportedSnapshot(input: RemoveImportedSnapshotInput): Promise<RemovedSnapshotObjects>;
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { recoveryMarks } from '../api/marks.ts';
+import { recoveryAnnotations } from '../api/annotations.ts';
 import type { KubernetesObject } from '../api/port.ts';
 import type { ImportSnapshotInput } from './contract.ts';
 
@@ -51,7 +51,7 @@ export function importedPair(
   snapshotClass: string | null,
 ): { readonly content: VolumeSnapshotContent; readonly snapshot: VolumeSnapshot } {
   const name = importedName(input.recoveryId, { namespace: input.namespace, name: input.claim });
-  const annotations = recoveryMarks(input);
+  const annotations = recoveryAnnotations(input);
   const className = snapshotClass === null ? {} : { volumeSnapshotClassName: snapshotClass };
   return {
     content: {

@@ -1,7 +1,7 @@
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { readableMembers } from '../../../lib/readable-members.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
-import { madeBy } from '../api/marks.ts';
+import { getRecoveryId } from '../api/annotations.ts';
 import type {
   ClusterSnapshot,
   ClusterSnapshots,
@@ -25,8 +25,8 @@ export function objectOf(snapshot: VolumeSnapshot): SnapshotObject {
     readyToUse: status?.readyToUse === true,
     restoreSizeBytes: quantityBytes(status?.restoreSize),
     createdAt: status?.creationTime ?? null,
-    error: saidOf(status?.error),
-    madeByRecovery: madeBy(snapshot),
+    error: getErrorMessage(status?.error),
+    madeByRecovery: getRecoveryId(snapshot),
   };
 }
 
@@ -46,8 +46,8 @@ export function contentOf(content: VolumeSnapshotContent): SnapshotContent {
     restoreSizeBytes: status?.restoreSize ?? null,
     createdAt: status?.creationTime === undefined ? null : new Date(status.creationTime / 1e6).toISOString(),
     boundTo: name && namespace ? { namespace, name } : null,
-    error: saidOf(status?.error),
-    madeByRecovery: madeBy(content),
+    error: getErrorMessage(status?.error),
+    madeByRecovery: getRecoveryId(content),
   };
 }
 
@@ -115,6 +115,6 @@ function newestFirst(left: SnapshotContent, right: SnapshotContent): number {
   return left.name < right.name ? -1 : 1;
 }
 
-function saidOf(error: { readonly message?: string } | null | undefined): string | null {
+function getErrorMessage(error: { readonly message?: string } | null | undefined): string | null {
   return error?.message === undefined ? null : vendorMessage(error.message);
 }

@@ -1,9 +1,9 @@
 /** Deletes the NodeClaims of dead nodes. Karpenter then terminates the instances and deletes the Nodes; its finalizers are never removed. */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
-import { type AutoScalingRegion, isProvedDead } from '../../aws/autoscaling/port.ts';
+import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
@@ -21,7 +21,7 @@ import {
 import type { NodeClaimRef, RemainingNodeClaims, WaitNodeClaimsInput } from './contract.ts';
 
 /** Concurrent deletions. */
-const width = 10;
+const concurrency = 10;
 /** Karpenter's own node repair sets it to the present, so that no PodDisruptionBudget or `do-not-disrupt` pod blocks the termination. */
 const deadlineAnnotation = 'karpenter.sh/nodeclaim-termination-timestamp';
 /** A zonal shift can last three days. This is long enough to see whether Karpenter terminates instances in that zone anyway. */
@@ -58,13 +58,17 @@ export async function deleteNodeClaims(
   const instances = found.map(({ ref }) => ref);
   const machines = await requireDead(port, region, instances, pace);
   let deleted = 0;
-  await forEachLimited(found, width, async ({ ref: { nodeClaim: name, nodeClaimUid: uid, instanceId }, claim }) => {
-    const isDeleted = claim.metadata.deletionTimestamp !== undefined;
-    if (!isDeleted && (await port.remove(karpenterKinds.nodeClaim, { name }, { uid }))) deleted += 1;
-    // An impaired instance cannot be fenced, so its pods are still on the node.
-    const isImpaired = machines.some((one) => one.instanceId === instanceId && one.state === 'running');
-    if (isImpaired) await expireDrain(port, claim, pace.now());
-  });
+  await forEachLimited(
+    found,
+    concurrency,
+    async ({ ref: { nodeClaim: name, nodeClaimUid: uid, instanceId }, claim }) => {
+      const isDeleted = claim.metadata.deletionTimestamp !== undefined;
+      if (!isDeleted && (await port.remove(karpenterKinds.nodeClaim, { name }, { uid }))) deleted += 1;
+      // An impaired instance cannot be fenced, so its pods are still on the node.
+      const isImpaired = machines.some((one) => one.instanceId === instanceId && one.state === 'running');
+      if (isImpaired) await expireDrain(port, claim, pace.now());
+    },
+  );
   return `${deleted} NodeClaims deleted${deleted === refs.length ? '' : `, ${refs.length - deleted} had been deleted before`}`;
 }
 
@@ -168,7 +172,7 @@ export async function waitNodeClaimsRemoved(
 }
 
 function isStopped({ machine }: NodeClaimState): boolean {
-  return machine !== undefined && isProvedDead(machine);
+  return machine !== undefined && isConfirmedDead(machine);
 }
 
 const explanations = {
@@ -201,7 +205,7 @@ const maxNames = 5;
 function describeRemaining(
   remaining: readonly { readonly ref: NodeClaimRef; readonly reason: WaitReason }[],
 ): RemainingNodeClaims {
-  const byReason = [...grouped(remaining, ({ reason }) => reason)] as [WaitReason, typeof remaining][];
+  const byReason = [...groupBy(remaining, ({ reason }) => reason)] as [WaitReason, typeof remaining][];
   const details = byReason.map(([reason, all]) => {
     const names = all.slice(0, maxNames).map(({ ref }) => `${ref.nodeClaim} (${ref.instanceId})`);
     const more = all.length > maxNames ? ` and ${all.length - maxNames} more` : '';

@@ -1,20 +1,20 @@
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { marks } from '../../../contracts/marks.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import { claimTags } from '../../aws/ec2/tags.ts';
 import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
-import { ebsVolumeOf } from '../volumes/volume-state.ts';
+import { getEbsVolumeId } from '../volumes/volume-state.ts';
 import type { LostClaim } from './contract.ts';
 
 /** EBS volume IDs by PV name. */
 export function ebsVolumes({ volumes }: Pick<ClaimsAndVolumes, 'volumes'>): ReadonlyMap<string, string> {
   return new Map(
     volumes.flatMap((volume) => {
-      const id = ebsVolumeOf(volume);
+      const id = getEbsVolumeId(volume);
       return id === null ? [] : [[volume.metadata.name, id] as const];
     }),
   );
@@ -140,7 +140,7 @@ export async function findRecreatedClaims(
       ];
     }),
   );
-  const byClaim = grouped(pages.flat(), ({ tags }) => `${tags[claimTags.namespace]}/${tags[claimTags.name]}`);
+  const byClaim = groupBy(pages.flat(), ({ tags }) => `${tags[claimTags.namespace]}/${tags[claimTags.name]}`);
   return recent.flatMap(({ namespace, name, createdAt, volume }) => {
     const ownClusters = clustersOf(volume.tags);
     const older = byClaim.get(`${namespace}/${name}`)?.find(({ volumeId, at, tags }) => {

@@ -3,15 +3,15 @@ import {
   type AutoScalingRegion,
   type AutoScalingRegions,
   isCounted,
-  isEnding,
-  isLeftAlone,
-  isWell,
+  isExternallyManaged,
+  isHealthyMachine,
+  isTerminating,
 } from '../../aws/autoscaling/port.ts';
 import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import type { AutoscalingActivities, GroupFacts } from './contract.ts';
-import { heldBy } from './group-hold.ts';
+import { readGroupHold } from './group-hold.ts';
 import { findBusyNodeGroup, holdGroups, raiseCapacity, requireNoNodeGroupUpdate } from './hold-groups.ts';
 import { releaseGroups } from './release-groups.ts';
 import { retireMachines } from './retire.ts';
@@ -57,12 +57,14 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
         return {
           ...rest,
           memberIds: members.filter(isCounted).map(({ instanceId }) => instanceId),
-          endingIds: members.filter(isEnding).map(({ instanceId }) => instanceId),
-          leftAlone: members.filter(isLeftAlone).map(({ instanceId, lifecycle }) => ({ instanceId, lifecycle })),
+          endingIds: members.filter(isTerminating).map(({ instanceId }) => instanceId),
+          leftAlone: members
+            .filter(isExternallyManaged)
+            .map(({ instanceId, lifecycle }) => ({ instanceId, lifecycle })),
           launchHooks: await region.launchHooks(group.name, pace.signal()),
           refresh: await region.refresh(group.name, pace.signal()),
           lastFailure: await freshFailure(region, group.name),
-          heldBy: heldBy(group)?.recoveryId ?? null,
+          heldBy: readGroupHold(group)?.recoveryId ?? null,
           ...(busyNodeGroup !== undefined && { busyNodeGroup }),
         };
       });
@@ -74,7 +76,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
       const known = new Set(groups.map(({ name }) => name));
       const memberIds = new Set(all.flatMap((group) => group.memberIds));
       const unhealthy = machines.filter(
-        (machine) => !(isWell(machine) && (machine.group === null || memberIds.has(machine.instanceId))),
+        (machine) => !(isHealthyMachine(machine) && (machine.group === null || memberIds.has(machine.instanceId))),
       );
       return {
         groups: all,

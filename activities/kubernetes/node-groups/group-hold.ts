@@ -11,7 +11,7 @@ export const holdTags = {
 } as const;
 
 /** Processes that would replace, move or terminate instances during a recovery. */
-export const fightingProcesses = [
+export const conflictingProcesses = [
   'AZRebalance',
   'AlarmNotification',
   'InstanceRefresh',
@@ -52,7 +52,7 @@ export interface GroupHold {
 }
 
 /** The value of the tag: at most 256 of the characters that AWS accepts. */
-export function writeFormer(former: FormerGroup, surge: Surge = noSurge, pending?: PendingChange): string {
+export function formatHoldTag(former: FormerGroup, surge: Surge = noSurge, pending?: PendingChange): string {
   const { min, max, desired, suspended } = former;
   return [
     `version=${formats['group-hold'].current}`,
@@ -66,7 +66,7 @@ const tagPattern =
   /^min=(\d+) max=(\d+) desired=(\d+) suspended=([\w+]*)(?: surge=(\d+\/\d+)(?: pending=(\d+\/\d+\/\d+\/\d+))?)?$/;
 
 /** The hold on the group; null if no recovery holds it. */
-export function heldBy(group: Group): GroupHold | null {
+export function readGroupHold(group: Group): GroupHold | null {
   const recoveryId = group.tags[holdTags.recovery];
   if (recoveryId === undefined) return null;
   const location = `tag ${holdTags.former} of Auto Scaling group ${group.name}`;
@@ -103,7 +103,7 @@ function parsePending(text: string): PendingChange {
 
 /** The group's previous settings if this recovery holds it. Throws `group-held` if another recovery does. */
 export function ownHold(group: Group, recoveryId: string): FormerGroup | null {
-  const held = heldBy(group);
+  const held = readGroupHold(group);
   if (held === null) return null;
   if (held.recoveryId === recoveryId) return held.former;
   throw new RekindleError('group-held', `group ${group.name} is held by recovery ${held.recoveryId}`);
@@ -111,5 +111,5 @@ export function ownHold(group: Group, recoveryId: string): FormerGroup | null {
 
 /** The processes that this recovery suspended and must resume. */
 export function ownSuspensions({ suspended }: FormerGroup): readonly string[] {
-  return fightingProcesses.filter((process) => !suspended.includes(process));
+  return conflictingProcesses.filter((process) => !suspended.includes(process));
 }

@@ -2,7 +2,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { AutoScalingRegion, Group } from '../../aws/autoscaling/port.ts';
 import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
 import type { GroupFacts, HoldGroupsInput, RaiseCapacityInput } from './contract.ts';
-import { type FormerGroup, holdTags, ownHold, ownSuspensions, writeFormer } from './group-hold.ts';
+import { type FormerGroup, formatHoldTag, holdTags, ownHold, ownSuspensions } from './group-hold.ts';
 import { HeldGroup } from './surge.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function holdGroups(
   signal: AbortSignal,
 ): Promise<string> {
   const { recoveryId, workflowId } = input;
-  const groups = await namedGroups(region, input.groups, signal);
+  const groups = await getGroupsByName(region, input.groups, signal);
   const fresh: Group[] = [];
   for (const [index, group] of groups.entries()) {
     if (ownHold(group, recoveryId) !== null) continue;
@@ -23,7 +23,7 @@ export async function holdGroups(
     if (planned?.min !== group.min || planned.max !== group.max || planned.desired !== group.desired) {
       throw new RekindleError(
         'drifted',
-        `group ${group.name} is now ${sizeOf(group)}, the plan saw ${planned && sizeOf(planned)}`,
+        `group ${group.name} is now ${formatSize(group)}, the plan saw ${planned && formatSize(planned)}`,
       );
     }
     fresh.push(group);
@@ -33,7 +33,7 @@ export async function holdGroups(
       fresh.map((group) => ({
         name: group.name,
         tags: {
-          [holdTags.former]: writeFormer(toFormer(group)),
+          [holdTags.former]: formatHoldTag(toFormer(group)),
           [holdTags.recovery]: recoveryId,
           [holdTags.workflow]: workflowId,
         },
@@ -46,7 +46,7 @@ export async function holdGroups(
     );
     if (missing.length > 0) await region.suspend(group.name, missing);
   }
-  return groups.map(({ name, min, max, desired }) => `${name} (${sizeOf({ min, max, desired })})`).join(', ');
+  return groups.map(({ name, min, max, desired }) => `${name} (${formatSize({ min, max, desired })})`).join(', ');
 }
 
 function toFormer(group: Group): FormerGroup {
@@ -61,7 +61,7 @@ export async function raiseCapacity(
 ): Promise<string> {
   const raised: string[] = [];
   for (const { name, desired } of input.groups) {
-    for (const group of await namedGroups(region, [{ name }], signal)) {
+    for (const group of await getGroupsByName(region, [{ name }], signal)) {
       const surge = desired - (ownHold(group, input.recoveryId)?.desired ?? desired);
       const held = new HeldGroup(region, group, input.recoveryId, surge);
       const count = input.absolute === true ? desired - held.desired : surge - held.added;
@@ -73,7 +73,7 @@ export async function raiseCapacity(
 }
 
 /** In the order of the input. */
-export async function namedGroups(
+export async function getGroupsByName(
   region: AutoScalingRegion,
   named: readonly { readonly name: string }[],
   signal: AbortSignal,
@@ -91,7 +91,7 @@ export async function namedGroups(
   });
 }
 
-function sizeOf({
+function formatSize({
   min,
   max,
   desired,

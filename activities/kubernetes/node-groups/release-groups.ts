@@ -1,15 +1,15 @@
 import {
   type AutoScalingRegion,
   type Group,
+  isConfirmedDead,
   isCounted,
-  isLeftAlone,
-  isProvedDead,
+  isExternallyManaged,
 } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { ReleaseGroupsInput } from './contract.ts';
 import { holdTags, ownHold, ownSuspensions } from './group-hold.ts';
-import { namedGroups } from './hold-groups.ts';
+import { getGroupsByName } from './hold-groups.ts';
 import { HeldGroup, readyInstances } from './surge.ts';
 
 /**
@@ -76,7 +76,7 @@ interface GroupState {
 }
 
 async function readHeld({ region, input, wanted, pace }: Release): Promise<GroupState | null> {
-  const [group] = await namedGroups(region, [wanted], pace.signal());
+  const [group] = await getGroupsByName(region, [wanted], pace.signal());
   if (group === undefined || ownHold(group, input.recoveryId) === null) return null;
   const dead = listMembers(group).filter((id) => input.dead.some(({ instanceId }) => instanceId === id));
   return { group, held: new HeldGroup(region, group, input.recoveryId, dead.length) };
@@ -103,7 +103,7 @@ async function findSurplus(
   const count = Math.min(held.added, held.desired - group.min);
   if (count <= 0) return [];
   const members = group.members
-    .filter((member) => isCounted(member) && !isLeftAlone(member))
+    .filter((member) => isCounted(member) && !isExternallyManaged(member))
     .map(({ instanceId }) => instanceId);
   const dead = new Set(input.dead.map(({ instanceId }) => instanceId));
   const [ready, machines] = await Promise.all([
@@ -123,7 +123,7 @@ async function findSurplus(
     formerMembers.length >= held.former.desired &&
     removed.every((id) => wanted.replaced?.includes(id) ?? dead.has(id)) &&
     notReady.length <= held.added;
-  const proved = machines.filter((machine) => isProvedDead(machine) && !ready.has(machine.instanceId));
+  const proved = machines.filter((machine) => isConfirmedDead(machine) && !ready.has(machine.instanceId));
   return [...(areOurs ? notReady : []), ...proved.map(({ instanceId }) => instanceId)].slice(0, count);
 }
 

@@ -1,21 +1,21 @@
 import { memberState } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import {
   type AutoScalingRegion,
   type Group,
   type GroupMember,
-  isEnding,
-  isLeftAlone,
-  isProvedDead,
+  isConfirmedDead,
+  isExternallyManaged,
+  isTerminating,
 } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { undrained } from '../nodes/drain.ts';
+import { explainUndrained } from '../nodes/drain.ts';
 import type { PlannedNode, RetireInput } from './contract.ts';
-import { namedGroups } from './hold-groups.ts';
+import { getGroupsByName } from './hold-groups.ts';
 import { HeldGroup, readyInstances } from './surge.ts';
 
 /**
@@ -30,27 +30,27 @@ export async function retireMachines(
   input: RetireInput,
   pace: ActivityRuntime,
 ): Promise<string> {
-  const byGroup = grouped(input.nodes, ({ group }) => group);
+  const byGroup = groupBy(input.nodes, ({ group }) => group);
   const ids = input.nodes.map(({ instanceId }) => instanceId);
-  const groups = await namedGroups(
+  const groups = await getGroupsByName(
     region,
     [...byGroup.keys()].map((name) => ({ name })),
     pace.signal(),
   );
   const taken = groups.flatMap(({ members }) =>
-    members.filter((one) => ids.includes(one.instanceId) && isSetAside(one)),
+    members.filter((one) => ids.includes(one.instanceId) && isOutOfService(one)),
   );
-  if (taken.length > 0) throw new RekindleError('drifted', `nothing was ended: ${toldOf(taken)}`);
+  if (taken.length > 0) throw new RekindleError('drifted', `nothing was ended: ${describeMembers(taken)}`);
   if (input.as === 'dead') await requireDead(port, region, input.nodes, pace);
   else await requireDrained(port, input.nodes, pace);
   let ended = 0;
   for (const named of groups) {
     // Read again: the checks above take time, and other controllers may have resized the group.
-    const [group = named] = await namedGroups(region, [named], pace.signal());
+    const [group = named] = await getGroupsByName(region, [named], pace.signal());
     const planned = new Set((byGroup.get(group.name) ?? []).map(({ instanceId }) => instanceId));
     const held = new HeldGroup(region, group, input.recoveryId, planned.size);
     const due = group.members
-      .filter((member) => planned.has(member.instanceId) && !isEnding(member) && !isLeftAlone(member))
+      .filter((member) => planned.has(member.instanceId) && !isTerminating(member) && !isExternallyManaged(member))
       .map(({ instanceId }) => instanceId);
     await held.terminate(due);
     ended += due.length;
@@ -63,19 +63,19 @@ export async function retireMachines(
       ({ state }) => state !== 'terminated' && state !== 'missing',
     );
     // Do not wait for an instance that left its group by other means, or that the group retains.
-    const members = membersOf(await namedGroups(region, groups, pace.signal()));
+    const members = membersOf(await getGroupsByName(region, groups, pace.signal()));
     const open = left.filter(({ instanceId, state }) => {
       const member = members.get(instanceId);
-      return member === undefined ? state === 'shutting-down' : !isLeftAlone(member);
+      return member === undefined ? state === 'shutting-down' : !isExternallyManaged(member);
     });
     if (open.length > 0) {
       const isHooked = open.some(({ instanceId }) => members.get(instanceId)?.lifecycle === 'Terminating:Wait');
       const hook = isHooked ? '; waiting for a lifecycle hook (EKS drains a managed node for up to 15 minutes)' : '';
-      return { missing: `not terminated yet: ${open.map(stateTold).join(', ')}${hook}` };
+      return { missing: `not terminated yet: ${open.map(describeMachineState).join(', ')}${hook}` };
     }
     return { done: left.flatMap(({ instanceId }) => members.get(instanceId) ?? []) };
   });
-  const rest = kept.length === 0 ? '' : `; still there: ${toldOf(kept)}`;
+  const rest = kept.length === 0 ? '' : `; still there: ${describeMembers(kept)}`;
   return `${ended} instances ended, ${ids.length - ended} had been before${rest}`;
 }
 
@@ -84,17 +84,17 @@ function membersOf(groups: readonly Group[]): ReadonlyMap<string, GroupMember> {
 }
 
 /** Taken out of service by an operator. Excludes retained instances, which are already terminating. */
-function isSetAside(member: GroupMember): boolean {
-  return isLeftAlone(member) && !member.lifecycle.startsWith('Terminating');
+function isOutOfService(member: GroupMember): boolean {
+  return isExternallyManaged(member) && !member.lifecycle.startsWith('Terminating');
 }
 
-function toldOf(members: readonly GroupMember[]): string {
+function describeMembers(members: readonly GroupMember[]): string {
   return members
     .map(({ instanceId, lifecycle }) => `${instanceId} is ${lifecycle} (${memberState(lifecycle).next})`)
     .join('; ');
 }
 
-function stateTold({ instanceId, state }: Machine): string {
+function describeMachineState({ instanceId, state }: Machine): string {
   return `${instanceId} (${state})`;
 }
 
@@ -112,7 +112,7 @@ export async function requireDead(
     ),
     readyInstances(port, pace.signal()),
   ]);
-  const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayLive(machine));
+  const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayBeAlive(machine));
   if (alive.length === 0) return machines;
   const description = alive
     .map(
@@ -129,12 +129,12 @@ async function requireDrained(
   nodes: readonly PlannedNode[],
   pace: ActivityRuntime,
 ): Promise<void> {
-  const open = await undrained(port, nodes, pace.signal());
+  const open = await explainUndrained(port, nodes, pace.signal());
   if (open !== null) throw new RekindleError('node-not-empty', `nothing was ended: ${open}`);
 }
 
-function mayLive(machine: Machine): boolean {
-  if (isProvedDead(machine)) return false;
+function mayBeAlive(machine: Machine): boolean {
+  if (isConfirmedDead(machine)) return false;
   return machine.state === 'running'
     ? machine.checks !== 'impaired'
     : machine.state === 'pending' || machine.state === 'unknown';

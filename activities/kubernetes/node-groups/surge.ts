@@ -20,13 +20,13 @@ import { instanceIdOf, isReady, type Node } from '../nodes/node-objects.ts';
 import type { WaitReplacementsInput } from './contract.ts';
 import {
   type FormerGroup,
+  formatHoldTag,
   type GroupHold,
-  heldBy,
   holdTags,
   ownHold,
   type PendingChange,
+  readGroupHold,
   type Surge,
-  writeFormer,
 } from './group-hold.ts';
 
 export class HeldGroup {
@@ -43,7 +43,7 @@ export class HeldGroup {
    * @throws RekindleError `drifted` if the hold was removed, `group-held` if it is another recovery's
    */
   constructor(region: AutoScalingRegion, group: Group, recoveryId: string, expected: number) {
-    const hold = ownHold(group, recoveryId) === null ? null : heldBy(group);
+    const hold = ownHold(group, recoveryId) === null ? null : readGroupHold(group);
     if (hold === null) throw new RekindleError('drifted', `group ${group.name} is no longer held by this recovery`);
     const { added, max } = resolveSurge(group, hold, expected);
     const isOwnMax = max === group.max;
@@ -113,7 +113,7 @@ export class HeldGroup {
   }
 
   #save(pending?: PendingChange): Promise<void> {
-    const tags = { [holdTags.former]: writeFormer(this.former, this.#surge, pending) };
+    const tags = { [holdTags.former]: formatHoldTag(this.former, this.#surge, pending) };
     return this.#region.tag([{ name: this.#group.name, tags }]);
   }
 }
@@ -139,7 +139,7 @@ export async function readyInstances(port: KubernetesPort, signal: AbortSignal):
   return new Set(nodes.filter(isReady).flatMap((node) => instanceIdOf(node) ?? []));
 }
 
-interface Lack {
+interface Shortfall {
   readonly code: Code;
   readonly message: string;
 }
@@ -156,7 +156,7 @@ export async function waitReplacements(
 ): Promise<string> {
   const began = pace.began();
   const dead = new Set(input.deadIds);
-  let lacks: readonly Lack[] = [];
+  let lacks: readonly Shortfall[] = [];
   try {
     const check = async () => {
       const [groups, ready] = await Promise.all([
@@ -180,7 +180,7 @@ export async function waitReplacements(
         const wanted = Math.min(planned, group.desired - deadMembers(group, dead) - ignored.length);
         counts.push(`${name} ${joined.length}`);
         if (joined.length >= wanted) continue;
-        const lack = lackOf(group, living, ready, wanted - joined.length);
+        const lack = describeShortfall(group, living, ready, wanted - joined.length);
         if (living.length >= group.desired - deadMembers(group, dead)) {
           lacks = [...lacks, lack];
           continue;
@@ -218,7 +218,12 @@ function deadMembers(group: Group, dead: ReadonlySet<string>): number {
   return group.members.filter((member) => dead.has(member.instanceId) && isCounted(member)).length;
 }
 
-function lackOf({ name }: Group, living: readonly GroupMember[], ready: ReadonlySet<string>, count: number): Lack {
+function describeShortfall(
+  { name }: Group,
+  living: readonly GroupMember[],
+  ready: ReadonlySet<string>,
+  count: number,
+): Shortfall {
   const waiting = living.filter(({ lifecycle }) => lifecycle === 'Pending:Wait' || lifecycle === 'Pending:Proceed');
   const idle = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && !ready.has(instanceId));
   const message = `group ${name} lacks ${count} Ready nodes`;

@@ -1,5 +1,5 @@
 import { forEachLimited } from '../../../lib/concurrency.ts';
-import { type AutoScalingRegion, isProvedDead } from '../../aws/autoscaling/port.ts';
+import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
@@ -9,17 +9,17 @@ import type { ClearNodesInput } from './contract.ts';
 import { fencedByAnnotation, isReady } from './node-objects.ts';
 import {
   attachmentsOf,
-  contentsOf,
-  isOfNode,
+  describePods,
+  isNodeBoundPod,
   type NodeContents,
   podsOf,
-  podsTold,
+  readNodeContents,
   staysIndefinitely,
   staysWithNode,
 } from './pods-of-nodes.ts';
 
 /** Concurrent deletions. */
-const width = 10;
+const concurrency = 10;
 
 /**
  * Waits until dead nodes have no pods or VolumeAttachments. Kubernetes normally removes them through the
@@ -39,7 +39,7 @@ export async function clearNodes(
   const patience = began + input.patienceSeconds * 1000;
   const forced = { pods: 0, nodes: 0 };
   const check = async () => {
-    const contents = forThis(await contentsOf(port, input.nodes, pace.signal()), input);
+    const contents = selectNodes(await readNodeContents(port, input.nodes, pace.signal()), input);
     const all = podsOf(contents);
     const pods = all.filter((pod) =>
       input.which === 'all' ? !isOrphanOfNode(pod, contents) : !stays(pod, input.which),
@@ -53,8 +53,8 @@ export async function clearNodes(
         forced.pods + forced.nodes === 0 ? '' : `; by force: ${forced.pods} pods, ${forced.nodes} node objects`;
       return { done: `nothing is left on ${contents.theirs.length} dead nodes${by}` };
     }
-    if (pace.now() >= patience) await force(port, region, contents, input.which, forced, pace);
-    const description = pods.length === 0 ? '' : ` (${podsTold(pods)})`;
+    if (pace.now() >= patience) await forceDelete(port, region, contents, input.which, forced, pace);
+    const description = pods.length === 0 ? '' : ` (${describePods(pods)})`;
     return {
       missing: `${pods.length} pods${description} and ${attachments.length} attachments are left on dead nodes`,
     };
@@ -68,21 +68,21 @@ function stays(pod: Pod, which: ClearNodesInput['which']): boolean {
 
 /** A DaemonSet or mirror pod of a deleted node. Kubernetes collects it within a minute, and it blocks nothing. */
 function isOrphanOfNode(pod: Pod, { nodes }: NodeContents): boolean {
-  return isOfNode(pod) && !nodes.has(pod.spec.nodeName ?? '');
+  return isNodeBoundPod(pod) && !nodes.has(pod.spec.nodeName ?? '');
 }
 
 function isClaimed(volume: { readonly persistentVolumeClaim?: unknown; readonly ephemeral?: unknown }): boolean {
   return volume.persistentVolumeClaim !== undefined || volume.ephemeral !== undefined;
 }
 
-function forThis(contents: NodeContents, { which, recoveryId }: ClearNodesInput): NodeContents {
+function selectNodes(contents: NodeContents, { which, recoveryId }: ClearNodesInput): NodeContents {
   if (which === 'all') return contents;
   const fenced = ({ node }: NodeContents['theirs'][number]) =>
     contents.nodes.get(node)?.metadata.annotations?.[fencedByAnnotation] === recoveryId;
   return { ...contents, theirs: contents.theirs.filter(fenced) };
 }
 
-async function force(
+async function forceDelete(
   port: KubernetesPort,
   region: AutoScalingRegion,
   contents: NodeContents,
@@ -97,7 +97,7 @@ async function force(
   );
   const proved = theirs.filter(({ node }, index) => {
     const [machine, object] = [machines[index], nodes.get(node)];
-    return machine !== undefined && isProvedDead(machine) && (object === undefined || !isReady(object));
+    return machine !== undefined && isConfirmedDead(machine) && (object === undefined || !isReady(object));
   });
   const names = new Set(proved.map(({ node }) => node));
   // A pod that was already force-deleted is waiting for its finalizers.
@@ -107,7 +107,7 @@ async function force(
       !(stays(pod, which) && nodes.has(pod.spec.nodeName ?? '')) &&
       pod.metadata.deletionGracePeriodSeconds !== 0,
   );
-  await forEachLimited(due, width, async ({ metadata: { name, namespace, uid = '' } }) => {
+  await forEachLimited(due, concurrency, async ({ metadata: { name, namespace, uid = '' } }) => {
     if (await port.remove(kinds.pod, { name, namespace }, { uid }, 0)) forced.pods += 1;
   });
   // A terminated instance never returns, so delete its Node as the cloud controller would.
@@ -116,7 +116,7 @@ async function force(
     const machine = machines.find((one) => one.instanceId === instanceId);
     return machine?.state === 'terminated' && nodes.get(node)?.metadata.deletionTimestamp === undefined;
   });
-  await forEachLimited(terminated, width, async ({ node, nodeUid }) => {
+  await forEachLimited(terminated, concurrency, async ({ node, nodeUid }) => {
     if (nodes.has(node) && (await port.remove(kinds.node, { name: node }, { uid: nodeUid }))) forced.nodes += 1;
   });
 }

@@ -2,16 +2,23 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import { recoveryMarks } from '../api/marks.ts';
 import type { Pod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { DrainInput, NodeRef } from './contract.ts';
 import { cordonedByAnnotation, isInShiftedZone, type Node, patchNode } from './node-objects.ts';
-import { contentsOf, controllerOf, isOfNode, isOver, podsOf, podsTold } from './pods-of-nodes.ts';
+import {
+  controllerOf,
+  describePods,
+  hasPodFinished,
+  isNodeBoundPod,
+  podsOf,
+  readNodeContents,
+} from './pods-of-nodes.ts';
 
 /** Concurrent evictions. */
-const width = 10;
+const concurrency = 10;
 /** Delay before retrying a blocked eviction, as in `kubectl drain`. */
 const refusedPauseMs = 5_000;
 
@@ -22,19 +29,19 @@ const refusedPauseMs = 5_000;
 export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: ActivityRuntime): Promise<string> {
   const began = pace.began();
   await cordon(port, input, pace.signal());
-  const first = await evictable(port, input.nodes, pace.signal());
+  const first = await listEvictablePods(port, input.nodes, pace.signal());
   const bare = first.filter((pod) => controllerOf(pod) === undefined);
   if (bare.length > 0) {
-    throw new RekindleError('pod-unmanaged', `no controller would make these pods again: ${podsTold(bare)}`);
+    throw new RekindleError('pod-unmanaged', `no controller would make these pods again: ${describePods(bare)}`);
   }
   let evicted = 0;
   const refusals = new Map<string, { readonly until: number; readonly message: string }>();
   const check = async () => {
-    const pods = await evictable(port, input.nodes, pace.signal());
+    const pods = await listEvictablePods(port, input.nodes, pace.signal());
     if (pods.length === 0) return { done: `${input.nodes.length} nodes drained, ${evicted} pods evicted` };
     const waiting = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     const due = waiting.filter(({ metadata }) => (refusals.get(metadata.uid ?? '')?.until ?? 0) <= pace.now());
-    await forEachLimited(due, width, async ({ metadata: { name, namespace, uid = '' } }) => {
+    await forEachLimited(due, concurrency, async ({ metadata: { name, namespace, uid = '' } }) => {
       const { outcome, message } = await port.evict({ name, namespace }, uid);
       if (outcome === 'several-budgets') throw new RekindleError('several-budgets', message);
       if (outcome === 'accepted') evicted += 1;
@@ -44,33 +51,33 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
     const going = pods.length - waiting.length;
     const description = `${going} pods end, ${waiting.length} wait for their eviction`;
     return {
-      missing: waiting.length === 0 ? description : `${description} (${podsTold(waiting)})${why ? `; ${why}` : ''}`,
+      missing: waiting.length === 0 ? description : `${description} (${describePods(waiting)})${why ? `; ${why}` : ''}`,
     };
   };
   return poll(pace, input.limitSeconds, 'budget-blocks-eviction', check, began);
 }
 
 /** Why the nodes are not drained; null if all are cordoned and have no evictable pods. */
-export async function undrained(
+export async function explainUndrained(
   port: KubernetesPort,
   refs: readonly NodeRef[],
   signal: AbortSignal,
 ): Promise<string | null> {
-  const contents = await contentsOf(port, refs, signal);
+  const contents = await readNodeContents(port, refs, signal);
   const { nodes, theirs } = contents;
   const open = theirs.filter(({ node }) => {
     const found = nodes.get(node);
     return found !== undefined && found.spec.unschedulable !== true;
   });
   if (open.length > 0) return `no longer cordoned: ${open.map(({ node }) => node).join(', ')}`;
-  const left = podsOf(contents).filter(isMoved);
-  return left.length === 0 ? null : `pods are still there: ${podsTold(left)}`;
+  const left = podsOf(contents).filter(isEvictable);
+  return left.length === 0 ? null : `pods are still there: ${describePods(left)}`;
 }
 
 /** Uncordons only nodes that this recovery cordoned. */
 export async function uncordonNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
   const ours = (await port.list<Node>(kinds.node, {}, signal)).filter((node) => isCordonedBy(node, recoveryId));
-  await forEachLimited(ours, width, async (node) => {
+  await forEachLimited(ours, concurrency, async (node) => {
     // The cordon now belongs to the zonal shift, and EKS removes it when the shift ends.
     const spec = isInShiftedZone(node) ? {} : { spec: { unschedulable: null } };
     const body = { metadata: { annotations: { [cordonedByAnnotation]: null } }, ...spec };
@@ -84,23 +91,27 @@ export async function uncordonNodes(port: KubernetesPort, recoveryId: string, si
 async function cordon(port: KubernetesPort, input: DrainInput, signal: AbortSignal): Promise<void> {
   const { nodes, recoveryId } = input;
   const present = new Map((await port.list<Node>(kinds.node, {}, signal)).map((node) => [node.metadata.name, node]));
-  await forEachLimited(nodes, width, async ({ node: name, nodeUid }) => {
+  await forEachLimited(nodes, concurrency, async ({ node: name, nodeUid }) => {
     const node = present.get(name);
     // A node that was already cordoned gets no annotation, so it stays cordoned after this run.
     if (node === undefined || node.metadata.uid !== nodeUid || node.spec.unschedulable === true) return;
     await patchNode(port, node, {
-      metadata: { annotations: { ...recoveryMarks(input), [cordonedByAnnotation]: recoveryId } },
+      metadata: { annotations: { ...recoveryAnnotations(input), [cordonedByAnnotation]: recoveryId } },
       spec: { unschedulable: true },
     });
   });
 }
 
-async function evictable(port: KubernetesPort, refs: readonly NodeRef[], signal: AbortSignal): Promise<readonly Pod[]> {
-  return podsOf(await contentsOf(port, refs, signal)).filter(isMoved);
+async function listEvictablePods(
+  port: KubernetesPort,
+  refs: readonly NodeRef[],
+  signal: AbortSignal,
+): Promise<readonly Pod[]> {
+  return podsOf(await readNodeContents(port, refs, signal)).filter(isEvictable);
 }
 
-function isMoved(pod: Pod): boolean {
-  return !isOfNode(pod) && !isOver(pod);
+function isEvictable(pod: Pod): boolean {
+  return !isNodeBoundPod(pod) && !hasPodFinished(pod);
 }
 
 function isCordonedBy({ metadata }: Node, recoveryId: string): boolean {

@@ -1,17 +1,17 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
-import { type AutoScalingRegion, isProvedDead } from '../../aws/autoscaling/port.ts';
+import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import { recoveryMarks } from '../api/marks.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { FenceInput } from './contract.ts';
 import { fencedByAnnotation, isReady, type Node, outOfService, patchNode } from './node-objects.ts';
 
 /** Small enough that the EC2 state is only seconds old when the last taint is set. */
-const nodesPerProof = 100;
+const nodesPerCheck = 100;
 /** Concurrent patches. */
-const width = 10;
+const concurrency = 10;
 
 /**
  * Sets the out-of-service taint on nodes whose instance EC2 has just reported as stopped or terminated. Leaves others
@@ -26,8 +26,8 @@ export async function fenceNodes(
   const { nodes, recoveryId } = input;
   let fenced = 0;
   let unproved = 0;
-  for (let from = 0; from < nodes.length; from += nodesPerProof) {
-    const chunk = nodes.slice(from, from + nodesPerProof);
+  for (let from = 0; from < nodes.length; from += nodesPerCheck) {
+    const chunk = nodes.slice(from, from + nodesPerCheck);
     const present = new Map(
       (await port.list<Node>(kinds.node, {}, pace.signal())).map((node) => [node.metadata.name, node]),
     );
@@ -36,7 +36,7 @@ export async function fenceNodes(
     const there = chunk.filter(({ node, nodeUid }) => present.get(node)?.metadata.uid === nodeUid);
     const proved = there.filter(({ instanceId }) => {
       const machine = state.get(instanceId);
-      return machine !== undefined && isProvedDead(machine);
+      return machine !== undefined && isConfirmedDead(machine);
     });
     unproved += there.length - proved.length;
     const back = proved.find(({ node }) => {
@@ -47,12 +47,12 @@ export async function fenceNodes(
       const description = `EC2 says ${back.instanceId} is ${state.get(back.instanceId)?.state}`;
       throw new RekindleError('machine-alive', `node ${back.node} is Ready, although ${description}`);
     }
-    await forEachLimited(proved, width, async ({ node: name }) => {
+    await forEachLimited(proved, concurrency, async ({ node: name }) => {
       const node = present.get(name);
       if (node === undefined || node.metadata.annotations?.[fencedByAnnotation] === recoveryId) return;
       const taints = (node.spec.taints ?? []).filter(({ key }) => key !== outOfService.key);
       await patchNode(port, node, {
-        metadata: { annotations: { ...recoveryMarks(input), [fencedByAnnotation]: recoveryId } },
+        metadata: { annotations: { ...recoveryAnnotations(input), [fencedByAnnotation]: recoveryId } },
         spec: { taints: [...taints, outOfService] },
       });
     });
@@ -66,7 +66,7 @@ export async function fenceNodes(
 export async function unfenceNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
   const nodes = await port.list<Node>(kinds.node, {}, signal);
   const ours = nodes.filter(({ metadata }) => metadata.annotations?.[fencedByAnnotation] === recoveryId);
-  await forEachLimited(ours, width, async (node) => {
+  await forEachLimited(ours, concurrency, async (node) => {
     const taints = (node.spec.taints ?? []).filter(({ key }) => key !== outOfService.key);
     await patchNode(port, node, { metadata: { annotations: { [fencedByAnnotation]: null } }, spec: { taints } });
   });

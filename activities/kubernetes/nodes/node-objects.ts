@@ -92,7 +92,7 @@ export function readyCondition({ status }: Node) {
 }
 
 /** Kubelet and node-problem-detector conditions that are unhealthy when `True`. */
-const problems = new Set([
+const problemConditions = new Set([
   'NetworkUnavailable',
   'MemoryPressure',
   'DiskPressure',
@@ -101,7 +101,7 @@ const problems = new Set([
   'ReadonlyFilesystem',
 ]);
 /** EKS node monitoring agent conditions that are unhealthy when `False`. */
-const abilities = new Set([
+const readinessConditions = new Set([
   'NetworkingReady',
   'StorageReady',
   'KernelReady',
@@ -110,13 +110,14 @@ const abilities = new Set([
 ]);
 
 /** The unhealthy conditions, Ready first. A Ready node can have some too. */
-export function troublesOf(node: Node): readonly Condition[] {
+export function listUnhealthyConditions(node: Node): readonly Condition[] {
   const { conditions = [] } = node.status ?? {};
   const ready = readyCondition(node);
   return [
     ...(ready === undefined || ready.status === 'True' ? [] : [ready]),
     ...conditions.filter(
-      ({ type, status }) => (status === 'True' && problems.has(type)) || (status === 'False' && abilities.has(type)),
+      ({ type, status }) =>
+        (status === 'True' && problemConditions.has(type)) || (status === 'False' && readinessConditions.has(type)),
     ),
   ];
 }

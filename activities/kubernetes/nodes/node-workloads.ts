@@ -1,9 +1,9 @@
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolumeClaim, Pod, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
 import type { ControllerRef, DisplacedWorkload, NodeWorkloads } from './contract.ts';
-import { controllerOf, isOfNode, isOver, staysIndefinitely } from './pods-of-nodes.ts';
+import { controllerOf, hasPodFinished, isNodeBoundPod, staysIndefinitely } from './pods-of-nodes.ts';
 
 /** Lists the workloads that each node blocks: those with a pod on it, and those with a pod that waits for a volume attached to it. */
 export async function readNodeWorkloads(
@@ -18,9 +18,9 @@ export async function readNodeWorkloads(
     port.list(kinds.replicaSet, {}, signal),
   ]);
   const findController = createControllerFinder(replicaSets);
-  const pods = allPods.filter((pod) => !isOfNode(pod) && !isOver(pod));
-  const podsByNode = grouped(pods, ({ spec }) => spec.nodeName ?? '');
-  const attachmentsByNode = grouped(attachments, ({ spec }) => spec.nodeName);
+  const pods = allPods.filter((pod) => !isNodeBoundPod(pod) && !hasPodFinished(pod));
+  const podsByNode = groupBy(pods, ({ spec }) => spec.nodeName ?? '');
+  const attachmentsByNode = groupBy(attachments, ({ spec }) => spec.nodeName);
   const pvcByVolume = new Map(pvcs.map((pvc) => [pvc.spec.volumeName, getQualifiedName(pvc)]));
   const waiting = pods.filter((pod) => pod.status?.phase === 'Pending' && pod.metadata.deletionTimestamp === undefined);
   return nodes.map((node) => {
@@ -80,7 +80,7 @@ function groupByController(pods: readonly Pod[], findController: ControllerFinde
     const controller = findController(pod);
     return controller === null ? [] : [{ controller, pod: pod.metadata.name }];
   });
-  return [...grouped(owned, ({ controller }) => formatController(controller))]
+  return [...groupBy(owned, ({ controller }) => formatController(controller))]
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .flatMap(([, all]) =>
       all[0] === undefined ? [] : [{ ...all[0].controller, pods: all.map(({ pod }) => pod).sort() }],

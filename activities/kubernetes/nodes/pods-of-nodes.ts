@@ -1,4 +1,4 @@
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Pod, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort, OwnerReference } from '../api/port.ts';
@@ -10,7 +10,7 @@ export function controllerOf({ metadata }: KubernetesObject): OwnerReference | u
 }
 
 /** A DaemonSet pod or a mirror pod. */
-export function isOfNode(pod: Pod): boolean {
+export function isNodeBoundPod(pod: Pod): boolean {
   return (
     controllerOf(pod)?.kind === 'DaemonSet' || pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined
   );
@@ -26,7 +26,7 @@ export function staysWithNode(pod: Pod): boolean {
     if (key === undefined || key === '') return operator === 'Exists';
     return key === outOfService.key && (operator === 'Exists' || value === outOfService.value);
   });
-  return isOfNode(pod) || tolerates === true;
+  return isNodeBoundPod(pod) || tolerates === true;
 }
 
 /** Like `staysWithNode`, except that a toleration with a time limit does not count. */
@@ -35,7 +35,7 @@ export function staysIndefinitely(pod: Pod): boolean {
   return staysWithNode({ ...pod, spec: { ...pod.spec, tolerations } });
 }
 
-export function isOver({ status }: Pod): boolean {
+export function hasPodFinished({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
@@ -50,7 +50,7 @@ export interface NodeContents {
   readonly attachments: ReadonlyMap<string, readonly VolumeAttachment[]>;
 }
 
-export async function contentsOf(
+export async function readNodeContents(
   port: KubernetesPort,
   asked: readonly NodeRef[],
   signal: AbortSignal,
@@ -65,8 +65,8 @@ export async function contentsOf(
   return {
     nodes,
     theirs,
-    pods: grouped(pods, ({ spec }) => spec.nodeName ?? ''),
-    attachments: grouped(attachments, ({ spec }) => spec.nodeName),
+    pods: groupBy(pods, ({ spec }) => spec.nodeName ?? ''),
+    attachments: groupBy(attachments, ({ spec }) => spec.nodeName),
   };
 }
 
@@ -81,7 +81,7 @@ export function attachmentsOf({ theirs, attachments }: NodeContents): readonly V
 }
 
 /** Up to three pods as `namespace/name`, with their finalizers. */
-export function podsTold(pods: readonly Pod[]): string {
+export function describePods(pods: readonly Pod[]): string {
   const names = pods.slice(0, 3).map(({ metadata }) => {
     const { finalizers = [] } = metadata;
     const held = finalizers.length === 0 ? '' : ` held by finalizer ${finalizers.join(', ')}`;

@@ -1,5 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Pod, VolumeAttachment, Workload } from '../api/objects.ts';
@@ -13,12 +13,12 @@ import {
   type Lease,
   leaseNamespace,
   listShiftedZones,
+  listUnhealthyConditions,
   type Node,
   type NodeClaim,
   nodeKinds,
   nodePoolLabel,
   readyCondition,
-  troublesOf,
   zoneOf,
 } from './node-objects.ts';
 import { controllerOf } from './pods-of-nodes.ts';
@@ -51,20 +51,24 @@ export async function readNodes(
   const witness = nodes.find((node) => isReady(node) && ['fargate', 'hybrid'].includes(getComputeType(node) ?? ''));
   const [detailed, plain] = partition(
     nodes,
-    (node) => !isReady(node) || named.includes(node.metadata.name) || troublesOf(node).length > 0 || node === witness,
+    (node) =>
+      !isReady(node) ||
+      named.includes(node.metadata.name) ||
+      listUnhealthyConditions(node).length > 0 ||
+      node === witness,
   );
   const nodeClaims = await readNodeClaims(port, detailed, signal);
   const shiftedZones = listShiftedZones(nodes);
   const renewed = new Map(leases.map(({ metadata, spec }) => [metadata.name, Date.parse(spec?.renewTime ?? '')]));
-  const podsOf = grouped(pods, ({ spec }) => spec.nodeName ?? '');
-  const attached = grouped(attachments, ({ spec }) => spec.nodeName);
+  const podsOf = groupBy(pods, ({ spec }) => spec.nodeName ?? '');
+  const attached = groupBy(attachments, ({ spec }) => spec.nodeName);
   const view = (node: Node): NodeView => {
     const { name, uid = '' } = node.metadata;
     const condition = readyCondition(node);
     const bound = podsOf.get(name) ?? [];
     const lease = renewed.get(name);
     const since = Date.parse(condition?.lastTransitionTime ?? node.metadata.creationTimestamp ?? '');
-    const troubles = troublesOf(node);
+    const troubles = listUnhealthyConditions(node);
     const computeType = getComputeType(node);
     const nodeClaim = nodeClaims.get(node.spec.providerID ?? '');
     return {

@@ -1,5 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -39,7 +39,7 @@ export async function waitPodsRescheduled(
   pace: ActivityRuntime,
 ): Promise<readonly RescheduledNode[]> {
   // A controller may have lost pods on several nodes, and must replace all of them.
-  const displaced = grouped(
+  const displaced = groupBy(
     nodes.flatMap(({ workloads }) => workloads),
     formatController,
   );
@@ -89,7 +89,7 @@ async function readClusterState(port: KubernetesPort, signal: AbortSignal): Prom
   );
   return {
     readyNodes: new Set(nodes.filter(isReady).map(({ metadata }) => metadata.name)),
-    pods: grouped(pods, (pod) => {
+    pods: groupBy(pods, (pod) => {
       const controller = findController(pod);
       return controller === null ? '' : formatController(controller);
     }),

@@ -1,5 +1,5 @@
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Node, NodeSelectorTerm, Pod, PodSpec, SelectorRequirement, Taint, Toleration } from '../api/objects.ts';
 import type { PendingCause, PendingPods } from './contract.ts';
 
@@ -15,7 +15,7 @@ export function zoneOf({ metadata }: Node): string | null {
  * Why a pod cannot be scheduled on a node, or null. Checks readiness, cordon, taints, node selector, required node
  * affinity and volume topology. Ignores free CPU and memory, which change constantly.
  */
-export function refusalOf(
+export function explainUnschedulable(
   node: Node,
   pod: PodSpec,
   volumePlaces: readonly (readonly NodeSelectorTerm[])[],
@@ -24,7 +24,7 @@ export function refusalOf(
   if (ready !== 'True') return 'not ready';
   if (node.spec.unschedulable === true) return 'cordoned';
   const taint = node.spec.taints?.find(
-    (one) => repels(one) && !pod.tolerations?.some((other) => tolerates(other, one)),
+    (one) => blocksScheduling(one) && !pod.tolerations?.some((other) => tolerates(other, one)),
   );
   if (taint !== undefined) return `taint ${taint.key}`;
   for (const [label, value] of Object.entries(pod.nodeSelector ?? {})) {
@@ -38,7 +38,7 @@ export function refusalOf(
   return null;
 }
 
-function repels({ effect }: Taint): boolean {
+function blocksScheduling({ effect }: Taint): boolean {
   return effect === 'NoSchedule' || effect === 'NoExecute';
 }
 
@@ -97,7 +97,7 @@ export function sortPending(pods: readonly Pod[]): readonly PendingPods[] {
   const pending = pods.filter(
     ({ status, metadata }) => status?.phase === 'Pending' && metadata.deletionTimestamp === undefined,
   );
-  const byCause = grouped(pending, causeOf);
+  const byCause = groupBy(pending, causeOf);
   return [...byCause]
     .flatMap(([cause, all]) => (cause === null ? [] : [{ cause, all }]))
     .map(({ cause, all }) => ({

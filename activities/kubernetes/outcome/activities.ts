@@ -1,6 +1,6 @@
 import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
-import { type ActivityRuntime, activityRuntime, endOfWait } from '../../runtime/activity-runtime.ts';
+import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
 import type { KubernetesClusters } from '../api/port.ts';
@@ -49,7 +49,7 @@ export function createOutcomeActivities({
       const { cluster, region, scope, wait } = input;
       const [port, signal, began] = [clusters.cluster(cluster), pace.signal(), pace.began()];
       const scalableKinds = await listScalableKinds(port, scope, signal);
-      const deadline = endOfWait(pace, began, outcomeTimeouts.starting);
+      const deadline = getWaitDeadline(pace, began, outcomeTimeouts.starting);
       let firstTargets: ReadonlySet<string> | undefined;
       const check = async () => {
         const state = await readLiveState(port, scope, scalableKinds, signal);

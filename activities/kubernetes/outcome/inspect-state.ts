@@ -1,6 +1,6 @@
 import { marks } from '../../../contracts/marks.ts';
 import { formatStartCommand } from '../../../contracts/runbook.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Group } from '../../aws/autoscaling/port.ts';
 import { groupOf } from '../api/discovery.ts';
 import { describeRef, type Kind, kinds } from '../api/kinds.ts';
@@ -165,7 +165,7 @@ function createServiceCheck(
       .filter(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false))
       .map(({ metadata }) => `${metadata.namespace}/${metadata.labels?.['kubernetes.io/service-name']}`),
   );
-  const byNamespace = grouped(workloads, ({ object }) => object.metadata.namespace);
+  const byNamespace = groupBy(workloads, ({ object }) => object.metadata.namespace);
   return (service) => {
     const { metadata, spec } = service;
     const { namespace = '', ownerReferences = [] } = metadata;

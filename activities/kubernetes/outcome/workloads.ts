@@ -1,12 +1,12 @@
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { Group } from '../../aws/autoscaling/port.ts';
 import { kinds } from '../api/kinds.ts';
 import type { KubernetesObject, Node, Pod, PodSpec } from '../api/objects.ts';
 import { instanceIdOf } from '../nodes/node-objects.ts';
 import { controllerOf } from '../nodes/pods-of-nodes.ts';
-import { refusalOf } from '../nodes/scheduling.ts';
+import { explainUnschedulable } from '../nodes/scheduling.ts';
 import { isObserved } from '../workloads/workload-status.ts';
 import type { OutcomeCheckInput } from './contract.ts';
 import type { PodDiagnosis } from './diagnose-pod.ts';
@@ -46,7 +46,7 @@ export function groupWorkloads({ controllers, pods }: LiveState): readonly LiveW
   };
   const running = pods.filter((pod) => !isFinished(pod));
   const owned = running.flatMap((pod) => listOwners(pod).map((owner) => ({ owner, pod })));
-  const podsByOwner = grouped(owned, ({ owner }) => owner);
+  const podsByOwner = groupBy(owned, ({ owner }) => owner);
   // A Deployment represents its ReplicaSets. A controller under a custom resource has its own replica count.
   const topLevel = controllers.filter(({ object }) => listOwners(object)[0]?.kind !== kinds.deployment);
   return [
@@ -161,7 +161,7 @@ export function findUnrelatedFailures(
   // A group without a node does not show which pods it would take.
   const isUnrestricted = members.length === 0 || members.some((group) => group.nodes.length === 0);
   const mayRunOnGroups = (spec: PodSpec) =>
-    isUnrestricted || templates.some((node) => refusalOf(node, spec, []) === null);
+    isUnrestricted || templates.some((node) => explainUnschedulable(node, spec, []) === null);
   const existing = new Set(nodes.map(({ metadata }) => metadata.name));
   return {
     explainTemplate: (spec) => (spec === undefined || mayRunOnGroups(spec) ? null : elsewhere),

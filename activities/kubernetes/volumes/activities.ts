@@ -12,7 +12,7 @@ import { readClaimFacts } from './read-claim-facts.ts';
 import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
 import { recreateClaim, restoreClaim } from './recreate-claim.ts';
 import { restorePersistentVolume, swapPersistentVolume } from './swap-volume.ts';
-import { ebsVolumeOf } from './volume-state.ts';
+import { getEbsVolumeId } from './volume-state.ts';
 import { readBinding, readReadiness, waitClaimBound, waitWorkloadQuiet, waitWorkloadReady } from './waits.ts';
 
 export interface ClaimDependencies {
@@ -96,7 +96,7 @@ export async function readVolumeUsers(
     instanceIds.length === 0 ? [] : port.list<Node>(kinds.node, {}, signal),
   ]);
   const read = (volume: PersistentVolume): readonly VolumeUser[] => {
-    const volumeId = ebsVolumeOf(volume);
+    const volumeId = getEbsVolumeId(volume);
     return volumeId !== null && volumeIds.includes(volumeId) ? [userOf(volume, volumeId)] : [];
   };
   const { values, skipped } = readableMembers(volumes, read, ({ metadata }) => `PersistentVolume ${metadata.name}`);

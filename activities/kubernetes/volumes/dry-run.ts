@@ -10,7 +10,7 @@ import { type HeldObjectRef, holdPatch } from '../workloads/hold-object.ts';
 import type { DryRunInput, DryRunOutcome } from './contract.ts';
 import { retainPatch } from './reclaim-policy.ts';
 import { claimOf } from './recreate-claim.ts';
-import { markPatch, originalOf, volumeObjectOf } from './swap-volume.ts';
+import { originalOf, reboundPatch, volumeObjectOf } from './swap-volume.ts';
 
 /** A refusal may quote the object. */
 const longestMessage = 400;
@@ -29,7 +29,7 @@ export async function dryRunChanges(
   const unanswered: string[] = [];
   for (const { change, undo } of changes) {
     const detail = `${change.verb} ${targetOf(change)}${undo ? ', to undo it' : ''}`;
-    const problem = await askAbout(port, change, signal);
+    const problem = await dryRunChange(port, change, signal);
     if (problem === null) continue;
     // Strip the request prefix, which repeats the change.
     const message = problem.message.slice(problem.message.indexOf(': ') + 1, longestMessage).trim();
@@ -72,7 +72,7 @@ function clusterChanges(input: DryRunInput): readonly PlannedChange[] {
     planned.push({ change: { verb: 'create', kind: kinds.volume, object: volumeObjectOf(swap) } });
     // A PVC that the plan recreates does not exist yet.
     if (swap.claim !== null && recreateClaim === null) {
-      const body = markPatch(input.recoveryId);
+      const body = reboundPatch(input.recoveryId);
       planned.push({ change: { verb: 'patch', kind: kinds.claim, ref: swap.claim, body } });
     }
   }
@@ -112,7 +112,7 @@ async function holdChanges(
 }
 
 /** Null if the API server accepts the change. Transient errors are thrown and retried. */
-async function askAbout(port: KubernetesPort, change: Change, signal: AbortSignal): Promise<RekindleError | null> {
+async function dryRunChange(port: KubernetesPort, change: Change, signal: AbortSignal): Promise<RekindleError | null> {
   try {
     await port.dryRun(change);
     return null;
@@ -121,14 +121,14 @@ async function askAbout(port: KubernetesPort, change: Change, signal: AbortSigna
     // The object that the plan replaces has the name, and all other checks passed.
     if (error.code === 'already-exists') return null;
     if (error.code === 'not-found' && change.verb !== 'create') return null;
-    if (error.code === 'quota-exceeded' && (await freesEnough(port, change, error.message, signal))) return null;
+    if (error.code === 'quota-exceeded' && (await fitsAfterDeletion(port, change, error.message, signal))) return null;
     if (error.retryable && !/failed calling webhook/.test(error.message)) throw error;
     return error;
   }
 }
 
 /** The old PVC counts against the quota until it is deleted. */
-async function freesEnough(
+async function fitsAfterDeletion(
   port: KubernetesPort,
   change: Change,
   refusal: string,

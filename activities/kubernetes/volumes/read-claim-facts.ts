@@ -17,7 +17,7 @@ import type {
   Workload,
 } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
-import { refusalOf, zoneOf } from '../nodes/scheduling.ts';
+import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
@@ -262,11 +262,11 @@ function zoneFit(zone: string, nodes: readonly Node[], pods: readonly PlacedPod[
   let fittingNodes = nodes.length;
   let fittingAlone = nodes.length;
   for (const { pod, otherVolumePlaces } of asked) {
-    const refusals = nodes.map((node) => refusalOf(node, pod, otherVolumePlaces));
+    const refusals = nodes.map((node) => explainUnschedulable(node, pod, otherVolumePlaces));
     for (const refusal of refusals) if (refusal !== null) reasons.add(refusal);
     // Consumers may run on different nodes, so the most constrained one decides.
     fittingNodes = Math.min(fittingNodes, refusals.filter((refusal) => refusal === null).length);
-    fittingAlone = Math.min(fittingAlone, nodes.filter((node) => refusalOf(node, pod, []) === null).length);
+    fittingAlone = Math.min(fittingAlone, nodes.filter((node) => explainUnschedulable(node, pod, []) === null).length);
   }
   return { zone, nodes: nodes.length, fittingNodes, fittingAlone, reasons: [...reasons].sort() };
 }

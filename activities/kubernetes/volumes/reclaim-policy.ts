@@ -1,14 +1,14 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { kinds } from '../api/kinds.ts';
 import {
   formerPolicyAnnotation,
-  madeBy,
+  getRecoveryId,
   recoveryAnnotation,
-  recoveryMarks,
+  recoveryAnnotations,
   swappedAnnotation,
   workflowAnnotation,
-} from '../api/marks.ts';
+} from '../api/annotations.ts';
+import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { RestoreReclaimPolicyInput, RetainVolumeInput } from './contract.ts';
@@ -16,7 +16,7 @@ import type { RestoreReclaimPolicyInput, RetainVolumeInput } from './contract.ts
 /** Returns the reclaim policy from before this recovery. */
 export async function retainVolume(port: KubernetesPort, input: RetainVolumeInput): Promise<{ former: string }> {
   const volume = await port.read<PersistentVolume>(kinds.volume, input);
-  const ours = volume !== null && madeBy(volume) === input.recoveryId;
+  const ours = volume !== null && getRecoveryId(volume) === input.recoveryId;
   if (volume === null || (volume.metadata.uid !== input.uid && !ours)) {
     throw new RekindleError('drifted', `PersistentVolume ${input.name} is not the one that the plan was made for`);
   }
@@ -32,7 +32,7 @@ export async function retainVolume(port: KubernetesPort, input: RetainVolumeInpu
 
 export function retainPatch(holder: RecoveryIdentity, former: string): MergePatch {
   return {
-    metadata: { annotations: { ...recoveryMarks(holder), [formerPolicyAnnotation]: former } },
+    metadata: { annotations: { ...recoveryAnnotations(holder), [formerPolicyAnnotation]: former } },
     spec: { persistentVolumeReclaimPolicy: 'Retain' },
   };
 }
@@ -43,7 +43,7 @@ export async function restoreReclaimPolicy(port: KubernetesPort, input: RestoreR
   if (volume === null) return `PersistentVolume ${input.name} is gone`;
   const former = volume.metadata.annotations?.[formerPolicyAnnotation];
   if (volume.metadata.annotations?.[swappedAnnotation] === input.recoveryId) return 'the new object stays Retain';
-  if (madeBy(volume) !== input.recoveryId || former === undefined) return 'the policy was never changed';
+  if (getRecoveryId(volume) !== input.recoveryId || former === undefined) return 'the policy was never changed';
   await port.patch(
     kinds.volume,
     input,

@@ -1,13 +1,13 @@
-import { claimGuards, claimProtection } from '../../../contracts/finalizers.ts';
+import { claimProtection, listBlockingPvcFinalizers } from '../../../contracts/finalizers.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { getRecoveryId, recoveryAnnotations } from '../api/annotations.ts';
 import { withAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
-import { madeBy, recoveryMarks } from '../api/marks.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { isOver } from '../nodes/pods-of-nodes.ts';
+import { hasPodFinished } from '../nodes/pods-of-nodes.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { podUsesClaim } from '../workloads/workload-reference.ts';
 import type { RecreateClaimInput, RecreatedClaim, RestoreClaimInput } from './contract.ts';
@@ -32,13 +32,13 @@ export async function recreateClaim(
     }
     const { uid = '', deletionTimestamp, finalizers = [] } = there.metadata;
     const target = `claim ${ref.namespace}/${ref.name}`;
-    const guards = claimGuards(finalizers);
+    const guards = listBlockingPvcFinalizers(finalizers);
     const guarded = guards.length === 0 ? '' : `, guarded by finalizer ${guards.join(', ')}`;
     if (deletionTimestamp !== undefined) {
       await liftProtection(port, there, input, pace);
       return { missing: `${target} is being deleted${guarded}` };
     }
-    if (madeBy(there) === recoveryId) return { done: { uid, alreadyThere: true } };
+    if (getRecoveryId(there) === recoveryId) return { done: { uid, alreadyThere: true } };
     if (uid !== replaceUid) {
       throw new RekindleError('drifted', `${target} was created by somebody else meanwhile`);
     }
@@ -51,7 +51,7 @@ export async function recreateClaim(
 }
 
 export function claimOf(input: RecreateClaimInput): PersistentVolumeClaim {
-  return withAnnotations(input.desired, recoveryMarks(input)) as PersistentVolumeClaim;
+  return withAnnotations(input.desired, recoveryAnnotations(input)) as PersistentVolumeClaim;
 }
 
 /**
@@ -80,7 +80,7 @@ export async function restoreClaim(
       await liftProtection(port, there, input, pace);
       return { missing: `${target} is being deleted` };
     }
-    if (madeBy(there) !== recoveryId) return { done: `${target} was left as it is` };
+    if (getRecoveryId(there) !== recoveryId) return { done: `${target} was left as it is` };
     await port.remove(kinds.claim, ref, { uid });
     return { missing: `${target} is being deleted` };
   });
@@ -96,9 +96,9 @@ async function liftProtection(
   const { name, namespace = '', uid = '', resourceVersion = '', finalizers = [] } = metadata;
   if (heldPod === undefined || !finalizers.includes(claimProtection)) return;
   const pods = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());
-  const isStopped = (pod: Pod) => pod.metadata.name === heldPod && isPodHeld(pod, recoveryId) && isOver(pod);
+  const isStopped = (pod: Pod) => pod.metadata.name === heldPod && isPodHeld(pod, recoveryId) && hasPodFinished(pod);
   if (!pods.filter((pod) => podUsesClaim(pod.spec, name)).every(isStopped)) return;
-  const patch = { metadata: { finalizers: claimGuards(finalizers) } };
+  const patch = { metadata: { finalizers: listBlockingPvcFinalizers(finalizers) } };
   await port.patch(kinds.claim, metadata, patch, { uid, resourceVersion }).catch((error: unknown) => {
     if (!(error instanceof RekindleError) || (error.code !== 'conflict' && error.code !== 'not-found')) throw error;
   });

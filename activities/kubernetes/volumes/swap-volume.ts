@@ -1,11 +1,16 @@
-import { volumeGuards } from '../../../contracts/finalizers.ts';
+import { listBlockingPvFinalizers } from '../../../contracts/finalizers.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import {
+  formerPolicyAnnotation,
+  reboundAnnotation,
+  recoveryAnnotations,
+  swappedAnnotation,
+} from '../api/annotations.ts';
 import { withAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
-import { formerPolicyAnnotation, reboundAnnotation, recoveryMarks, swappedAnnotation } from '../api/marks.ts';
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
@@ -19,7 +24,7 @@ export async function swapPersistentVolume(
   const { name } = input.desired.metadata;
   const there = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
   if (there !== null && isOurs(there, input)) {
-    await markClaim(port, input.claim, input.recoveryId);
+    await annotatePvc(port, input.claim, input.recoveryId);
     return { name, uid: there.metadata.uid ?? '', alreadyThere: true };
   }
   await requireClaim(port, input, pace);
@@ -31,7 +36,7 @@ export async function swapPersistentVolume(
     await removeVolumeObject(port, there, pace);
   }
   const created = await createVolumeObject(port, input);
-  await markClaim(port, input.claim, input.recoveryId);
+  await annotatePvc(port, input.claim, input.recoveryId);
   return { name, uid: created.metadata.uid ?? '', alreadyThere: false };
 }
 
@@ -48,7 +53,7 @@ export async function restorePersistentVolume(
   const there = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
   if (there !== null) {
     if (!isSwapped(there, recoveryId)) {
-      await markClaim(port, input.claim, null);
+      await annotatePvc(port, input.claim, null);
       return `PersistentVolume ${name} is the original`;
     }
     await requireUnattached(port, name, pace);
@@ -56,7 +61,7 @@ export async function restorePersistentVolume(
   }
   if (original === null) return `PersistentVolume ${name} is gone again`;
   await port.create(kinds.volume, originalOf(input, original));
-  await markClaim(port, input.claim, null);
+  await annotatePvc(port, input.claim, null);
   return `PersistentVolume ${name} is back as it was`;
 }
 
@@ -64,26 +69,26 @@ export async function restorePersistentVolume(
 export function originalOf(holder: RecoveryIdentity, original: PersistentVolume): PersistentVolume {
   const former = original.spec.persistentVolumeReclaimPolicy ?? 'Retain';
   const retained = { ...original, spec: { ...original.spec, persistentVolumeReclaimPolicy: 'Retain' } };
-  const marks = { ...recoveryMarks(holder), [formerPolicyAnnotation]: former };
+  const marks = { ...recoveryAnnotations(holder), [formerPolicyAnnotation]: former };
   return withAnnotations(retained, marks) as PersistentVolume;
 }
 
 /** Null removes the annotation. Ignores a deleted or recreated PVC. */
-async function markClaim(
+async function annotatePvc(
   port: KubernetesPort,
   claim: { readonly namespace: string; readonly name: string; readonly uid?: string } | null,
   recoveryId: string | null,
 ): Promise<void> {
   if (claim === null) return;
   try {
-    await port.patch(kinds.claim, claim, markPatch(recoveryId), claim.uid === undefined ? {} : { uid: claim.uid });
+    await port.patch(kinds.claim, claim, reboundPatch(recoveryId), claim.uid === undefined ? {} : { uid: claim.uid });
   } catch (error) {
     const gone = error instanceof RekindleError && (error.code === 'not-found' || error.code === 'conflict');
     if (!gone) throw error;
   }
 }
 
-export function markPatch(recoveryId: string | null): MergePatch {
+export function reboundPatch(recoveryId: string | null): MergePatch {
   return { metadata: { annotations: { [reboundAnnotation]: recoveryId } } };
 }
 
@@ -98,7 +103,7 @@ function isOurs(volume: PersistentVolume, { recoveryId }: SwapVolumeInput): bool
 export function volumeObjectOf(input: SwapVolumeInput): PersistentVolume {
   const { desired, formerPolicy, recoveryId } = input;
   return withAnnotations(desired, {
-    ...recoveryMarks(input),
+    ...recoveryAnnotations(input),
     [swappedAnnotation]: recoveryId,
     ...(formerPolicy !== null && { [formerPolicyAnnotation]: formerPolicy }),
   }) as PersistentVolume;
@@ -148,7 +153,7 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
       `PersistentVolume ${name} is not Retain any more: deleting it could delete data`,
     );
   }
-  const foreign = volumeGuards(seen.metadata.finalizers ?? [])[0];
+  const foreign = listBlockingPvFinalizers(seen.metadata.finalizers ?? [])[0];
   if (foreign !== undefined) {
     throw new RekindleError('volume-object-guarded', `PersistentVolume ${name} carries the finalizer ${foreign}`);
   }
@@ -158,13 +163,13 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
     if (volume.metadata.deletionTimestamp === undefined) {
       await port.remove(kinds.volume, { name }, { uid });
     } else if ((volume.metadata.finalizers ?? []).length > 0) {
-      await takeOffFinalizers(port, volume);
+      await removeFinalizers(port, volume);
     }
     return { missing: `PersistentVolume ${name} is being deleted` };
   });
 }
 
-async function takeOffFinalizers(port: KubernetesPort, { metadata }: PersistentVolume): Promise<void> {
+async function removeFinalizers(port: KubernetesPort, { metadata }: PersistentVolume): Promise<void> {
   const { name, uid = '', resourceVersion = '' } = metadata;
   try {
     await port.patch(kinds.volume, { name }, { metadata: { finalizers: null } }, { uid, resourceVersion });

@@ -3,9 +3,9 @@ import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
+import { getRecoveryId } from '../api/annotations.ts';
 import { cleanDefinition } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
-import { madeBy } from '../api/marks.ts';
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort, ListSelection } from '../api/port.ts';
 import type { ClaimState, StorageClassState, VolumeSource, VolumeState } from './contract.ts';
@@ -40,7 +40,7 @@ export function volumeState(volume: PersistentVolume): VolumeState {
     capacityBytes: quantityBytes(spec.capacity?.storage),
     claimUid: spec.claimRef?.uid ?? null,
     finalizers: metadata.finalizers ?? [],
-    madeByRecovery: madeBy(volume),
+    madeByRecovery: getRecoveryId(volume),
     definition: cleanDefinition(volume),
   };
 }
@@ -57,7 +57,7 @@ export function sourceOf({ spec }: PersistentVolume): VolumeSource {
 }
 
 /** The PV's EBS volume ID; null for other volume types. */
-export function ebsVolumeOf(volume: PersistentVolume): string | null {
+export function getEbsVolumeId(volume: PersistentVolume): string | null {
   const source = sourceOf(volume);
   return source.kind === 'other' ? null : (parseVolumeHandle(source.handle)?.volumeId ?? null);
 }

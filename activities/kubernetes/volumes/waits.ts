@@ -3,8 +3,8 @@ import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { holdAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import { holdAnnotation } from '../api/marks.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment, Workload } from '../api/objects.ts';
 import { describePodState } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
@@ -12,7 +12,7 @@ import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { findMember, isReady, listMemberNames } from '../workloads/members.ts';
 import { podUsesClaim, templateUseOf } from '../workloads/workload-reference.ts';
-import { missingStop } from '../workloads/workload-status.ts';
+import { explainNotStopped } from '../workloads/workload-status.ts';
 import type {
   ClaimBinding,
   ClaimName,
@@ -37,7 +37,7 @@ export async function waitWorkloadQuiet(
   return poll(pace, limitSeconds, 'workload-not-quiet', async () => {
     // Check controllers before pods: once they have observed the stop, they create no more.
     for (const workload of workloads) {
-      const missing = await missingStop(port, workload, pace.signal());
+      const missing = await explainNotStopped(port, workload, pace.signal());
       if (missing !== null) return { missing };
     }
     const all = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());

@@ -1,9 +1,9 @@
 import { isUnsupportedFormat } from '../../../errors/formats.ts';
+import { holdAllowedAnnotation } from '../api/annotations.ts';
 import { cleanDefinition } from '../api/definitions.ts';
-import { holdAllowedAnnotation } from '../api/marks.ts';
 import type { Pod, Workload } from '../api/objects.ts';
 import type { OwnerReference } from '../api/port.ts';
-import type { Consumer, HoldMeans, PodUse } from './contract.ts';
+import type { Consumer, PodUse, StopMethod } from './contract.ts';
 import { type HoldRecord, holdRecordOf } from './hold-methods.ts';
 import { type DisruptionBudget, findBlockingBudgets, findMember } from './members.ts';
 import { findWorkloadChain, idleAutoscalersOf, type Watchers } from './reconcilers.ts';
@@ -32,18 +32,18 @@ export function consumersOf(claim: string, contents: NamespaceContents): PlainCo
     known.pods.push(...pods);
     found.set(key, known);
   };
-  for (const pod of contents.pods) if (podUsesClaim(pod.spec, claim)) add(topOf(pod, byUid), [pod]);
+  for (const pod of contents.pods) if (podUsesClaim(pod.spec, claim)) add(findTopOwner(pod, byUid), [pod]);
   for (const workload of contents.workloads) {
     // Skip a Deployment's old ReplicaSets and a CronJob's finished Jobs.
     const asks = !byUid.has(controllerOf(workload)?.uid) || isActive(workload);
-    if (asks && workloadUsesClaim(workload, claim)) add(topOf(workload, byUid), []);
+    if (asks && workloadUsesClaim(workload, claim)) add(findTopOwner(workload, byUid), []);
   }
   return [...found.values()]
     .map(({ object, pods }) => consumer(claim, object, pods, byUid, contents))
     .sort((left, right) => `${left.kind}/${left.name}`.localeCompare(`${right.kind}/${right.name}`));
 }
 
-function topOf(start: Workload | Pod, byUid: ReadonlyMap<string | undefined, Workload>): Workload | Pod {
+function findTopOwner(start: Workload | Pod, byUid: ReadonlyMap<string | undefined, Workload>): Workload | Pod {
   let current = start;
   for (;;) {
     // A Job counts separately: its CronJob only creates the next one.
@@ -77,7 +77,7 @@ function consumer(
     name,
     uid,
     object,
-    means: meansOf(object, foreign),
+    means: selectStopMethod(object, foreign),
     replicas: typeof replicas === 'number' ? replicas : null,
     reconcilers,
     idleAutoscalers: idleAutoscalersOf(workload, contents),
@@ -102,9 +102,9 @@ function recordOf(object: Workload | Pod): HoldRecord | null {
   }
 }
 
-function meansOf(object: Workload | Pod, foreign: OwnerReference | null): HoldMeans {
+function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null): StopMethod {
   const kind = object.kind ?? '';
-  if (kind === 'Pod') return meansOfPod(object as Pod, foreign);
+  if (kind === 'Pod') return selectPodStopMethod(object as Pod, foreign);
   if (foreign !== null && object.metadata.annotations?.[holdAllowedAnnotation] !== 'true') {
     return impossible(
       `it is run by ${foreign.kind} ${foreign.name}, whose operator would bring it back; pause that operator, ` +
@@ -130,7 +130,7 @@ function meansOf(object: Workload | Pod, foreign: OwnerReference | null): HoldMe
   }
 }
 
-function meansOfPod(pod: Pod, foreign: OwnerReference | null): HoldMeans {
+function selectPodStopMethod(pod: Pod, foreign: OwnerReference | null): StopMethod {
   const { phase } = pod.status ?? {};
   if (phase === 'Succeeded' || phase === 'Failed') return { kind: 'none' };
   if (foreign !== null)
@@ -138,7 +138,7 @@ function meansOfPod(pod: Pod, foreign: OwnerReference | null): HoldMeans {
   return impossible('no controller would bring a bare pod back; delete it by hand');
 }
 
-function impossible(why: string): HoldMeans {
+function impossible(why: string): StopMethod {
   return { kind: 'impossible', why };
 }
 

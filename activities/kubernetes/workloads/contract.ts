@@ -25,7 +25,7 @@ export interface Reconciler {
 }
 
 /** How a workload is stopped. */
-export type HoldMeans =
+export type StopMethod =
   | { readonly kind: 'scale' }
   | { readonly kind: 'suspend' }
   /** No stop is needed, as for a finished Job or a completed pod. */
@@ -41,7 +41,7 @@ export interface WorkloadRef {
 
 /** The top-level owner of pods that use the PVC. */
 export interface Consumer extends WorkloadRef {
-  readonly means: HoldMeans;
+  readonly means: StopMethod;
   /** The replicas before any hold. Null for kinds without replicas. */
   readonly replicas: number | null;
   readonly reconcilers: readonly Reconciler[];

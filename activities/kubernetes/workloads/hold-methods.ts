@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { marks } from '../../../contracts/marks.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
+import { holdAnnotation, parseJsonAnnotation } from '../api/annotations.ts';
 import { type Kind, kinds } from '../api/kinds.ts';
-import { holdAnnotation, parseJsonAnnotation } from '../api/marks.ts';
 import type { Workload } from '../api/objects.ts';
 import type { KubernetesObject, MergePatch } from '../api/port.ts';
 import { mergePatches } from '../api/port.ts';
@@ -15,22 +15,22 @@ import type { ReconcilerKind } from './contract.ts';
  */
 export interface HoldMethod {
   readonly kind: Kind;
-  capture(object: KubernetesObject): Before;
+  capture(object: KubernetesObject): PreviousState;
   /** A patch that the controller must observe before `hold`; null if none is needed. */
   prepare(object: KubernetesObject): MergePatch | null;
   /** Whether `before` shows that a preparation was needed. */
-  prepared(before: Before): boolean;
+  prepared(before: PreviousState): boolean;
   hold(object: KubernetesObject): MergePatch;
   /** The field that `hold` sets, to look up its field manager. */
   readonly field: readonly string[];
   /** Whether the object's fields show the hold in effect. */
   holds(object: KubernetesObject): boolean;
-  restore(before: Before, object: KubernetesObject): MergePatch;
+  restore(before: PreviousState, object: KubernetesObject): MergePatch;
 }
 
 const unprepared = { prepare: () => null, prepared: () => false } as const;
 
-const scaled = (kind: Kind): HoldMethod => ({
+const scaleMethod = (kind: Kind): HoldMethod => ({
   kind,
   capture: (object) => ({ replicas: (object as Workload).spec.replicas ?? 1 }),
   ...unprepared,
@@ -40,7 +40,7 @@ const scaled = (kind: Kind): HoldMethod => ({
   restore: ({ replicas }, object) => ((object as Workload).spec.replicas === 0 ? { spec: { replicas } } : {}),
 });
 
-const plainStatefulSet = scaled(kinds.statefulSet);
+const plainStatefulSet = scaleMethod(kinds.statefulSet);
 
 /** With `whenScaled: Delete`, a scale-down deletes the PVCs, so the policy is set to Retain first. */
 const statefulSet: HoldMethod = {
@@ -65,7 +65,7 @@ function whenScaledOf(object: KubernetesObject): string | undefined {
   return (object as Workload).spec.persistentVolumeClaimRetentionPolicy?.whenScaled;
 }
 
-const suspended = (kind: Kind): HoldMethod => ({
+const suspendMethod = (kind: Kind): HoldMethod => ({
   kind,
   capture: (object) => ({ suspend: (object as Workload).spec.suspend ?? null }),
   ...unprepared,
@@ -206,19 +206,19 @@ const pod: HoldMethod = {
 };
 
 const methods: Readonly<Record<string, HoldMethod>> = {
-  Deployment: scaled(kinds.deployment),
+  Deployment: scaleMethod(kinds.deployment),
   StatefulSet: statefulSet,
-  ReplicaSet: scaled(kinds.replicaSet),
-  ReplicationController: scaled(kinds.replicationController),
-  CronJob: suspended(kinds.cronJob),
+  ReplicaSet: scaleMethod(kinds.replicaSet),
+  ReplicationController: scaleMethod(kinds.replicationController),
+  CronJob: suspendMethod(kinds.cronJob),
   Pod: pod,
   ...({
     HorizontalPodAutoscaler: autoscaler,
     ScaledObject: scaledObject,
     Application: argoApplication,
     ApplicationSet: argoApplicationSet,
-    Kustomization: suspended(kinds.fluxKustomization),
-    HelmRelease: suspended(kinds.fluxHelmRelease),
+    Kustomization: suspendMethod(kinds.fluxKustomization),
+    HelmRelease: suspendMethod(kinds.fluxHelmRelease),
   } satisfies Record<ReconcilerKind, HoldMethod>),
 };
 
@@ -230,7 +230,7 @@ export function holdMethodOf(kind: string): HoldMethod {
 }
 
 /** The fields that a hold changes, as they were before the first hold. Absent fields are null. */
-export type Before = Readonly<Record<string, string | number | boolean | null | object>>;
+export type PreviousState = Readonly<Record<string, string | number | boolean | null | object>>;
 
 /**
  * Stored on the held object, so it lasts as long as the object. Invariants:
@@ -240,7 +240,7 @@ export type Before = Readonly<Record<string, string | number | boolean | null | 
  */
 export interface HoldRecord {
   readonly holders: readonly RecoveryIdentity[];
-  readonly before: Before;
+  readonly before: PreviousState;
 }
 
 const holdSchema = z.object({
@@ -253,7 +253,7 @@ export function holdRecordOf(object: KubernetesObject): HoldRecord | null {
   return parseJsonAnnotation('workload-hold', object, holdAnnotation, holdSchema) as HoldRecord | null;
 }
 
-export function withHolder(record: HoldRecord | null, holder: RecoveryIdentity, before: Before): HoldRecord {
+export function withHolder(record: HoldRecord | null, holder: RecoveryIdentity, before: PreviousState): HoldRecord {
   if (record === null) return { holders: [holder], before };
   if (isHeldBy(record, holder.recoveryId)) return record;
   return { ...record, holders: [...record.holders, holder] };

@@ -3,8 +3,8 @@ import { formats } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { holdAnnotation } from '../api/annotations.ts';
 import { describeRef } from '../api/kinds.ts';
-import { holdAnnotation } from '../api/marks.ts';
 import type { Workload } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort, MergePatch } from '../api/port.ts';
 import { mergePatches } from '../api/port.ts';
@@ -53,12 +53,12 @@ export async function holdObject(
         wasHolder = true;
         continue;
       }
-      if (!method.holds(object) && method.prepared(record.before)) await observed(port, ref, object, pace);
+      if (!method.holds(object) && method.prepared(record.before)) await waitUntilObserved(port, ref, object, pace);
       if (!method.holds(object)) await write(port, ref, object, mergePatches(recordPatch(record), method.hold(object)));
       else if (record !== known) await write(port, ref, object, recordPatch(record));
       return record;
     } catch (error) {
-      await again(error, round, pace);
+      await backOffOnConflict(error, round, pace);
     }
   }
 }
@@ -96,16 +96,16 @@ export async function releaseObject(
     const record = holdRecordOf(object);
     if (record === null || !isHeldBy(record, recoveryId)) {
       const others = record?.holders ?? [];
-      return { restored: others.length === 0, stillHeldBy: others, state: heldBy(others) ?? 'was not held' };
+      return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'was not held' };
     }
     const rest = withoutHolder(record, recoveryId);
     const patch = rest === null ? mergePatches(method.restore(record.before, object), noRecord) : recordPatch(rest);
     try {
       await write(port, ref, object, patch);
       const others = rest?.holders ?? [];
-      return { restored: rest === null, stillHeldBy: others, state: heldBy(others) ?? 'put back' };
+      return { restored: rest === null, stillHeldBy: others, state: describeHolders(others) ?? 'put back' };
     } catch (error) {
-      await again(error, round, pace);
+      await backOffOnConflict(error, round, pace);
     }
   }
 }
@@ -120,7 +120,7 @@ function recordPatch(record: HoldRecord): MergePatch {
   };
 }
 
-function heldBy(others: readonly RecoveryIdentity[]): string | null {
+function describeHolders(others: readonly RecoveryIdentity[]): string | null {
   return others.length === 0 ? null : `still held by ${others.map(({ workflowId }) => workflowId).join(', ')}`;
 }
 
@@ -137,13 +137,13 @@ function requireSame(ref: HeldObjectRef, object: KubernetesObject): void {
   throw new RekindleError('drifted', `${describeRef(holdMethodOf(ref.kind).kind, ref)} was recreated since the plan`);
 }
 
-async function again(error: unknown, round: number, pace: ActivityRuntime): Promise<void> {
+async function backOffOnConflict(error: unknown, round: number, pace: ActivityRuntime): Promise<void> {
   if (!(error instanceof RekindleError) || error.code !== 'conflict' || round >= rounds) throw error;
   await pace.sleep(50 * round);
 }
 
 /** Waits until the controller has observed the written generation. */
-async function observed(
+async function waitUntilObserved(
   port: KubernetesPort,
   ref: HeldObjectRef,
   written: KubernetesObject,

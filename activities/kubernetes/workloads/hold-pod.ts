@@ -5,7 +5,7 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { type Look, poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
 import { kinds, type ObjectRef } from '../api/kinds.ts';
 import type { Pod, Workload } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
@@ -32,7 +32,7 @@ export async function holdPod(
   const ref = { kind: 'Pod', namespace, name };
   const target = `pod ${namespace}/${name}`;
   let lastSeen = pace.now();
-  const check = async (): Promise<Look<HoldRecord | null>> => {
+  const check = async (): Promise<PollResult<HoldRecord | null>> => {
     const pod = await port.read<Pod>(kinds.pod, ref, pace.signal());
     if (pod === null)
       return pace.now() - lastSeen >= replacementMs ? { done: null } : { missing: `${target} does not exist` };

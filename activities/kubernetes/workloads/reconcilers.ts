@@ -1,6 +1,6 @@
 /** Finds the GitOps controllers and autoscalers that act on an object, up to the top of their ownership chain. Pure. */
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
-import { holdAnnotation } from '../api/marks.ts';
+import { holdAnnotation } from '../api/annotations.ts';
 import type { Workload } from '../api/objects.ts';
 import type { KubernetesObject, OwnerReference } from '../api/port.ts';
 import type { ManagedApplication, Reconciler, ReconcilerKind } from './contract.ts';

@@ -11,30 +11,30 @@ import { holdMethodOf } from './hold-methods.ts';
 import { describeObject, describeResumed, describeWriter, findResumed } from './pause-reconcilers.ts';
 
 /** `idle`: the workload runs no pods by design, so it cannot be verified. */
-export type Standing = { readonly kind: 'ready' } | { readonly kind: 'missing' | 'idle'; readonly detail: string };
+export type RunStatus = { readonly kind: 'ready' } | { readonly kind: 'missing' | 'idle'; readonly detail: string };
 
-const ready: Standing = { kind: 'ready' };
-const missing = (detail: string): Standing => ({ kind: 'missing', detail });
-const idle = (detail: string): Standing => ({ kind: 'idle', detail });
+const ready: RunStatus = { kind: 'ready' };
+const missing = (detail: string): RunStatus => ({ kind: 'missing', detail });
+const idle = (detail: string): RunStatus => ({ kind: 'idle', detail });
 
 interface WorkloadKind {
   readonly kind: (typeof kinds)[keyof typeof kinds] & Kind;
   /** `found` is undefined if the object does not exist. */
-  readonly standing: (found: KubernetesObject | undefined) => Standing;
+  readonly standing: (found: KubernetesObject | undefined) => RunStatus;
 }
 
 /** Readiness checks for the kinds that run pods, by Velero's resource names. */
 export const workloadKinds: Readonly<Record<string, WorkloadKind>> = {
-  'deployments.apps': { kind: kinds.deployment, standing: replicated },
-  'statefulsets.apps': { kind: kinds.statefulSet, standing: replicated },
-  'replicasets.apps': { kind: kinds.replicaSet, standing: replicated },
-  replicationcontrollers: { kind: kinds.replicationController, standing: replicated },
-  'daemonsets.apps': { kind: kinds.daemonSet, standing: onNodes },
-  'jobs.batch': { kind: kinds.job, standing: job },
-  pods: { kind: kinds.pod, standing: pod },
+  'deployments.apps': { kind: kinds.deployment, standing: checkReplicas },
+  'statefulsets.apps': { kind: kinds.statefulSet, standing: checkReplicas },
+  'replicasets.apps': { kind: kinds.replicaSet, standing: checkReplicas },
+  replicationcontrollers: { kind: kinds.replicationController, standing: checkReplicas },
+  'daemonsets.apps': { kind: kinds.daemonSet, standing: checkDaemonSet },
+  'jobs.batch': { kind: kinds.job, standing: checkJob },
+  pods: { kind: kinds.pod, standing: checkPod },
 };
 
-function replicated(found: KubernetesObject | undefined): Standing {
+function checkReplicas(found: KubernetesObject | undefined): RunStatus {
   if (found === undefined) return missing('absent');
   const workload = found as Workload;
   const wanted = workload.spec.replicas ?? 1;
@@ -54,7 +54,7 @@ export function describeReplicaFailure({ status }: KubernetesObject): string | u
   return failure && `pod creation fails: ${vendorMessage(String(failure.message))}`;
 }
 
-function onNodes(found: KubernetesObject | undefined): Standing {
+function checkDaemonSet(found: KubernetesObject | undefined): RunStatus {
   if (found === undefined) return missing('absent');
   const { desiredNumberScheduled: wanted = 0, numberReady = 0 } = (found.status ?? {}) as {
     desiredNumberScheduled?: number;
@@ -65,7 +65,7 @@ function onNodes(found: KubernetesObject | undefined): Standing {
   return numberReady >= wanted ? ready : missing(`it is ready on ${numberReady} of ${wanted} nodes`);
 }
 
-function job(found: KubernetesObject | undefined): Standing {
+function checkJob(found: KubernetesObject | undefined): RunStatus {
   if (found === undefined) return missing('absent');
   const { spec, status = {} } = found as Workload & { readonly status?: { active?: number; succeeded?: number } };
   const failed = status.conditions?.find(({ type, status: value }) => type === 'Failed' && value === 'True');
@@ -75,7 +75,7 @@ function job(found: KubernetesObject | undefined): Standing {
 }
 
 /** A missing pod is already reported as a missing object, and a controller may have replaced it. */
-function pod(found: KubernetesObject | undefined): Standing {
+function checkPod(found: KubernetesObject | undefined): RunStatus {
   if (found === undefined) return idle('absent');
   return isReady(found as Pod) ? ready : missing(`it is ${describePodState(found as Pod)} and not ready`);
 }
@@ -91,7 +91,7 @@ export function isReady({ status }: Pod): boolean {
  * can be checked.
  * @throws RekindleError `hold-reverted` if the workload was scaled up, or it or a reconciler was resumed
  */
-export async function missingStop(
+export async function explainNotStopped(
   port: KubernetesPort,
   { kind, namespace, name, reconcilers = [] }: WorkloadRef & { readonly reconcilers?: readonly Reconciler[] },
   signal: AbortSignal,

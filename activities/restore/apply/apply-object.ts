@@ -10,21 +10,21 @@
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
+import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import { comparable } from '../../kubernetes/api/compare-objects.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
-import { madeBy } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, MergePatch } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import type { AppliedObject, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { isSharedWithOriginal, mergePatchOf } from '../plan/against-live.ts';
-import { lostFields } from '../plan/created-object.ts';
+import { findLostFields } from '../plan/created-object.ts';
 import { noModifiers } from '../transform/modifiers.ts';
-import type { Ready } from '../transform/prepare-object.ts';
+import type { CreatableObject } from '../transform/prepare-object.ts';
 import { completeCreated, completeFound, managerOf } from './complete-object.ts';
-import type { ApplySources, End } from './opened-plan.ts';
-import { type Answer, judgeRefusal, withoutNodePorts } from './refusals.ts';
+import { type CreateErrorAction, classifyCreateError, withoutNodePorts } from './create-errors.ts';
+import type { ApplyResult, ApplySources } from './opened-plan.ts';
 
 const pauseMs = 1_000;
 
@@ -34,40 +34,50 @@ export async function applyObject(
   sources: ApplySources,
 ): Promise<AppliedObject> {
   const { resource, kind, namespace, name } = planned;
-  return { resource, kind, namespace, name, ...(await endOf(planned, saved, sources)) };
+  return { resource, kind, namespace, name, ...(await prepareAndApply(planned, saved, sources)) };
 }
 
-function endOf(planned: PlannedObject, saved: SavedObject | undefined, sources: ApplySources): End | Promise<End> {
-  if (saved === undefined) return failed('definitions-damaged', 'the backup does not hold it any more');
+function prepareAndApply(
+  planned: PlannedObject,
+  saved: SavedObject | undefined,
+  sources: ApplySources,
+): ApplyResult | Promise<ApplyResult> {
+  if (saved === undefined) return buildFailure('definitions-damaged', 'the backup does not hold it any more');
   const prepared = sources.prepare(saved);
   if (prepared.kind === 'skip') return { outcome: 'left', why: prepared.why };
-  if (prepared.kind === 'refuse') return failed('rejected-by-api', prepared.why);
+  if (prepared.kind === 'refuse') return buildFailure('rejected-by-api', prepared.why);
   const served = sources.kinds.kindOf(saved);
-  if (served === null) return failed('not-found', 'the cluster does not serve its kind');
-  return settle(planned, served, prepared, sources);
+  if (served === null) return buildFailure('not-found', 'the cluster does not serve its kind');
+  return createWithRetries(planned, served, prepared, sources);
 }
 
-async function settle(planned: PlannedObject, kind: Kind, prepared: Ready, sources: ApplySources): Promise<End> {
+async function createWithRetries(
+  planned: PlannedObject,
+  kind: Kind,
+  prepared: CreatableObject,
+  sources: ApplySources,
+): Promise<ApplyResult> {
   const { pace } = sources;
   const began = pace.now();
   let ready = prepared;
   if (planned.action === 'update') {
-    const found = await look(kind, ready, sources);
-    if (found !== null) return meet(planned, kind, ready, found, sources);
+    const found = await readWithRetries(kind, ready, sources);
+    if (found !== null) return handleExisting(planned, kind, ready, found, sources);
   }
   for (;;) {
-    let answer: Answer;
+    let answer: CreateErrorAction;
     try {
       return await create(planned, kind, ready, sources);
     } catch (error) {
-      answer = judgeRefusal(error, pace.now() - began);
+      answer = classifyCreateError(error, pace.now() - began);
     }
     switch (answer.next) {
       case 'look': {
-        const found = await look(kind, ready, sources);
+        const found = await readWithRetries(kind, ready, sources);
         if (found === null) break;
-        if (found.metadata.deletionTimestamp === undefined) return meet(planned, kind, ready, found, sources);
-        if (answer.late) return failed('already-exists', 'one of its name is being deleted, and a finalizer holds it');
+        if (found.metadata.deletionTimestamp === undefined) return handleExisting(planned, kind, ready, found, sources);
+        if (answer.late)
+          return buildFailure('already-exists', 'one of its name is being deleted, and a finalizer holds it');
         await pace.sleep(pauseMs);
         break;
       }
@@ -78,15 +88,15 @@ async function settle(planned: PlannedObject, kind: Kind, prepared: Ready, sourc
         await pace.sleep(answer.pauseMs);
         break;
       case 'fail':
-        return failed(answer.code, answer.why);
+        return buildFailure(answer.code, answer.why);
     }
   }
 }
 
 /** Reads the object, retrying through an API server outage: it may have been created just before. */
-async function look(
+async function readWithRetries(
   kind: Kind,
-  { object }: Ready,
+  { object }: CreatableObject,
   { port, lanes, pace }: ApplySources,
 ): Promise<KubernetesObject | null> {
   const began = pace.now();
@@ -94,37 +104,42 @@ async function look(
     try {
       return await lanes.call(() => findObject(port, kind, object.metadata));
     } catch (error) {
-      const answer = judgeRefusal(error, pace.now() - began);
+      const answer = classifyCreateError(error, pace.now() - began);
       if (answer.next !== 'repeat') throw error;
       await pace.sleep(answer.pauseMs);
     }
   }
 }
 
-async function create(planned: PlannedObject, kind: Kind, ready: Ready, sources: ApplySources): Promise<End> {
+async function create(
+  planned: PlannedObject,
+  kind: Kind,
+  ready: CreatableObject,
+  sources: ApplySources,
+): Promise<ApplyResult> {
   const { bulk, lanes } = sources;
   const made = await lanes.call(() => bulk.create(kind, ready.object, managerOf(ready.managedFields)));
   return completeCreated(planned.resource, kind, ready, made, sources);
 }
 
 /** Handles an object that already exists. */
-async function meet(
+async function handleExisting(
   planned: PlannedObject,
   kind: Kind,
-  ready: Ready,
+  ready: CreatableObject,
   found: KubernetesObject,
   sources: ApplySources,
-): Promise<End> {
+): Promise<ApplyResult> {
   const { resource, namespace, name, action } = planned;
   const { object } = ready;
-  if (madeBy(found) === sources.recoveryId) return completeFound(resource, kind, ready, found, sources);
+  if (getRecoveryId(found) === sources.recoveryId) return completeFound(resource, kind, ready, found, sources);
   if (resource === 'serviceaccounts' && action === 'create') return mergeAccount(kind, object, found, sources);
   const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };
-  const differs = lostFields({ resource, namespace, name, object }, found, context);
+  const differs = findLostFields({ resource, namespace, name, object }, found, context);
   if (differs.length === 0 && action !== 'update') return { outcome: 'there' };
   const changes = action === 'update' || sources.existing === 'update';
   const isProtected = neverChanged.has(resource) || isSharedWithOriginal(planned, sources.mapping ?? {});
-  if (changes && !isProtected) return changeObject(kind, resource, object, found, sources);
+  if (changes && !isProtected) return updateObject(kind, resource, object, found, sources);
   if (differs.length === 0) return { outcome: 'there' };
   const why = `it was created meanwhile by somebody else, and differs in ${differs.slice(0, 5).join(', ')}`;
   return { outcome: 'left', code: 'already-exists', why };
@@ -133,11 +148,11 @@ async function meet(
 /** A PVC could lose its volume, and a namespace's live labels take precedence. */
 const neverChanged: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'persistentvolumes', 'namespaces']);
 
-function failed(code: Code, why: string): End {
+function buildFailure(code: Code, why: string): ApplyResult {
   return { outcome: 'failed', code, why };
 }
 
-type Changing = Pick<ApplySources, 'port' | 'bulk' | 'lanes' | 'recoveryId'>;
+type UpdateDependencies = Pick<ApplySources, 'port' | 'bulk' | 'lanes' | 'recoveryId'>;
 
 /**
  * The recovery that updated an existing object. Distinct from the annotation on created objects, which a rollback may
@@ -146,19 +161,19 @@ type Changing = Pick<ApplySources, 'port' | 'bulk' | 'lanes' | 'recoveryId'>;
 const changedAnnotation = 'rekindle.io/changed-by';
 
 /** A controller causes a few conflicts at most. */
-const mostConflicts = 5;
+const maxConflicts = 5;
 
 /**
  * Patches the user-set fields to their saved values. After a conflict, reads the object again and recomputes the
  * patch.
  */
-async function changeObject(
+async function updateObject(
   kind: Kind,
   resource: string,
   wanted: KubernetesObject,
   found: KubernetesObject,
-  { port, bulk, lanes, recoveryId }: Changing,
-): Promise<End> {
+  { port, bulk, lanes, recoveryId }: UpdateDependencies,
+): Promise<ApplyResult> {
   let live = found;
   for (let attempt = 1; ; attempt += 1) {
     const patch = patchFor(resource, live, wanted);
@@ -172,7 +187,7 @@ async function changeObject(
       if (!(error instanceof RekindleError) || isLoginFailure(error)) throw error;
       const again = error.code === 'conflict' || error.code === 'reply-lost' || error.code === 'unavailable';
       if (!again) return { outcome: 'failed', code: error.code, why: error.message };
-      if (attempt >= mostConflicts) throw error;
+      if (attempt >= maxConflicts) throw error;
     }
     const now = await lanes.call(() => findObject(port, kind, live.metadata));
     if (now === null) return { outcome: 'failed', code: 'not-found', why: 'somebody has deleted it meanwhile' };
@@ -221,8 +236,8 @@ async function mergeAccount(
   kind: Kind,
   wanted: KubernetesObject,
   found: KubernetesObject,
-  { bulk, lanes }: Changing,
-): Promise<End> {
+  { bulk, lanes }: UpdateDependencies,
+): Promise<ApplyResult> {
   const patch = accountPatch(found, wanted);
   if (patch === null) return { outcome: 'there' };
   try {

@@ -1,15 +1,15 @@
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { AppliedChunk, AppliedObject, ApplyInput } from '../core/contract.ts';
 import { storeList } from '../core/stored-list.ts';
-import { definitionResource } from '../plan/definitions.ts';
+import { crdResource } from '../plan/definitions.ts';
 import { readModifiers } from '../transform/modifiers.ts';
 import { prepareObject } from '../transform/prepare-object.ts';
 import { applyObject } from './apply-object.ts';
-import { Lanes } from './lanes.ts';
 import type { ApplySources } from './opened-plan.ts';
-import { openedPlan } from './opened-plan.ts';
-import { cutWaves } from './order.ts';
+import { openPlan } from './opened-plan.ts';
+import { sliceWaves } from './order.ts';
 import { ServedKinds } from './served-kinds.ts';
+import { AdaptiveWritePool } from './write-pool.ts';
 
 const reportEveryMs = 1_000;
 
@@ -19,7 +19,7 @@ const reportEveryMs = 1_000;
  */
 export async function applyObjects(deps: RestoreDependencies, input: ApplyInput): Promise<AppliedChunk> {
   const { clusters, pace } = deps;
-  const { waves, savedOf, volumes } = await openedPlan(deps, input);
+  const { waves, savedOf, volumes } = await openPlan(deps, input);
   const { made = {} } = input;
   const port = clusters.cluster(input.cluster);
   const context = {
@@ -30,7 +30,7 @@ export async function applyObjects(deps: RestoreDependencies, input: ApplyInput)
     restoreStatus: input.restoreStatus ?? [],
     volumes: { ...volumes, made },
   };
-  const lanes = new Lanes(pace);
+  const lanes = new AdaptiveWritePool(pace);
   const sources: ApplySources = {
     ...{ port, lanes, pace },
     bulk: clusters.bulk(input.cluster),
@@ -42,7 +42,7 @@ export async function applyObjects(deps: RestoreDependencies, input: ApplyInput)
   };
   const done: AppliedObject[] = [];
   let reportedAt = 0;
-  for (const objects of cutWaves(waves, input.from, input.count)) {
+  for (const objects of sliceWaves(waves, input.from, input.count)) {
     const whole = await lanes.each(objects, async (planned) => {
       done.push(await applyObject(planned, savedOf(planned), sources));
       if (pace.now() - reportedAt < reportEveryMs) return;
@@ -50,12 +50,12 @@ export async function applyObjects(deps: RestoreDependencies, input: ApplyInput)
       pace.report(`${input.from + done.length} objects done, the last one ${planned.kind} ${planned.name}`);
     });
     if (!whole) break;
-    if (objects.some(({ resource }) => resource === definitionResource)) await sources.kinds.established(objects);
+    if (objects.some(({ resource }) => resource === crdResource)) await sources.kinds.established(objects);
   }
-  return summed(deps, input, done);
+  return summarizeChunk(deps, input, done);
 }
 
-async function summed(
+async function summarizeChunk(
   { regions }: RestoreDependencies,
   input: ApplyInput,
   done: readonly AppliedObject[],

@@ -7,18 +7,18 @@ import type { EngineChoice } from '../../../contracts/restore-selection.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
 import { objectsOf } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
+import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesObject, KubernetesPort, ObjectMeta } from '../../kubernetes/api/port.ts';
-import { missingRights, type Right } from '../../kubernetes/api/rights.ts';
-import type { VolumeData } from '../../velero/api/volume-infos.ts';
-import type { EngineShare, ModifierRule, PlannedObject, SurveyInput } from '../core/contract.ts';
+import type { BackupMethod } from '../../velero/api/volume-infos.ts';
+import type { EngineSplit, ModifierRule, PlannedObject, SurveyInput } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { savedByPlan } from '../core/saved-objects.ts';
-import { definitionResource } from '../plan/definitions.ts';
+import { indexSavedObjects } from '../core/saved-objects.ts';
+import { crdResource } from '../plan/definitions.ts';
 import { changingActions } from '../plan/namespaces.ts';
-import { changedTo } from '../plan/plan-objects.ts';
-import { asksForHooks, leftAlone, onlyHooks, whySkipped } from '../transform/left-alone.ts';
+import { updatePlannedObject } from '../plan/plan-objects.ts';
 import { wantsStatus } from '../transform/prepare-object.ts';
-import { restoredVolumes } from '../transform/volumes.ts';
+import { getCreationSkip, getSkipReason, hasRestoreHooks, onlyHooks } from '../transform/skipped-objects.ts';
+import { classifyVolumes } from '../transform/volumes.ts';
 import { isNeededFirst } from './order.ts';
 
 export interface EngineFacts {
@@ -28,7 +28,7 @@ export interface EngineFacts {
   readonly modifiers: readonly ModifierRule[];
   /** Kinds that the worker may not create, with the missing permissions. */
   readonly forbidden: ReadonlyMap<string, string>;
-  readonly volumes: ReadonlyMap<string, VolumeData>;
+  readonly volumes: ReadonlyMap<string, BackupMethod>;
   /** Whether Rekindle creates volumes from snapshots itself. */
   readonly ownVolumes: boolean;
   readonly savedOf: (planned: PlannedObject) => SavedObject | undefined;
@@ -44,10 +44,10 @@ const volumeKinds: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'per
 export function chooseEngines(
   planned: readonly PlannedObject[],
   facts: EngineFacts,
-): { readonly objects: readonly PlannedObject[]; readonly share: EngineShare } {
+): { readonly objects: readonly PlannedObject[]; readonly share: EngineSplit } {
   const changed = planned.filter(({ action }) => changingActions.has(action));
-  const whole = facts.engine === 'velero' ? 'asked for' : (facts.onlyVelero ?? wholeBecause(changed, facts));
-  const kinds = whole === null ? kindsOfVelero(changed, facts) : new Map<string, string>();
+  const whole = facts.engine === 'velero' ? 'asked for' : (facts.onlyVelero ?? explainVeleroOnly(changed, facts));
+  const kinds = whole === null ? findVeleroKinds(changed, facts) : new Map<string, string>();
   // A Restore creates namespaces itself, so they alone do not justify a second engine.
   if (kinds.size > 0 && changed.every(({ resource }) => resource === namespaces || kinds.has(resource)))
     for (const { resource } of changed)
@@ -58,7 +58,7 @@ export function chooseEngines(
   if (planned.some(needsDirect)) {
     const unserved = (one: PlannedObject) => {
       const why = `the cluster does not serve the backup's preferred version, and only the direct engine can restore the saved ${one.apiVersion}, but Velero restores this kind: ${becauseOf(one)}`;
-      return changedTo(one, { action: 'unserved', why });
+      return updatePlannedObject(one, { action: 'unserved', why });
     };
     return chooseEngines(
       planned.map((one) => (needsDirect(one) ? unserved(one) : one)),
@@ -68,7 +68,9 @@ export function chooseEngines(
   const objects = planned.map((one) => {
     if (!changingActions.has(one.action)) return one;
     const because = becauseOf(one);
-    return because === null ? direct(one, facts) : changedTo(one, { engine: 'velero', engineWhy: because });
+    return because === null
+      ? assignDirectEngine(one, facts)
+      : updatePlannedObject(one, { engine: 'velero', engineWhy: because });
   });
   const ours = objects.filter(({ engine }) => engine === 'direct');
   return {
@@ -86,14 +88,14 @@ export function chooseEngines(
 }
 
 /** Unlike Velero, the direct engine can skip individual objects that a controller recreates. */
-function direct(planned: PlannedObject, { savedOf, passedOver }: EngineFacts): PlannedObject {
+function assignDirectEngine(planned: PlannedObject, { savedOf, passedOver }: EngineFacts): PlannedObject {
   const saved = savedOf(planned);
-  const why = saved === undefined ? null : (leftAlone(saved, { usesCsiSnapshots: false }) ?? passedOver(saved));
-  return changedTo(planned, why === null ? { engine: 'direct' } : { action: 'leave', why });
+  const why = saved === undefined ? null : (getSkipReason(saved, { usesCsiSnapshots: false }) ?? passedOver(saved));
+  return updatePlannedObject(planned, why === null ? { engine: 'direct' } : { action: 'leave', why });
 }
 
 /** Why Velero must restore everything, or null. */
-function wholeBecause(
+function explainVeleroOnly(
   changed: readonly PlannedObject[],
   { modifiers, volumes, savedOf, forbidden }: EngineFacts,
 ): string | null {
@@ -115,24 +117,24 @@ function wholeBecause(
 }
 
 /** The kinds that only Velero can restore correctly, each with the reason. */
-function kindsOfVelero(changed: readonly PlannedObject[], facts: EngineFacts): Map<string, string> {
+function findVeleroKinds(changed: readonly PlannedObject[], facts: EngineFacts): Map<string, string> {
   const kinds = new Map<string, string>();
   const created = new Set(changed.flatMap(({ resource, name }) => (resource === 'persistentvolumes' ? name : [])));
   for (const one of changed) {
     if (kinds.has(one.resource)) continue;
-    const why = facts.forbidden.get(one.resource) ?? ownReason(facts.savedOf(one), facts, created);
+    const why = facts.forbidden.get(one.resource) ?? explainVeleroObject(facts.savedOf(one), facts, created);
     if (why !== null) kinds.set(one.resource, why);
   }
   // Velero refreshes discovery only if it restored the CRDs itself.
-  const defined = changed.find(({ resource, name }) => resource === definitionResource && kinds.has(name));
-  if (defined !== undefined) kinds.set(definitionResource, `Velero restores ${defined.name}`);
+  const defined = changed.find(({ resource, name }) => resource === crdResource && kinds.has(name));
+  if (defined !== undefined) kinds.set(crdResource, `Velero restores ${defined.name}`);
   // One engine must restore both a PVC and its PV.
   const volumes = [...volumeKinds].map((kind) => kinds.get(kind)).find((why) => why !== undefined);
   if (volumes !== undefined) for (const kind of volumeKinds) kinds.set(kind, volumes);
   return kinds;
 }
 
-function ownReason(
+function explainVeleroObject(
   saved: SavedObject | undefined,
   { volumes, ownVolumes }: EngineFacts,
   created: ReadonlySet<string>,
@@ -144,7 +146,7 @@ function ownReason(
   if (volume !== null && volumes.get(volume) === 'native-snapshot' && !(ownVolumes && created.has(volume))) {
     return 'Velero makes volumes from their snapshots';
   }
-  return asksForHooks(object) ? onlyHooks : null;
+  return hasRestoreHooks(object) ? onlyHooks : null;
 }
 
 /** The name of a PV, or of the PV that a PVC refers to. */
@@ -159,37 +161,38 @@ function isOwned(saved: SavedObject | undefined): boolean {
 }
 
 /** Assigns engines after checking the worker's permissions and Velero's plugin configuration. */
-export async function shareOut(
+export async function assignEngines(
   cluster: KubernetesPort,
   input: SurveyInput,
   planned: readonly PlannedObject[],
-  { saved, volumes }: { readonly saved: readonly SavedObject[]; readonly volumes: ReadonlyMap<string, VolumeData> },
+  { saved, volumes }: { readonly saved: readonly SavedObject[]; readonly volumes: ReadonlyMap<string, BackupMethod> },
   signal: AbortSignal,
-): Promise<{ readonly objects: readonly PlannedObject[]; readonly share?: EngineShare }> {
+): Promise<{ readonly objects: readonly PlannedObject[]; readonly share?: EngineSplit }> {
   const { engine, modifiers, onlyVelero = null, ownVolumes = false } = input;
   // A workflow that an earlier release started keeps using Velero.
   if (engine === undefined) return { objects: planned };
   const asked = engine === 'velero' || onlyVelero !== null;
-  const restored = restoredVolumes(saved, volumes);
+  const restored = classifyVolumes(saved, volumes);
   const { savedOf, withStatus } = await readOnce(
     planned,
-    savedByPlan(saved, input.namespaceMapping),
+    indexSavedObjects(saved, input.namespaceMapping),
     input.restoreStatus,
   );
   return chooseEngines(planned, {
     ...{ engine, modifiers, volumes, ownVolumes },
-    onlyVelero: onlyVelero ?? (engine === 'auto' ? await pluginRules(cluster, input.veleroNamespace, signal) : null),
-    forbidden: asked ? new Map() : await forbiddenKinds(cluster, planned, withStatus),
+    onlyVelero:
+      onlyVelero ?? (engine === 'auto' ? await findPluginConfig(cluster, input.veleroNamespace, signal) : null),
+    forbidden: asked ? new Map() : await findKindsWithoutPermission(cluster, planned, withStatus),
     savedOf,
     passedOver: (one) => {
-      const skipped = whySkipped(one, restored);
+      const skipped = getCreationSkip(one, restored);
       return skipped?.kind === 'skip' ? skipped.why : null;
     },
   });
 }
 
 /** Kinds for which the choice needs more than owners and annotations. */
-const lookedInto =
+const fullyReadKinds =
   /^(persistentvolume|pods$|secrets$|jobs\.|replicasets\.|controllerrevisions\.|ipaddresses\.|apiservices\.|volumesnapshot)/;
 
 /**
@@ -201,7 +204,7 @@ async function readOnce(
   savedOf: (planned: PlannedObject) => SavedObject | undefined,
   restoreStatus: readonly string[] = [],
 ): Promise<Pick<EngineFacts, 'savedOf'> & { readonly withStatus: ReadonlySet<string> }> {
-  const marked = new Map<SavedObject, Marks>();
+  const marked = new Map<SavedObject, EngineMetadata>();
   const withStatus = new Set<string>();
   const pause = createYielder();
   for (const one of planned) {
@@ -211,21 +214,21 @@ async function readOnce(
     const { resource, object } = saved;
     if (one.action === 'create' && object.status !== undefined && wantsStatus(resource, object, { restoreStatus }))
       withStatus.add(resource);
-    const marks = marksOf(object);
+    const marks = getEngineMetadata(object);
     if (Object.keys(marks).length > 0) marked.set(saved, marks);
   }
   const withMarksAlone = (one: PlannedObject) => {
     const saved = savedOf(one);
-    if (saved === undefined || lookedInto.test(one.resource)) return saved;
+    if (saved === undefined || fullyReadKinds.test(one.resource)) return saved;
     const { resource, namespace, name } = saved;
     return { resource, namespace, name, object: { metadata: { name, ...marked.get(saved) } } };
   };
   return { savedOf: withMarksAlone, withStatus };
 }
 
-type Marks = Pick<ObjectMeta, 'annotations' | 'ownerReferences'>;
+type EngineMetadata = Pick<ObjectMeta, 'annotations' | 'ownerReferences'>;
 
-function marksOf(object: KubernetesObject): Marks {
+function getEngineMetadata(object: KubernetesObject): EngineMetadata {
   const { annotations = {}, ownerReferences } = object.metadata;
   const asked = Object.keys(annotations).filter((key) => key.includes('velero.io/'));
   return {
@@ -235,7 +238,11 @@ function marksOf(object: KubernetesObject): Marks {
 }
 
 /** ConfigMaps in Velero's namespace configure the plugins that rewrite images and StorageClasses. */
-async function pluginRules(cluster: KubernetesPort, namespace: string, signal: AbortSignal): Promise<string | null> {
+async function findPluginConfig(
+  cluster: KubernetesPort,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<string | null> {
   const selection = { namespace, labelSelector: 'velero.io/plugin-config' };
   const rules = (await cluster.list(kinds.configMap, selection, signal)).filter(({ metadata }) =>
     Object.values(metadata.labels ?? {}).includes('RestoreItemAction'),
@@ -245,7 +252,7 @@ async function pluginRules(cluster: KubernetesPort, namespace: string, signal: A
 }
 
 /** RBAC escalation prevention: creating these needs either the permissions that they grant, or this verb. */
-const raising: Readonly<Record<string, string>> = {
+const escalationVerbs: Readonly<Record<string, string>> = {
   'roles.rbac.authorization.k8s.io': 'escalate',
   'clusterroles.rbac.authorization.k8s.io': 'escalate',
   'rolebindings.rbac.authorization.k8s.io': 'bind',
@@ -256,7 +263,7 @@ const raising: Readonly<Record<string, string>> = {
  * The planned kinds that the worker may not restore, each with the missing permissions. `withStatus` lists the kinds
  * whose status is restored.
  */
-export async function forbiddenKinds(
+export async function findKindsWithoutPermission(
   cluster: Pick<KubernetesPort, 'create'>,
   planned: readonly PlannedObject[],
   withStatus: ReadonlySet<string> = new Set(),
@@ -270,7 +277,10 @@ export async function forbiddenKinds(
   }
   const answers = await Promise.all(
     [...verbs].map(async ([resource, wanted]) => {
-      const missing = await missingRights(cluster, rightsFor(resource, [...wanted], withStatus.has(resource)));
+      const missing = await findMissingPermissions(
+        cluster,
+        listRequiredPermissions(resource, [...wanted], withStatus.has(resource)),
+      );
       return [resource, missing] as const;
     }),
   );
@@ -281,10 +291,14 @@ export async function forbiddenKinds(
   );
 }
 
-function rightsFor(path: string, verbs: readonly string[], withStatus: boolean): readonly Right[] {
+function listRequiredPermissions(
+  path: string,
+  verbs: readonly string[],
+  withStatus: boolean,
+): readonly KubernetesPermission[] {
   const [resource = '', ...rest] = path.split('.');
   const group = rest.join('.');
-  const raise = raising[path];
+  const raise = escalationVerbs[path];
   // `bind` is checked on the role, not on the binding.
   const raised = raise === undefined ? [] : [{ verb: raise, group, resource: resource.replace('bindings', 's') }];
   const status = withStatus ? [{ verb: 'patch', group, resource, subresource: 'status' }] : [];

@@ -10,13 +10,13 @@ import { lostPaths } from '../../kubernetes/api/compare-objects.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
-import type { Ready } from '../transform/prepare-object.ts';
-import { changedSince, contentMark } from './content-mark.ts';
-import type { ApplySources, End } from './opened-plan.ts';
-import { isServerAway } from './refusals.ts';
+import type { CreatableObject } from '../transform/prepare-object.ts';
+import { computeContentDigest, isModifiedSinceCreation } from './content-digest.ts';
+import { isServerUnreachable } from './create-errors.ts';
+import type { ApplyResult, ApplySources } from './opened-plan.ts';
 
 /** Something that could not be restored on an object. */
-interface Lack {
+interface Omission {
   readonly code: Code;
   readonly why: string;
 }
@@ -25,13 +25,13 @@ interface Lack {
 export async function completeCreated(
   resource: string,
   kind: Kind,
-  ready: Ready,
+  ready: CreatableObject,
   created: KubernetesObject,
   { bulk, lanes }: Pick<ApplySources, 'bulk' | 'lanes'>,
-): Promise<End> {
+): Promise<ApplyResult> {
   const { object, status, managedFields } = ready;
-  const standing = statusStanding(ready, created);
-  const lacks: Lack[] = standing === 'another' ? [anotherStatus] : [];
+  const standing = getStatusState(ready, created);
+  const lacks: Omission[] = standing === 'another' ? [anotherStatus] : [];
   const further = [
     ...(standing === 'missing' ? [() => bulk.patch(kind, object.metadata, { status }, {}, 'status')] : []),
     ...(lacksManagers(ready, created)
@@ -44,11 +44,16 @@ export async function completeCreated(
       made = await lanes.call(change);
     } catch (error) {
       // The retry finds the object and completes it.
-      if (!(error instanceof RekindleError) || isServerAway(error) || isLoginFailure(error)) throw error;
+      if (!(error instanceof RekindleError) || isServerUnreachable(error) || isLoginFailure(error)) throw error;
       lacks.push({ code: error.code, why: error.message });
     }
   }
-  return { outcome: 'created', uid: made.metadata.uid ?? '', mark: contentMark(resource, made), ...told(lacks) };
+  return {
+    outcome: 'created',
+    uid: made.metadata.uid ?? '',
+    mark: computeContentDigest(resource, made),
+    ...describeOmissions(lacks),
+  };
 }
 
 /**
@@ -58,41 +63,42 @@ export async function completeCreated(
 export async function completeFound(
   resource: string,
   kind: Kind,
-  ready: Ready,
+  ready: CreatableObject,
   found: KubernetesObject,
   sources: Pick<ApplySources, 'bulk' | 'lanes'>,
-): Promise<End> {
-  if (!changedSince(resource, found, undefined)) return completeCreated(resource, kind, ready, found, sources);
-  const standing = statusStanding(ready, found);
-  const lacks: Lack[] = [
+): Promise<ApplyResult> {
+  if (!isModifiedSinceCreation(resource, found, undefined))
+    return completeCreated(resource, kind, ready, found, sources);
+  const standing = getStatusState(ready, found);
+  const lacks: Omission[] = [
     ...(standing === 'another' ? [anotherStatus] : []),
-    ...(standing === 'missing' ? [changedBefore('it had its status back')] : []),
-    ...(lacksManagers(ready, found) ? [changedBefore('its fields had their managers back')] : []),
+    ...(standing === 'missing' ? [describeConcurrentChange('it had its status back')] : []),
+    ...(lacksManagers(ready, found) ? [describeConcurrentChange('its fields had their managers back')] : []),
   ];
-  return { outcome: 'created', uid: found.metadata.uid ?? '', ...told(lacks) };
+  return { outcome: 'created', uid: found.metadata.uid ?? '', ...describeOmissions(lacks) };
 }
 
-const anotherStatus: Lack = { code: 'conflict', why: 'its controller has written another status' };
+const anotherStatus: Omission = { code: 'conflict', why: 'its controller has written another status' };
 
-function changedBefore(what: string): Lack {
+function describeConcurrentChange(what: string): Omission {
   return { code: 'conflict', why: `somebody has changed it before ${what}` };
 }
 
-function told(lacks: readonly Lack[]): Pick<End, 'code' | 'why'> {
+function describeOmissions(lacks: readonly Omission[]): Pick<ApplyResult, 'code' | 'why'> {
   const [first] = lacks;
   if (first === undefined) return {};
   return { code: first.code, why: `created, and then: ${lacks.map(({ why }) => why).join('; ')}` };
 }
 
 /** A status that we restored counts as fine even if the controller has updated it since. */
-function statusStanding({ status }: Ready, found: KubernetesObject): 'fine' | 'missing' | 'another' {
+function getStatusState({ status }: CreatableObject, found: KubernetesObject): 'fine' | 'missing' | 'another' {
   if (status === undefined) return 'fine';
   const writer = statusWriter(objectsOf(found.metadata.managedFields));
   if (writer === 'nobody') return 'missing';
   return writer === 'we' || lostPaths(status, found.status).length === 0 ? 'fine' : 'another';
 }
 
-function lacksManagers({ managedFields }: Ready, found: KubernetesObject): boolean {
+function lacksManagers({ managedFields }: CreatableObject, found: KubernetesObject): boolean {
   return appliedByServer(managedFields) && !appliedByServer(objectsOf(found.metadata.managedFields));
 }
 

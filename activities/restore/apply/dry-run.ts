@@ -8,12 +8,12 @@ import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { DryRunFindings, PlannedObject } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
-import { nameOf, type SavedObject, savedByPlan } from '../core/saved-objects.ts';
+import { indexSavedObjects, nameOf, type SavedObject } from '../core/saved-objects.ts';
 import { type PrepareContext, prepareObject } from '../transform/prepare-object.ts';
-import { Lanes } from './lanes.ts';
-import { isServerAway, judgeRefusal, withoutNodePorts } from './refusals.ts';
+import { classifyCreateError, isServerUnreachable, withoutNodePorts } from './create-errors.ts';
+import { AdaptiveWritePool } from './write-pool.ts';
 
-const mostNamed = 10;
+const maxNamed = 10;
 
 export interface DryRunSources {
   readonly cluster: Pick<KubernetesPort, 'dryRun'>;
@@ -23,7 +23,7 @@ export interface DryRunSources {
   readonly context: PrepareContext;
 }
 
-type Trial = 'accepted' | { readonly refused: string } | { readonly untried: string };
+type DryRunResult = 'accepted' | { readonly refused: string } | { readonly untried: string };
 
 /**
  * An object counts as accepted only if the API server accepted it. Updates were dry-run during planning.
@@ -35,14 +35,14 @@ export async function dryRunCreations(
 ): Promise<DryRunFindings> {
   const wanted = planned.filter(({ action }) => action === 'create' || action === 'recreate');
   const absent = new Set(wanted.flatMap(({ resource, name }) => (resource === 'namespaces' ? name : [])));
-  const savedOf = savedByPlan(sources.saved, sources.context.mapping);
-  const lanes = new Lanes(sources.pace);
+  const savedOf = indexSavedObjects(sources.saved, sources.context.mapping);
+  const lanes = new AdaptiveWritePool(sources.pace);
   const refusals: string[] = [];
   const untried = new Map<string, number>();
   let accepted = 0;
   await lanes.all(wanted, async (one) => {
     const saved = savedOf(one);
-    const why = obstacle(one, absent);
+    const why = explainUntried(one, absent);
     const trial = why === null ? await tryCreation(saved, lanes, sources) : { untried: why };
     if (trial === 'accepted') accepted += 1;
     else if ('refused' in trial) refusals.push(`${nameOf(one)}: ${trial.refused}`);
@@ -52,21 +52,21 @@ export async function dryRunCreations(
   return {
     accepted,
     refused: refusals.length,
-    refusals: refusals.sort().slice(0, mostNamed),
+    refusals: refusals.sort().slice(0, maxNamed),
     untried: [...untried].map(([why, count]) => `${count} ${why}`).sort(),
   };
 }
 
-function obstacle({ engine, namespace }: PlannedObject, absent: ReadonlySet<string>): string | null {
+function explainUntried({ engine, namespace }: PlannedObject, absent: ReadonlySet<string>): string | null {
   if (engine !== 'direct') return 'that Velero restores';
   return namespace !== null && absent.has(namespace) ? 'whose namespace does not exist yet' : null;
 }
 
 async function tryCreation(
   saved: SavedObject | undefined,
-  lanes: Lanes,
+  lanes: AdaptiveWritePool,
   { cluster, live, context }: DryRunSources,
-): Promise<Trial> {
+): Promise<DryRunResult> {
   if (saved === undefined) return { refused: 'the backup does not hold it' };
   const served = live.kind(saved.resource);
   if (served === null) return { untried: 'whose kind is not defined yet' };
@@ -81,13 +81,13 @@ async function tryCreation(
     await lanes.call(() => cluster.dryRun({ verb: 'create', kind, object }));
     return 'accepted';
   } catch (error) {
-    if (!(error instanceof RekindleError) || isServerAway(error) || isLoginFailure(error)) throw error;
-    return judgeAnswer(error, saved.resource);
+    if (!(error instanceof RekindleError) || isServerUnreachable(error) || isLoginFailure(error)) throw error;
+    return classifyDryRunError(error, saved.resource);
   }
 }
 
-function judgeAnswer(error: RekindleError, resource: string): Trial {
-  const { next } = judgeRefusal(error, 0);
+function classifyDryRunError(error: RekindleError, resource: string): DryRunResult {
+  const { next } = classifyCreateError(error, 0);
   // The API server checks for a name conflict last, after admission and validation.
   if (next === 'look') return 'accepted';
   if (next === 'repeat' || /no PriorityClass with name|RuntimeClass \S+ not found/.test(error.message))

@@ -1,15 +1,15 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
+import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import { groupOf } from '../../kubernetes/api/discovery.ts';
-import { madeBy } from '../../kubernetes/api/marks.ts';
 import type { OwnerReference } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { DirectInput, PlannedObject } from '../core/contract.ts';
 import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
 import { isAdopted } from '../plan/definitions.ts';
-import { Lanes } from './lanes.ts';
-import { openedPlan } from './opened-plan.ts';
+import { openPlan } from './opened-plan.ts';
+import { AdaptiveWritePool } from './write-pool.ts';
 
 /**
  * Restores the ownerReferences of created objects, with the owners' new uids. Runs last, because a Secret is created
@@ -18,10 +18,10 @@ import { openedPlan } from './opened-plan.ts';
  */
 export async function linkOwners(deps: RestoreDependencies, input: DirectInput): Promise<string> {
   const { clusters, pace } = deps;
-  const { waves, savedOf } = await openedPlan(deps, input);
+  const { waves, savedOf } = await openPlan(deps, input);
   const live = await LiveKinds.of(clusters.cluster(input.cluster), pace.signal());
   const bulk = clusters.bulk(input.cluster);
-  const lanes = new Lanes(pace);
+  const lanes = new AdaptiveWritePool(pace);
   const counts = { linked: 0, without: 0 };
   const owned: { readonly planned: PlannedObject; readonly owners: readonly OwnerReference[] }[] = [];
   const pause = createYielder();
@@ -33,13 +33,13 @@ export async function linkOwners(deps: RestoreDependencies, input: DirectInput):
   await lanes.all(owned, async ({ planned: { resource, namespace, name }, owners }) => {
     const kind = live.kind(resource);
     const found = await live.find(resource, namespace, name);
-    if (kind === null || found === null || madeBy(found) !== input.recoveryId) return;
+    if (kind === null || found === null || getRecoveryId(found) !== input.recoveryId) return;
     // Its operator or an earlier attempt has already set the owner.
     if ((found.metadata.ownerReferences ?? []).length > 0) {
       counts.linked += 1;
       return;
     }
-    const references = await Promise.all(owners.map((owner) => ownerNow(live, owner, namespace)));
+    const references = await Promise.all(owners.map((owner) => resolveOwner(live, owner, namespace)));
     const ownerReferences = references.filter((reference) => reference !== null);
     if (ownerReferences.length === 0) {
       counts.without += 1;
@@ -58,7 +58,7 @@ export async function linkOwners(deps: RestoreDependencies, input: DirectInput):
   return `${counts.linked} objects have their owners back${counts.without === 0 ? '' : `, ${counts.without} have none`}`;
 }
 
-async function ownerNow(
+async function resolveOwner(
   live: LiveKinds,
   owner: OwnerReference,
   namespace: string | null,

@@ -5,13 +5,13 @@ import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openSaved } from '../archive/open-saved.ts';
 import type { AppliedObject, DirectInput, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { type SavedOf, savedByPlan } from '../core/saved-objects.ts';
+import { indexSavedObjects, type SavedOf } from '../core/saved-objects.ts';
 import { readList } from '../core/stored-list.ts';
 import type { Prepared } from '../transform/prepare-object.ts';
-import { type RestoredVolumes, restoredVolumes } from '../transform/volumes.ts';
-import type { Lanes } from './lanes.ts';
-import { type Wave, wavesOf } from './order.ts';
+import { classifyVolumes, type RestoredVolumes } from '../transform/volumes.ts';
+import { buildWaves, type Wave } from './order.ts';
 import type { ServedKinds } from './served-kinds.ts';
+import type { AdaptiveWritePool } from './write-pool.ts';
 
 export interface OpenedPlan {
   readonly waves: readonly Wave[];
@@ -20,7 +20,7 @@ export interface OpenedPlan {
 }
 
 /** Chunks of one restore are milliseconds apart. After this time the backup is opened again. */
-const keptMs = 30_000;
+const cacheMs = 30_000;
 
 let kept: {
   readonly key: string;
@@ -30,11 +30,11 @@ let kept: {
 } | null = null;
 
 /** Opens the plan and the backup once for all chunks that run on this worker. */
-export function openedPlan(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
+export function openPlan(deps: RestoreDependencies, input: DirectInput): Promise<OpenedPlan> {
   const key = JSON.stringify([input.cluster, input.list.sha256, input.content, input.priorities, input.recoveryId]);
   const plan = kept?.key === key ? kept.plan : open(deps, input);
   if (kept !== null) clearTimeout(kept.drop);
-  const drop = setTimeout(forget, keptMs, key);
+  const drop = setTimeout(forget, cacheMs, key);
   drop.unref();
   kept = { key, recoveryId: input.recoveryId, plan, drop };
   plan.catch(() => forget(key));
@@ -56,9 +56,9 @@ async function open(deps: RestoreDependencies, input: DirectInput): Promise<Open
   const { objects: saved, infos } = await openSaved(deps, input);
   const data = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
   return {
-    waves: wavesOf(ours, input.priorities),
-    savedOf: savedByPlan(saved, input.namespaceMapping),
-    volumes: restoredVolumes(saved, data),
+    waves: buildWaves(ours, input.priorities),
+    savedOf: indexSavedObjects(saved, input.namespaceMapping),
+    volumes: classifyVolumes(saved, data),
   };
 }
 
@@ -67,13 +67,13 @@ function isDirect({ engine }: PlannedObject): boolean {
 }
 
 /** The result of applying an object, without its identity. */
-export type End = Omit<AppliedObject, 'resource' | 'kind' | 'namespace' | 'name'>;
+export type ApplyResult = Omit<AppliedObject, 'resource' | 'kind' | 'namespace' | 'name'>;
 
 export interface ApplySources {
   readonly port: KubernetesPort;
   readonly bulk: BulkWrites;
   readonly kinds: ServedKinds;
-  readonly lanes: Lanes;
+  readonly lanes: AdaptiveWritePool;
   readonly pace: ActivityRuntime;
   readonly recoveryId: string;
   readonly existing: 'keep' | 'update' | 'recreate';

@@ -5,7 +5,7 @@
  * 2. Namespaces precede their contents. Classes, ServiceAccounts and limits precede pods. PVs precede PVCs.
  * 3. Webhooks, admission policies, quotas and APIServices come last, because their backends are part of the restore.
  */
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { PlannedObject } from '../core/contract.ts';
 
 const waves = [
@@ -83,7 +83,7 @@ export interface Wave {
  * `priorities` lists groups of source namespaces, most urgent first. Each group completes its waves before the next
  * starts. Cluster-scoped objects come before all groups, and the `late` kinds after them.
  */
-export function wavesOf(
+export function buildWaves(
   planned: readonly PlannedObject[],
   priorities: readonly (readonly string[])[],
 ): readonly Wave[] {
@@ -94,7 +94,7 @@ export function wavesOf(
     return rank * 100 + wave;
   };
   let from = 0;
-  return [...grouped(planned, placeOf)]
+  return [...groupBy(planned, placeOf)]
     .sort(([left], [right]) => left - right)
     .map(([, objects]) => {
       const wave = { from, objects };
@@ -104,7 +104,7 @@ export function wavesOf(
 }
 
 /** The waves, restricted to a range of the overall order. */
-export function cutWaves(all: readonly Wave[], from: number, count: number): readonly (readonly PlannedObject[])[] {
+export function sliceWaves(all: readonly Wave[], from: number, count: number): readonly (readonly PlannedObject[])[] {
   return all
     .map((wave) => wave.objects.slice(Math.max(0, from - wave.from), Math.max(0, from + count - wave.from)))
     .filter((objects) => objects.length > 0);

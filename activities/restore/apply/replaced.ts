@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { seal, unsealed } from '../../../config/keys/sealed-document.ts';
 import { checkFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { longestUnpacked, unpack } from '../../../lib/streams.ts';
+import { maxUnpackedBytes, unpack } from '../../../lib/streams.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import { cleanDefinition } from '../../kubernetes/api/definitions.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
@@ -10,7 +10,7 @@ import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
-import type { ListedObjectsInput, PlannedObject, PutBack, StoredList } from '../core/contract.ts';
+import type { ListedObjectsInput, PlannedObject, RecreationResult, StoredList } from '../core/contract.ts';
 import { LiveKinds } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { readList, storeList } from '../core/stored-list.ts';
@@ -33,7 +33,7 @@ export async function saveReplaced(deps: RestoreDependencies, input: ListedObjec
   }
   const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), pace.signal());
   const replaced: ReplacedObject[] = [];
-  for (const { resource, namespace, name } of await toRecreate(deps, input)) {
+  for (const { resource, namespace, name } of await readObjectsToRecreate(deps, input)) {
     const object = await live.find(resource, namespace, name);
     if (object !== null) replaced.push({ resource, uid: object.metadata.uid ?? '', object });
   }
@@ -57,7 +57,7 @@ export async function removeReplaced(
     await cluster.remove(kind, object.metadata, { uid });
     removed.push(`${kind.kind} ${object.metadata.name}`);
   }
-  await untilGone(deps, input, live);
+  await waitUntilDeleted(deps, input, live);
   return `${removed.length} deleted${removed.length === 0 ? '' : `: ${removed.slice(0, 10).join(', ')}`}`;
 }
 
@@ -65,7 +65,7 @@ export async function removeReplaced(
 export async function putBackReplaced(
   deps: RestoreDependencies,
   input: ListedObjectsInput & { readonly saved: StoredList | null },
-): Promise<PutBack> {
+): Promise<RecreationResult> {
   if (input.saved === null) return { detail: 'nothing was deleted', left: [] };
   const cluster = deps.clusters.cluster(input.cluster);
   const live = await LiveKinds.of(cluster, deps.pace.signal());
@@ -98,14 +98,14 @@ export async function putBackReplaced(
   return { detail: `${back.length} made again${back.length === 0 ? '' : `: ${back.slice(0, 10).join(', ')}`}`, left };
 }
 
-function toRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
+function readObjectsToRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
   return readList<PlannedObject>(regions, lists.region, list, pace.signal(), ({ action }) => action === 'recreate');
 }
 
 const goneSeconds = 60;
 
 /** An object that a finalizer keeps must not be mistaken for the recreated one. */
-async function untilGone(
+async function waitUntilDeleted(
   deps: RestoreDependencies,
   input: ListedObjectsInput & { readonly saved: StoredList },
   live: LiveKinds,
@@ -141,7 +141,7 @@ export async function readReplaced(
     });
   }
   const replaced: unknown = JSON.parse(
-    unpack(unsealed(sealing, placeOf(input), document, uri), longestUnpacked.saved).toString('utf8'),
+    unpack(unsealed(sealing, placeOf(input), document, uri), maxUnpackedBytes.saved).toString('utf8'),
   );
   // Version 1 is a bare array. A later version is an object with a `version` field.
   checkFormat('replaced-objects', uri, replaced);

@@ -5,7 +5,7 @@ import type { BulkClusters, KubernetesClusters } from '../../kubernetes/api/port
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { BackupStore } from '../../velero/api/contract.ts';
 import type { SignedFiles } from '../../velero/api/download.ts';
-import type { KeptContents } from './read-tarball.ts';
+import type { BackupContentCache } from './read-tarball.ts';
 
 /** The dependencies that Velero and Kasten K10 restores share. */
 export interface PlanDependencies extends Pick<RestoreDependencies, 'regions' | 'pace'> {
@@ -16,7 +16,7 @@ export interface RestoreDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'> & BulkClusters;
   readonly files: SignedFiles;
   /** This worker's cache of backup contents. */
-  readonly contents: KeptContents;
+  readonly contents: BackupContentCache;
   /**
    * A cluster's backup store in the inventory or, given `bucket`, any cluster's store in that bucket. Null if there is
    * none.

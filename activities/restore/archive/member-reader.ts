@@ -60,9 +60,9 @@ const onDemand: PropertyDescriptor = {
 };
 
 /** etcd's default limit is 1.5 MiB per object, and JSON escapes some bytes as six. */
-const longestObject = 16 * 1024 * 1024;
+const maxObjectBytes = 16 * 1024 * 1024;
 /** Fits three names of up to 253 characters and the directories between them. */
-const longestPath = 1_024;
+const maxPathLength = 1_024;
 
 /**
  * Validates the entries of a backup tarball and spools its objects. It throws only for content that Velero never
@@ -91,9 +91,9 @@ export class MemberReader {
     if (type !== 'file' || read.kind === 'hostile')
       throw new Error(`it holds ${JSON.stringify(path.slice(0, 200))} as a ${type}, which Velero never writes`);
     if (read.kind === 'passed-over') return null;
-    if (path.length > longestPath)
+    if (path.length > maxPathLength)
       throw new Error(`it holds a path of ${path.length} characters, more than any name of Kubernetes`);
-    if (bytes > longestObject) throw new Error(`${path} has ${bytes} bytes, more than any object of Kubernetes`);
+    if (bytes > maxObjectBytes) throw new Error(`${path} has ${bytes} bytes, more than any object of Kubernetes`);
     if (read.kind === 'format') return (content) => this.#takeFormat(content.toString('utf8'));
     if (read.kind === 'version') return (content) => this.#takeVersion(read, content);
     return (content) => this.#take(path, read, content);
@@ -118,7 +118,7 @@ export class MemberReader {
   }
 
   #take(path: string, { resource, namespace, name }: Omit<SavedObject, 'object'>, content: Buffer): void {
-    const object = objectIn(content);
+    const object = parseObject(content);
     if (object === null) {
       this.#demandRoom();
       this.#damaged.push(path);
@@ -148,7 +148,7 @@ export class MemberReader {
 
   /** Another version is only a fallback, so a file that is damaged or beyond the limit is ignored. */
   #takeVersion({ resource, namespace, name }: Omit<SavedObject, 'object'>, content: Buffer): void {
-    const object = this.#otherVersions.length < this.#most ? objectIn(content) : null;
+    const object = this.#otherVersions.length < this.#most ? parseObject(content) : null;
     if (object === null || groupOf(object.apiVersion) !== groupOfResource(resource)) return;
     const { metadata } = object;
     if (metadata.name !== name || (metadata.namespace ?? null) !== namespace) return;
@@ -174,7 +174,7 @@ export class MemberReader {
 type TypedObject = KubernetesObject & { readonly apiVersion: string; readonly kind: string };
 
 /** Null if the content is not a Kubernetes object. */
-function objectIn(content: Buffer): TypedObject | null {
+function parseObject(content: Buffer): TypedObject | null {
   if (isTooDeep(content)) return null;
   try {
     const parsed = JSON.parse(content.toString('utf8')) as Partial<KubernetesObject> | null;

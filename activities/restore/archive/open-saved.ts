@@ -1,11 +1,11 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { demandContent } from '../../velero/api/approved-content.ts';
-import type { BackupStore, VeleroPlace } from '../../velero/api/contract.ts';
-import { absenceBehind, unpackedText } from '../../velero/api/download.ts';
+import { assertApprovedContent } from '../../velero/api/approved-content.ts';
+import type { BackupStore, VeleroTarget } from '../../velero/api/contract.ts';
+import { explainMissingVelero, readGzipText } from '../../velero/api/download.ts';
 import type { BackupObject, StorageLocationObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
-import { describeStore, knownStoredBackup, storedBackup } from '../../velero/api/stored-backups.ts';
+import { describeStore, getStoredBackup, readStoredBackup } from '../../velero/api/stored-backups.ts';
 import { deriveVolumeInfos } from '../../velero/api/volume-infos.ts';
 import type { BackupFileKind, BackupFiles } from './backup-files.ts';
 import { bucketFiles, signedFiles } from './backup-files.ts';
@@ -39,7 +39,7 @@ export async function openSaved(deps: RestoreDependencies, input: OpenSavedInput
   const before = kept === null ? undefined : opened.get(kept);
   if (before?.backup.metadata.name === backup) return before;
   const saved = await openFound(deps, await findFiles(deps, input));
-  if (content !== undefined) demandContent(saved.content, backup, content);
+  if (content !== undefined) assertApprovedContent(saved.content, backup, content);
   return saved;
 }
 
@@ -50,13 +50,13 @@ export async function openFound(
 ): Promise<SavedBackup> {
   const { name } = backup.metadata;
   const tarball = await files.open('BackupContents');
-  if (tarball === null) throw lacking(files, name, 'BackupContents');
+  if (tarball === null) throw buildMissingFileError(files, name, 'BackupContents');
   const read = await contents.read(`BackupContents of ${name}`, tarball);
   const [results, written] = await Promise.all([
     textOf(files, name, 'BackupResults'),
     textOf(files, name, 'BackupVolumeInfos'),
   ]);
-  if (results === null) throw lacking(files, name, 'BackupResults');
+  if (results === null) throw buildMissingFileError(files, name, 'BackupResults');
   const infos = written ?? (await deriveVolumeInfos(read.objects, name, (kind) => textOf(files, name, kind)));
   const saved = { ...read, backup, results, infos };
   opened.set(read, saved);
@@ -65,15 +65,15 @@ export async function openFound(
 
 async function textOf(files: BackupFiles, name: string, kind: BackupFileKind): Promise<string | null> {
   const file = await files.open(kind);
-  return file === null ? null : unpackedText(file.body, `${kind} of ${name}`);
+  return file === null ? null : readGzipText(file.body, `${kind} of ${name}`);
 }
 
-function lacking({ place }: BackupFiles, name: string, kind: BackupFileKind): RekindleError {
+function buildMissingFileError({ place }: BackupFiles, name: string, kind: BackupFileKind): RekindleError {
   const details = { kind, name };
   return new RekindleError('backup-unreadable', `${place} holds no ${kind} of ${name}: it never ended`, { details });
 }
 
-export interface WantedBackup extends VeleroPlace, RecoveryIdentity {
+export interface WantedBackup extends VeleroTarget, RecoveryIdentity {
   readonly backup: string;
   /** The bucket of another cluster's backup. Defaults to this cluster's own. */
   readonly store?: BackupStore;
@@ -92,10 +92,10 @@ export interface FoundFiles {
 async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promise<FoundFiles> {
   const { cluster, veleroNamespace, backup: name } = input;
   if (input.store !== undefined) {
-    const backup = await knownStoredBackup(deps.regions, input.store, name, deps.pace.signal());
+    const backup = await getStoredBackup(deps.regions, input.store, name, deps.pace.signal());
     return { backup, files: bucketFiles(deps, input.store, name) };
   }
-  const known = await knownBackup(deps, input);
+  const known = await readClusterBackup(deps, input);
   const store = known === null ? deps.stores(cluster) : await storeOf(deps, input, known);
   const stored = store === null ? null : await readRecord(deps, store, name, known === null);
   if (store !== null && stored !== null && (known === null || isSame(stored, known)))
@@ -107,7 +107,7 @@ async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promis
 }
 
 /** Null if the Backup or Velero itself is missing. */
-async function knownBackup(
+async function readClusterBackup(
   { clusters, pace }: RestoreDependencies,
   { cluster: name, veleroNamespace: namespace, backup }: WantedBackup,
 ): Promise<BackupObject | null> {
@@ -115,7 +115,7 @@ async function knownBackup(
   try {
     return await cluster.read<BackupObject>(veleroKinds.backup, { namespace, name: backup }, pace.signal());
   } catch (error) {
-    if ((await absenceBehind(cluster, namespace, error, pace.signal())) !== null) return null;
+    if ((await explainMissingVelero(cluster, namespace, error, pace.signal())) !== null) return null;
     throw error;
   }
 }
@@ -146,7 +146,7 @@ async function readRecord(
   alone: boolean,
 ): Promise<BackupObject | null> {
   try {
-    return await storedBackup(regions, store, name, pace.signal());
+    return await readStoredBackup(regions, store, name, pace.signal());
   } catch (error) {
     if (!alone && error instanceof RekindleError && /^(forbidden|bucket-missing)$/.test(error.code)) return null;
     throw error;

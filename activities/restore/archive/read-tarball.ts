@@ -10,7 +10,7 @@ import type { Archives } from './port.ts';
 import { Spool } from './spool.ts';
 
 /** Limits the disk and memory that one backup can use: three times a cluster of 100,000 objects. */
-export const largestBackup = { unpackedBytes: 6 * 1024 ** 3, objects: 300_000 };
+export const backupLimits = { unpackedBytes: 6 * 1024 ** 3, objects: 300_000 };
 
 const partBytes = 256 * 1024;
 
@@ -28,7 +28,7 @@ export interface Tarball {
 export interface TarballLimits {
   /** Where the objects are spooled. */
   readonly directory: string;
-  readonly largest?: typeof largestBackup;
+  readonly largest?: typeof backupLimits;
 }
 
 /**
@@ -41,14 +41,14 @@ export interface TarballLimits {
 export async function readTarball(
   archives: Archives,
   { file, packed }: Tarball,
-  { directory, largest = largestBackup }: TarballLimits,
+  { directory, largest = backupLimits }: TarballLimits,
 ): Promise<TarballContents> {
   const digest = createHash('sha256');
   const spool = new Spool(directory);
   const reader = new MemberReader(spool, largest.objects);
   const end = new TarEnd(largest.unpackedBytes);
   const members = archives.members((member) => reader.open(member));
-  const received = tapped((part) => digest.update(part));
+  const received = tapStream((part) => digest.update(part));
   let broken: Error | null = null;
   // Outside the pipeline, which would propagate a validation error to `packed` and make it look like a failed
   // download.
@@ -62,7 +62,7 @@ export async function readTarball(
     await pipeline(
       received,
       createGunzip({ chunkSize: partBytes }),
-      tapped((part) => end.pass(part)),
+      tapStream((part) => end.pass(part)),
       members,
     );
     end.demand();
@@ -84,7 +84,7 @@ export async function readTarball(
   }
 }
 
-function tapped(look: (part: Buffer) => void): Transform {
+function tapStream(look: (part: Buffer) => void): Transform {
   return new Transform({
     transform(part: Buffer, _encoding, done) {
       try {
@@ -129,13 +129,13 @@ export interface OpenedFile {
 }
 
 /** The number of backups cached on disk. An evicted one is freed once no activity reads it. */
-const mostKept = 3;
+const maxCached = 3;
 
 /**
  * Caches backup contents, so that planning, applying and verifying on one worker read a tarball once. Entries are
  * keyed by digest or by S3 version, and each version has one read in flight.
  */
-export class KeptContents {
+export class BackupContentCache {
   readonly #archives: Archives;
   readonly #limits: TarballLimits;
   /** By digest, least recently used first. */
@@ -162,7 +162,7 @@ export class KeptContents {
     const underWay = version === null ? undefined : this.#underWay.get(version);
     if (known !== null || underWay !== undefined) body.destroy();
     if (known !== null) return known;
-    if (underWay !== undefined) return underWay.catch(() => Promise.reject(gaveUp(file)));
+    if (underWay !== undefined) return underWay.catch(() => Promise.reject(buildSharedReadError(file)));
     const reading = readTarball(this.#archives, { file, packed: body }, this.#limits);
     if (version === null) return this.#keep(await reading, null);
     this.#underWay.set(version, reading);
@@ -177,13 +177,13 @@ export class KeptContents {
     const kept = this.find(contents.content) ?? contents;
     this.#kept.set(kept.content, kept);
     if (version !== null) this.#digests.set(version, kept.content);
-    for (const digest of [...this.#kept.keys()].slice(0, -mostKept)) this.#kept.delete(digest);
+    for (const digest of [...this.#kept.keys()].slice(0, -maxCached)) this.#kept.delete(digest);
     for (const [one, digest] of this.#digests) if (!this.#kept.has(digest)) this.#digests.delete(one);
     return kept;
   }
 }
 
 /** The activity that started the shared read failed or was cancelled. The retry reads the tarball itself. */
-function gaveUp(file: string): RekindleError {
+function buildSharedReadError(file: string): RekindleError {
   return new RekindleError('unavailable', `${file}: the activity that read it for this one, too, gave up`);
 }

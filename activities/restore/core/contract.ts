@@ -138,7 +138,7 @@ export interface HeldBack {
 }
 
 /** How a plan is split between the engines. */
-export interface EngineShare {
+export interface EngineSplit {
   /** The number of objects that each engine creates or changes. */
   readonly direct: number;
   readonly velero: number;
@@ -161,7 +161,7 @@ export interface StoredList {
 }
 
 /** The bucket for a recovery's lists. */
-export interface ListPlace {
+export interface ListLocation {
   readonly region: string;
   readonly bucket: string;
 }
@@ -200,7 +200,7 @@ export interface NamespaceState {
 }
 
 /** An admission webhook that intercepts restored objects and whose backend is unavailable. */
-export interface DeadWebhook {
+export interface UnreachableWebhook {
   readonly kind: 'ValidatingWebhookConfiguration' | 'MutatingWebhookConfiguration';
   readonly configuration: string;
   readonly webhook: string;
@@ -292,7 +292,7 @@ export interface RestoreSurvey {
   readonly emptyNamespaces: readonly string[];
   /** At most 20 API groups and kinds that could not be read, each with the reason. */
   readonly silences: readonly string[];
-  readonly webhooks: readonly DeadWebhook[];
+  readonly webhooks: readonly UnreachableWebhook[];
   /** At most 50. */
   readonly claims: readonly ClaimFinding[];
   /** The number of PVCs that are restored with data. */
@@ -308,7 +308,7 @@ export interface RestoreSurvey {
   /** The number of PVCs and workloads that verification checks. */
   readonly expected: { readonly claims: number; readonly workloads: number };
   /** Absent if the input names no engine. */
-  readonly engines?: EngineShare;
+  readonly engines?: EngineSplit;
   /** With `ownVolumes`: at most 50 of the volumes to create, and their total. */
   readonly volumes?: readonly SnapshotVolume[];
   readonly volumeCount?: number;
@@ -344,7 +344,7 @@ export interface RestoreProgress extends RestoreSummary {
 }
 
 /** The result of recreating deleted objects. `left` lists the failures. */
-export interface PutBack {
+export interface RecreationResult {
   readonly detail: string;
   readonly left: readonly string[];
 }
@@ -390,7 +390,7 @@ export interface AppliedChunk extends Readonly<Record<AppliedOutcome, number>> {
   readonly list: StoredList | null;
 }
 
-export interface TakenBack {
+export interface RollbackResult {
   readonly removed: number;
   /** The number of created objects that still exist. */
   readonly left: number;
@@ -410,7 +410,7 @@ export interface FailedObject {
   readonly next: string;
 }
 
-export interface Judgement {
+export interface VerificationResult {
   readonly restored: number;
   readonly asSaved: number;
   readonly left: number;
@@ -456,17 +456,17 @@ export interface RestoreActivities {
   releaseWebhooks(input: HoldWebhooksInput): Promise<string>;
   saveReplaced(input: ListedObjectsInput): Promise<StoredList>;
   removeReplaced(input: Input<typeof restoreInputs.removeReplaced>): Promise<string>;
-  putBackReplaced(input: Input<typeof restoreInputs.putBackReplaced>): Promise<PutBack>;
+  putBackReplaced(input: Input<typeof restoreInputs.putBackReplaced>): Promise<RecreationResult>;
   putResourceModifiers(input: PutModifiersInput): Promise<string>;
   removeResourceModifiers(input: PutModifiersInput): Promise<string>;
   watchRestore(input: WatchRestoreInput): Promise<RestoreProgress>;
   settleRestores(input: SettleRestoreInput): Promise<SettledRestores>;
-  judgeRestored(input: JudgeInput): Promise<Judgement>;
+  judgeRestored(input: VerifyRestoreInput): Promise<VerificationResult>;
   waitRestoredReady(input: ReadinessInput): Promise<Readiness>;
   reserveVolumes(input: ReserveVolumesInput): Promise<string>;
   applyObjects(input: ApplyInput): Promise<AppliedChunk>;
   linkOwners(input: DirectInput): Promise<string>;
-  takeBackCreated(input: TakeBackInput): Promise<TakenBack>;
+  takeBackCreated(input: RollbackInput): Promise<RollbackResult>;
 }
 
 /** Temporal accepts 2 MiB for each payload, and one activity input can hold several lists. */
@@ -649,11 +649,11 @@ export type HoldWebhooksInput = Input<typeof restoreInputs.holdWebhooks>;
 export type ListedObjectsInput = Input<typeof restoreInputs.saveReplaced>;
 export type PutModifiersInput = Input<typeof restoreInputs.putResourceModifiers>;
 export type SettleRestoreInput = Input<typeof restoreInputs.settleRestores>;
-export type JudgeInput = Input<typeof restoreInputs.judgeRestored>;
+export type VerifyRestoreInput = Input<typeof restoreInputs.judgeRestored>;
 export type DirectInput = Input<typeof restoreInputs.linkOwners>;
 export type ReserveVolumesInput = Input<typeof restoreInputs.reserveVolumes>;
 export type ApplyInput = Input<typeof restoreInputs.applyObjects>;
-export type TakeBackInput = Input<typeof restoreInputs.takeBackCreated>;
+export type RollbackInput = Input<typeof restoreInputs.takeBackCreated>;
 export type ReadinessInput = Input<typeof restoreInputs.waitRestoredReady>;
 export type RestoreSelectionInput = Pick<
   SurveyInput,

@@ -1,7 +1,7 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { NamespaceOfClaims } from './contract.ts';
 
@@ -13,7 +13,7 @@ export async function ensureNamespace(
 ): Promise<'created' | 'as it was'> {
   if ((await cluster.read(kinds.namespace, { name })) !== null) return 'as it was';
   try {
-    const metadata = { name, labels, annotations: { ...annotations, ...recoveryMarks(holder) } };
+    const metadata = { name, labels, annotations: { ...annotations, ...recoveryAnnotations(holder) } };
     await cluster.create(kinds.namespace, { metadata });
     return 'created';
   } catch (error) {

@@ -1,5 +1,5 @@
 import { createYielder } from '../../../lib/concurrency.ts';
-import { brokenAlone, type Discovery, type SilentGroup } from '../../kubernetes/api/discovery.ts';
+import { type Discovery, explainGroupFailure, type UnreachableGroup } from '../../kubernetes/api/discovery.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort, ListSelection } from '../../kubernetes/api/port.ts';
 
@@ -40,7 +40,7 @@ export class LiveKinds {
   readonly #signal: AbortSignal;
   readonly #kinds: ReadonlyMap<string, Kind>;
   readonly #versions: readonly Kind[] | undefined;
-  readonly #silent: readonly SilentGroup[];
+  readonly #silent: readonly UnreachableGroup[];
   /** Why a kind could not be listed, by its name. */
   readonly #unread = new Map<string, string>();
   readonly #lists = new Map<string, Promise<ReadonlyMap<string, KubernetesObject>>>();
@@ -170,7 +170,7 @@ export class LiveKinds {
   }
 
   #passOver(kind: Kind, error: unknown): void {
-    const why = brokenAlone(kind.apiVersion, error);
+    const why = explainGroupFailure(kind.apiVersion, error);
     if (why === null) throw error;
     this.#unread.set(resourceOf(kind), why);
   }

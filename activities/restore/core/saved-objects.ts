@@ -26,7 +26,7 @@ export type SavedOf = (
 ) => SavedObject | undefined;
 
 /** Looks up the saved object of a planned one. The plan lists a Namespace under its target name. */
-export function savedByPlan(saved: readonly SavedObject[], mapping: Readonly<Record<string, string>>): SavedOf {
+export function indexSavedObjects(saved: readonly SavedObject[], mapping: Readonly<Record<string, string>>): SavedOf {
   // Nested maps, because a joined key per object would use more memory than the object.
   const folders = new Map<string, Map<string, SavedObject>>();
   for (const one of saved) {
@@ -54,12 +54,12 @@ export interface SavedFiles {
   readonly damaged: readonly string[];
 }
 
-const longestLabel = 63;
+const maxLabelLength = 63;
 
 /** Shortens a name as Velero does, so that its tools find the objects. */
 export function labelValue(name: string): string {
-  if (name.length <= longestLabel) return name;
-  return name.slice(0, longestLabel - 6) + createHash('sha256').update(name).digest('hex').slice(0, 6);
+  if (name.length <= maxLabelLength) return name;
+  return name.slice(0, maxLabelLength - 6) + createHash('sha256').update(name).digest('hex').slice(0, 6);
 }
 
 /** Listed by name: `*.k8s.io` also has custom resources, such as Gateways. */
@@ -81,7 +81,7 @@ export function getGroup(resource: string): string {
   return resource.split('.').slice(1).join('.');
 }
 
-const mostSamples = 10;
+const maxSamples = 10;
 
 /** Counts the objects by action, with samples and a digest of all. */
 export function summarize(objects: readonly PlannedObject[]) {
@@ -95,7 +95,7 @@ export function summarize(objects: readonly PlannedObject[]) {
     const { resource, from, namespace, name, action, differs = [], engine = null } = object;
     digest.update(JSON.stringify([resource, from, namespace, name, action, differs, engine]));
     counts[object.action] += 1;
-    if (samples[object.action].length < mostSamples) samples[object.action].push(describeObject(object));
+    if (samples[object.action].length < maxSamples) samples[object.action].push(describeObject(object));
   }
   return { counts, samples, actionsSha256: digest.digest('hex') };
 }

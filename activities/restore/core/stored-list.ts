@@ -5,14 +5,14 @@ import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { isBucketFailure } from '../../../errors/advice.ts';
 import { checkFormatVersion, formatMetadata, versionMetadataKey } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { longestUnpacked, unpack } from '../../../lib/streams.ts';
+import { maxUnpackedBytes, unpack } from '../../../lib/streams.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
-import { demandReadable } from '../../aws/s3/translate.ts';
-import { type ListPlace, maxInlineLength, type StoredList } from './contract.ts';
+import { requireReadableSize } from '../../aws/s3/translate.ts';
+import { type ListLocation, maxInlineLength, type StoredList } from './contract.ts';
 
 /** Longer lists are streamed to S3. */
-const mostInMemory = 20_000;
+const maxInMemory = 20_000;
 const linesOfPart = 500;
 
 /** Next to the recovery's report. The key is content-addressed, so a retry finds its own object. */
@@ -23,7 +23,7 @@ function keyOf({ workflowId, recoveryId }: RecoveryIdentity, what: string, sha25
 /** Stores a list as JSON Lines. If the bucket is unreachable, returns the list inline. */
 export async function storeList(
   regions: S3Regions,
-  place: ListPlace,
+  place: ListLocation,
   holder: RecoveryIdentity,
   what: string,
   objects: readonly unknown[],
@@ -42,7 +42,7 @@ export async function storeList(
   const store = regions.region(place.region);
   const list = { bucket, key, sha256, objects: objects.length };
   try {
-    if (objects.length > mostInMemory)
+    if (objects.length > maxInMemory)
       await store.upload({ ...about, body: Readable.from(partsOf(objects), { objectMode: false }) });
     else await store.putIfAbsent({ ...about, body: [...partsOf(objects)].join('') });
     return list;
@@ -58,7 +58,7 @@ export async function storeList(
 
 function unpackInline(gzipBase64: string): Readable | null {
   try {
-    return Readable.from([unpack(Buffer.from(gzipBase64, 'base64'), longestUnpacked.saved)], { objectMode: false });
+    return Readable.from([unpack(Buffer.from(gzipBase64, 'base64'), maxUnpackedBytes.saved)], { objectMode: false });
   } catch {
     return null;
   }
@@ -74,7 +74,7 @@ async function download(regions: S3Regions, region: string, { bucket, key }: Sto
     stored.body.destroy();
     throw error;
   }
-  demandReadable(stored.body, stored.bytes, uri);
+  requireReadableSize(stored.body, stored.bytes, uri);
   return stored.body;
 }
 

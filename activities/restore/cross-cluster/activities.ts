@@ -3,7 +3,7 @@ import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { BackupObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
-import { findStoreRegion, storedBackup, storedBackups } from '../../velero/api/stored-backups.ts';
+import { findStoreRegion, listStoredBackups, readStoredBackup } from '../../velero/api/stored-backups.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { ensureNamespace } from '../core/ensure-namespace.ts';
 import { chooseBackup } from '../velero/find-backup.ts';
@@ -19,8 +19,8 @@ export type { BackupStoreActivities } from './contract.ts';
 import { z } from 'zod';
 import { drillLabel } from '../../../contracts/marks.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { parseJsonAnnotation, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
-import { parseJsonAnnotation, recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesPort, MergePatch } from '../../kubernetes/api/port.ts';
 import type { NeutralisedObject } from './contract.ts';
 import { neutralisedAnnotation } from './neutralise.ts';
@@ -40,9 +40,9 @@ export function createBackupStoreActivities({
     /** Safe to retry: reads only. */
     async findStoredBackup({ store, ...wanted }) {
       const { backup } = wanted;
-      const named = backup === 'latest' ? null : await storedBackup(deps.regions, store, backup, pace.signal());
+      const named = backup === 'latest' ? null : await readStoredBackup(deps.regions, store, backup, pace.signal());
       // If the name is unknown, list all backups to suggest alternatives.
-      const all = named === null ? await storedBackups(deps.regions, store, pace.signal()) : [named];
+      const all = named === null ? await listStoredBackups(deps.regions, store, pace.signal()) : [named];
       const chosen = chooseBackup(all, wanted);
       const object = all.find(({ metadata }) => metadata.name === chosen.backup?.name);
       return { ...chosen, sourceVersion: object?.metadata.annotations?.[sourceVersion] ?? null };
@@ -168,6 +168,6 @@ export async function promoteNeutralised(
 }
 
 function promotion({ version: _version, ...patch }: z.infer<typeof patchSchema>, holder: RecoveryIdentity): MergePatch {
-  const annotations = { ...patch.metadata?.annotations, ...recoveryMarks(holder), [neutralisedAnnotation]: null };
+  const annotations = { ...patch.metadata?.annotations, ...recoveryAnnotations(holder), [neutralisedAnnotation]: null };
   return { ...patch, metadata: { annotations } };
 }

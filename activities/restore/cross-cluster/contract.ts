@@ -157,4 +157,4 @@ export type SurveyStoredInput = Input<typeof backupStoreInputs.surveyStoredBacku
 export type LocationInput = Input<typeof backupStoreInputs.ensureReadOnlyLocation>;
 export type RecordHeldBackInput = Input<typeof backupStoreInputs.recordHeldBack>;
 export type ListHeldBackInput = Input<typeof backupStoreInputs.listHeldBack>;
-export type Neutralising = Input<typeof neutralising>;
+export type NeutraliseOptions = Input<typeof neutralising>;

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject } from '../core/contract.ts';
@@ -33,7 +33,7 @@ export async function recordHeldBack(
     await clusters.cluster(cluster).create<KubernetesObject>(kinds.configMap, {
       metadata: {
         ...{ namespace: veleroNamespace, name },
-        ...{ labels: { [sourceLabel]: fromCluster }, annotations: recoveryMarks(holder) },
+        ...{ labels: { [sourceLabel]: fromCluster }, annotations: recoveryAnnotations(holder) },
       },
       data: {
         record: JSON.stringify({

@@ -1,8 +1,8 @@
 /** The IngressClass that neutralised Ingresses name. The AWS Load Balancer Controller's webhook rejects an Ingress whose class does not exist. */
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { kind } from '../../kubernetes/api/kinds.ts';
-import { madeBy, recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { placeholderName } from './neutralise.ts';
 
@@ -23,7 +23,7 @@ export async function ensureIngressClass(
   signal: AbortSignal,
 ): Promise<string> {
   if ((await findPlaceholder(cluster, signal)) === undefined) {
-    const metadata = { name: placeholderName, annotations: recoveryMarks(holder) };
+    const metadata = { name: placeholderName, annotations: recoveryAnnotations(holder) };
     try {
       await cluster.create<WithSpec>(ingressClassKind, { metadata, spec: { controller } });
       return `created IngressClass ${placeholderName}`;
@@ -51,7 +51,7 @@ export async function findUnusedIngressClass(
   signal: AbortSignal,
 ): Promise<KubernetesObject | undefined> {
   const found = await findPlaceholder(cluster, signal);
-  if (found === undefined || madeBy(found) !== recoveryId) return undefined;
+  if (found === undefined || getRecoveryId(found) !== recoveryId) return undefined;
   const ingresses = await cluster.list<WithSpec>(ingressKind, {}, signal);
   const isUsed = ingresses.some(
     ({ metadata, spec }) => spec?.ingressClassName === placeholderName && !namespaces.has(metadata.namespace ?? ''),

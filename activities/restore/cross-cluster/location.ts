@@ -1,5 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { madeBy, recoveryMarks } from '../../kubernetes/api/marks.ts';
+import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -26,7 +26,7 @@ export async function ensureReadOnlyLocation(
     const { accessMode, objectStorage } = before.spec;
     const samePlace = objectStorage?.bucket === store.bucket && (objectStorage.prefix ?? '') === (store.prefix ?? '');
     if (accessMode === 'ReadOnly' && samePlace) {
-      if (madeBy(before) !== input.recoveryId && !isShared(before)) await share(cluster, before, input);
+      if (getRecoveryId(before) !== input.recoveryId && !isShared(before)) await share(cluster, before, input);
       const { region = store.region } = (before.spec as LocationSpec).config ?? {};
       if (region !== store.region) {
         const body = { spec: { config: { region: store.region } } };
@@ -40,7 +40,7 @@ export async function ensureReadOnlyLocation(
   const own = all.find(({ spec }) => spec.default === true) ?? all[0];
   if (own === undefined) throw new RekindleError('not-found', `${cluster.cluster} has no storage location of its own`);
   await cluster.create<StorageLocationObject>(veleroKinds.storageLocation, {
-    metadata: { namespace, name, annotations: recoveryMarks(input) },
+    metadata: { namespace, name, annotations: recoveryAnnotations(input) },
     spec: readOnlySpec(own.spec, input),
   });
   return 'created';
@@ -89,7 +89,7 @@ export async function removeReadOnlyLocation(
   signal: AbortSignal,
 ): Promise<string> {
   const location = await cluster.read<StorageLocationObject>(veleroKinds.storageLocation, { namespace, name }, signal);
-  if (location === null || madeBy(location) !== recoveryId) return `location ${name} is not of this recovery`;
+  if (location === null || getRecoveryId(location) !== recoveryId) return `location ${name} is not of this recovery`;
   await cluster.remove(veleroKinds.storageLocation, { namespace, name }, { uid: location.metadata.uid ?? '' });
   const synced = (await cluster.list<BackupObject>(veleroKinds.backup, { namespace }, signal)).filter(
     ({ spec }) => spec.storageLocation === name,

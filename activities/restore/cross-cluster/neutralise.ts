@@ -1,7 +1,7 @@
 import { mergePatches } from '../../kubernetes/api/port.ts';
 import type { ModifierRule } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import type { Neutralising } from './contract.ts';
+import type { NeutraliseOptions } from './contract.ts';
 
 /** On a neutralised object: the JSON merge patch that reverts it. */
 export const neutralisedAnnotation = 'rekindle.io/neutralised';
@@ -33,7 +33,7 @@ export interface NeutralisedPlan {
  */
 export function neutralise(
   saved: readonly SavedObject[],
-  options: Omit<Neutralising, 'zones'>,
+  options: Omit<NeutraliseOptions, 'zones'>,
   dependents: ReadonlyMap<SavedObject, string> = new Map(),
 ): NeutralisedPlan {
   const found = saved.flatMap((object) => {
@@ -42,7 +42,7 @@ export function neutralise(
   });
   const patched = found.map(({ saved: object, change }) => ({
     saved: object,
-    patch: mergePatches(change.patch, annotated(neutralisedAnnotation, JSON.stringify(change.back))),
+    patch: mergePatches(change.patch, buildAnnotationPatch(neutralisedAnnotation, JSON.stringify(change.back))),
   }));
   return {
     rules: [...mergeRules(patched), ...mergeRules(classChanges(saved, options.storageClasses))],
@@ -55,11 +55,11 @@ export function neutralise(
 
 function changeOf(
   saved: SavedObject,
-  { outward, replicas }: Pick<Neutralising, 'outward' | 'replicas'>,
+  { outward, replicas }: Pick<NeutraliseOptions, 'outward' | 'replicas'>,
 ): Change | null {
   switch (saved.resource) {
     case 'cronjobs.batch':
-      return outward ? suspended(saved) : null;
+      return outward ? suspendCronJob(saved) : null;
     case 'services':
       if (!outward) return null;
       return combine([
@@ -77,7 +77,7 @@ function changeOf(
   }
 }
 
-function suspended(saved: SavedObject): Change | null {
+function suspendCronJob(saved: SavedObject): Change | null {
   if (specOf(saved).suspend === true) return null;
   return { what: 'suspended', patch: { spec: { suspend: true } }, back: { spec: { suspend: false } } };
 }
@@ -126,13 +126,19 @@ function withoutController(saved: SavedObject): Change | null {
 }
 
 function replaceAnnotation({ object }: SavedObject, name: string, what: string): Change {
-  const back = annotated(name, object.metadata.annotations?.[name] ?? null);
-  return { what, patch: annotated(name, placeholderName), back };
+  const back = buildAnnotationPatch(name, object.metadata.annotations?.[name] ?? null);
+  return { what, patch: buildAnnotationPatch(name, placeholderName), back };
 }
 
 function removeAnnotations({ object }: SavedObject, names: readonly string[], what: string): Change | null {
   const found = Object.entries(object.metadata.annotations ?? {}).filter(([name]) => names.includes(name));
-  return combine(found.map(([name, value]) => ({ what, patch: annotated(name, null), back: annotated(name, value) })));
+  return combine(
+    found.map(([name, value]) => ({
+      what,
+      patch: buildAnnotationPatch(name, null),
+      back: buildAnnotationPatch(name, value),
+    })),
+  );
 }
 
 function combine(candidates: readonly (Change | null)[]): Change | null {
@@ -174,7 +180,7 @@ function classChanges(
   });
 }
 
-function annotated(name: string, value: string | null): Patch {
+function buildAnnotationPatch(name: string, value: string | null): Patch {
   return { metadata: { annotations: { [name]: value } } };
 }
 

@@ -4,7 +4,7 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
-import { knownStoredBackup } from '../../velero/api/stored-backups.ts';
+import { getStoredBackup } from '../../velero/api/stored-backups.ts';
 import {
   type NativeSnapshot,
   parseEbsSnapshots,
@@ -19,17 +19,17 @@ import type { SavedObject } from '../core/saved-objects.ts';
 import { findDependents } from '../plan/held-back.ts';
 import { selectObjects } from '../plan/select-objects.ts';
 import { planSaved } from '../survey.ts';
-import { leftAlone } from '../transform/left-alone.ts';
-import { inOtherZones, snapshotVolumes } from '../velero/snapshot-volumes.ts';
+import { getSkipReason } from '../transform/skipped-objects.ts';
+import { mapVolumeZones, snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import type { StoredSurvey, SurveyStoredInput } from './contract.ts';
 import { mergeRules, namesPlaceholderClass, neutralise, type Patch, type PatchedObject, specOf } from './neutralise.ts';
 
-const mostNamed = 50;
+const maxNamed = 50;
 
 /** Plans the restore of a backup in a bucket against the target cluster. */
 export async function surveyStoredBackup(deps: RestoreDependencies, input: SurveyStoredInput): Promise<StoredSurvey> {
   const { pace, regions } = deps;
-  const backup = await knownStoredBackup(regions, input.store, input.backup, pace.signal());
+  const backup = await getStoredBackup(regions, input.store, input.backup, pace.signal());
   const opened = await openFound(deps, { backup, files: bucketFiles(deps, input.store, input.backup) });
   const { objects: saved, infos } = opened;
   const meant = saved.filter(
@@ -39,7 +39,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   const dependents = outward ? findDependents(meant, deps.allowedCustomResources?.(input.cluster) ?? []) : undefined;
   const { rules, changes } = neutralise(meant, input.neutralising, dependents);
   // Controller-owned objects are recreated from their template, not restored.
-  const made = meant.filter((saved) => leftAlone(saved, { usesCsiSnapshots: false }) === null);
+  const made = meant.filter((saved) => getSkipReason(saved, { usesCsiSnapshots: false }) === null);
   const moved = zoneChanges(made, input.neutralising.zones);
   const modifiers = [...input.modifiers, ...rules, ...mergeRules(moved)];
   const { survey, claims } = await planSaved(
@@ -63,22 +63,22 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
   const cluster = deps.clusters.cluster(input.cluster);
   const snapshots = parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`);
   const { zones, storageClasses } = input.neutralising;
-  const inOthers = inOtherZones(claims.completeVolumes(snapshotVolumes(selected, snapshots, storageClasses)), zones);
-  const toMove = await absentFrom(cluster, inOthers, pace.signal());
+  const inOthers = mapVolumeZones(claims.completeVolumes(snapshotVolumes(selected, snapshots, storageClasses)), zones);
+  const toMove = await filterAbsentVolumes(cluster, inOthers, pace.signal());
   const unusedOptions = [...(survey.unusedOptions ?? []), ...describeUnusedZones(selected, snapshots, zones)];
   return {
     ...survey,
     ...(unusedOptions.length > 0 && { unusedOptions }),
     ...(input.listSnapshots && listNeededSnapshots(selected, infos, survey)),
     rules: modifiers,
-    neutralised: changes.slice(0, mostNamed),
+    neutralised: changes.slice(0, maxNamed),
     neutralisedCount: changes.length,
     ...(outward && selected.some(namesPlaceholderClass) && { needsIngressClass: true }),
-    sharedVolumes: sharedVolumes(meant, infos, survey),
-    movedVolumes: toMove.slice(0, mostNamed),
+    sharedVolumes: findSharedVolumes(meant, infos, survey),
+    movedVolumes: toMove.slice(0, maxNamed),
     movedVolumeCount: toMove.length,
-    movedWorkloads: moved.slice(0, mostNamed).map(({ saved: one }) => nameOf(one)),
-    unplacedWorkloads: await unplaced(cluster, selected, input.neutralising.zones, pace.signal()),
+    movedWorkloads: moved.slice(0, maxNamed).map(({ saved: one }) => nameOf(one)),
+    unplacedWorkloads: await findUnschedulableWorkloads(cluster, selected, input.neutralising.zones, pace.signal()),
   };
 }
 
@@ -105,7 +105,7 @@ function describeUnusedZones(
 ): string[] {
   if (Object.keys(zones).length === 0) return [];
   const ofVolumes = snapshotVolumes(selected, snapshots).map(({ fromZone }) => fromZone);
-  const used = new Set([...ofVolumes, ...selected.flatMap((saved) => zonesAskedFor(saved))]);
+  const used = new Set([...ofVolumes, ...selected.flatMap((saved) => listRequiredZones(saved))]);
   const unused = Object.keys(zones).filter((zone) => !used.has(zone));
   const reason = 'no selected workload or EBS snapshot is in that zone';
   return unused.length === 0 ? [] : [`\`zoneMapping\` has no effect for ${unused.join(', ')}: ${reason}`];
@@ -116,7 +116,7 @@ function nameOf({ resource, namespace, name, object }: SavedObject): string {
 }
 
 /** Omits volumes whose PV or PVC already exists in the target. */
-async function absentFrom(cluster: KubernetesPort, volumes: readonly SnapshotVolume[], signal: AbortSignal) {
+async function filterAbsentVolumes(cluster: KubernetesPort, volumes: readonly SnapshotVolume[], signal: AbortSignal) {
   if (volumes.length === 0) return [];
   const there = new Set((await cluster.list(kinds.volume, {}, signal)).map(({ metadata }) => metadata.name));
   const claims = await Promise.all(volumes.map(({ claim }) => cluster.read(kinds.claim, claim.metadata, signal)));
@@ -124,7 +124,7 @@ async function absentFrom(cluster: KubernetesPort, volumes: readonly SnapshotVol
 }
 
 /** Workloads whose required zones have no node. */
-async function unplaced(
+async function findUnschedulableWorkloads(
   cluster: KubernetesPort,
   selected: readonly SavedObject[],
   zones: ZoneMapping,
@@ -134,17 +134,17 @@ async function unplaced(
   const there = new Set(nodes.map(zoneOf));
   return selected
     .flatMap((saved) => {
-      if (leftAlone(saved, { usesCsiSnapshots: false }) !== null) return [];
-      const asked = zonesAskedFor(saved).map((zone) => ownValue(zones, zone) ?? zone);
+      if (getSkipReason(saved, { usesCsiSnapshots: false }) !== null) return [];
+      const asked = listRequiredZones(saved).map((zone) => ownValue(zones, zone) ?? zone);
       return asked.length === 0 || asked.some((zone) => there.has(zone))
         ? []
         : [`${nameOf(saved)} asks for ${asked.join(', ')}`];
     })
-    .slice(0, mostNamed);
+    .slice(0, maxNamed);
 }
 
 /** A retained PV without data in the backup would point to the volume that the source still writes to. */
-function sharedVolumes(saved: readonly SavedObject[], infos: string | null, { backup }: RestoreSurvey): string[] {
+function findSharedVolumes(saved: readonly SavedObject[], infos: string | null, { backup }: RestoreSurvey): string[] {
   const data = parseVolumeInfos(infos, `volumes of ${backup.name}`);
   const claims = new Set(
     saved.flatMap(({ resource, namespace, name }) =>
@@ -203,12 +203,12 @@ export function zoneChanges(saved: readonly SavedObject[], mapping: ZoneMapping)
     const path = podSpecs[object.resource];
     const placement = path === undefined ? undefined : placementOf(object, path);
     const patch = placement === undefined ? null : placementPatch(placement, mapping);
-    return path === undefined || patch === null ? [] : [{ saved: object, patch: nested(['spec', ...path], patch) }];
+    return path === undefined || patch === null ? [] : [{ saved: object, patch: nestPatch(['spec', ...path], patch) }];
   });
 }
 
 /** The zones that the workload requires. Empty if it can run anywhere. */
-export function zonesAskedFor(object: SavedObject): readonly string[] {
+export function listRequiredZones(object: SavedObject): readonly string[] {
   const path = podSpecs[object.resource];
   const placement = path === undefined ? undefined : placementOf(object, path);
   if (placement === undefined) return [];
@@ -241,9 +241,9 @@ function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: Zon
   const { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution } =
     affinity?.nodeAffinity ?? {};
   const preferred = preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  const terms = required?.nodeSelectorTerms?.map((term) => movedTerm(term, mapping));
+  const terms = required?.nodeSelectorTerms?.map((term) => mapTermZones(term, mapping));
   const wishes = preferred.map((wish) =>
-    wish.preference === undefined ? wish : { ...wish, preference: movedTerm(wish.preference, mapping) },
+    wish.preference === undefined ? wish : { ...wish, preference: mapTermZones(wish.preference, mapping) },
   );
   const nodeAffinity = {
     ...(differs(terms, required?.nodeSelectorTerms) && {
@@ -259,7 +259,7 @@ function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: Zon
 }
 
 /** Zones that map to the same target are deduplicated. */
-function movedTerm(term: Term, mapping: ZoneMapping): Term {
+function mapTermZones(term: Term, mapping: ZoneMapping): Term {
   if (term.matchExpressions === undefined) return term;
   return {
     ...term,
@@ -275,6 +275,6 @@ function differs(after: unknown, before: unknown): boolean {
   return JSON.stringify(after) !== JSON.stringify(before);
 }
 
-function nested(path: readonly string[], patch: Patch): Patch {
+function nestPatch(path: readonly string[], patch: Patch): Patch {
   return path.reduceRight<Patch>((inner, field) => ({ [field]: inner }), patch);
 }

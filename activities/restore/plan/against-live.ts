@@ -10,18 +10,18 @@ import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import type { PlannedObject, RestoreSelectionInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { actedOn } from '../transform/item-actions.ts';
+import { applyItemActions } from '../transform/item-actions.ts';
 import { type Modifiers, noModifiers } from '../transform/modifiers.ts';
-import { meetsModifier } from '../transform/prepare-object.ts';
+import { matchesModifier } from '../transform/prepare-object.ts';
 import { noVolumes } from '../transform/volumes.ts';
-import { lostFields } from './created-object.ts';
+import { findLostFields } from './created-object.ts';
 
 /** A saved object with its target namespace and name. */
-export interface Wanted extends Omit<PlannedObject, 'action'> {
+export interface TargetObject extends Omit<PlannedObject, 'action'> {
   readonly saved: SavedObject;
 }
 
-export interface Comparing {
+export interface ComparisonContext {
   readonly cluster: Pick<KubernetesPort, 'rehearsePatch' | 'dryRun'>;
   readonly live: LiveKinds;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping'>;
@@ -29,30 +29,30 @@ export interface Comparing {
   readonly rehearse: ReturnType<typeof limitConcurrency>;
 }
 
-export type Decided = Pick<PlannedObject, 'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion'>;
+export type ActionDecision = Pick<PlannedObject, 'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion'>;
 
 /** Deleting one of these also deletes the objects that it contains or defines. */
 const neverRecreated: ReadonlySet<string> = new Set(['namespaces', 'customresourcedefinitions.apiextensions.k8s.io']);
 
 /** Chooses the action by comparing the saved object with the live one. Only intended changes are dry-run. */
-export async function againstLive(
-  { saved, namespace: target, name: called }: Wanted,
+export async function planAgainstLive(
+  { saved, namespace: target, name: called }: TargetObject,
   found: KubernetesObject | null,
-  { cluster, live, options, modifiers, rehearse }: Comparing,
-): Promise<Decided> {
+  { cluster, live, options, modifiers, rehearse }: ComparisonContext,
+): Promise<ActionDecision> {
   const { resource } = saved;
   const mapping = options.namespaceMapping;
   const kind = live.kind(resource);
   // A failed list does not show that the object is missing.
   if (live.silence(resource) !== null || kind === null)
-    return { action: 'unserved', why: unservedBecause(resource, live) };
+    return { action: 'unserved', why: explainUnserved(resource, live) };
   if (found === null) return { action: 'create' };
   if (resource === 'persistentvolumes' && Object.keys(mapping).length > 0) {
     return { action: 'leave', why: 'restored under another name, because this one is in use' };
   }
   if (isSharedWithOriginal(saved, mapping)) {
     const differs = differences(comparable(resource, saved.object, mapping), comparable(resource, found));
-    if (differs.length === 0 && !meetsModifier(saved, { modifiers })) return { action: 'same' };
+    if (differs.length === 0 && !matchesModifier(saved, { modifiers })) return { action: 'same' };
     return { action: 'keep', why: 'a namespace copy never changes a cluster-scoped object', differs, shared: true };
   }
   if (grantsToOriginal(saved, mapping)) {
@@ -60,12 +60,12 @@ export async function againstLive(
     const why = 'a namespace copy never changes a RoleBinding of another namespace that names the original';
     if (differs.length > 0) return { action: 'keep', why, differs, shared: true };
   }
-  if (meetsModifier(saved, { modifiers })) {
+  if (matchesModifier(saved, { modifiers })) {
     return options.existing === 'keep'
       ? { action: 'keep', why: 'it is there; the saved one would be changed by a modifier' }
       : { action: 'update', why: 'by a modifier' };
   }
-  if (resource === 'namespaces') return namespaceThere(saved, found, called);
+  if (resource === 'namespaces') return planExistingNamespace(saved, found, called);
   const wanted = comparable(resource, saved.object, mapping);
   const there = comparable(resource, found);
   const differs = differences(wanted, there);
@@ -82,7 +82,7 @@ export async function againstLive(
     : 'the API refuses the change';
   if (options.existing === 'update') return { action: 'conflict', why, differs };
   const kept =
-    neverRecreatedBecause(resource, found) ??
+    explainNeverRecreated(resource, found) ??
     (await rehearse('patch', () => recreationObstacle(cluster, { kind, saved, found, mapping })));
   return kept === null
     ? { action: 'recreate', why, differs }
@@ -108,7 +108,7 @@ function grantsToOriginal(saved: SavedObject, mapping: Readonly<Record<string, s
 /** Velero's update policy applies to a whole Restore, so these kinds need their own. PVs already have one, and snapshot contents get new names. */
 export function listCreateOnlyResources(
   planned: readonly PlannedObject[],
-  { existing, namespaceMapping }: Comparing['options'],
+  { existing, namespaceMapping }: ComparisonContext['options'],
 ): string[] {
   if (existing === 'keep') return [];
   const shared = planned.filter((one) => isSharedWithOriginal(one, namespaceMapping));
@@ -118,18 +118,18 @@ export function listCreateOnlyResources(
 }
 
 /** Velero never updates an existing namespace. A renamed namespace has its own labels, so it is not compared. */
-function namespaceThere(
+function planExistingNamespace(
   saved: SavedObject,
   found: KubernetesObject,
   called: string,
 ): Pick<PlannedObject, 'action' | 'why' | 'differs'> {
   const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };
-  const differs = called === saved.name ? lostFields(saved, found, context) : [];
+  const differs = called === saved.name ? findLostFields(saved, found, context) : [];
   if (differs.length === 0) return { action: 'same' };
   return { action: 'keep', why: 'Velero never changes a namespace that is there', differs };
 }
 
-export function unservedBecause(resource: string, live: LiveKinds): string {
+export function explainUnserved(resource: string, live: LiveKinds): string {
   const silence = live.silence(resource);
   return silence === null
     ? `the cluster serves no ${resource}, and the backup does not hold the definition`
@@ -143,7 +143,7 @@ function patchBody(
   return { ...mergePatchOf(there, wanted), metadata: { labels, annotations } };
 }
 
-function neverRecreatedBecause(resource: string, { spec }: KubernetesObject): string | null {
+function explainNeverRecreated(resource: string, { spec }: KubernetesObject): string | null {
   if (neverRecreated.has(resource)) return `a ${resource} is never deleted to make room`;
   const { persistentVolumeClaimRetentionPolicy: policy } = (spec ?? {}) as {
     persistentVolumeClaimRetentionPolicy?: { whenDeleted?: string };
@@ -153,9 +153,8 @@ function neverRecreatedBecause(resource: string, { spec }: KubernetesObject): st
   return null;
 }
 
-
 /** Kubernetes removes this finalizer itself. Any other may block forever or destroy an external resource. */
-const ofLoadBalancers = 'service.kubernetes.io/load-balancer-cleanup';
+const loadBalancerFinalizer = 'service.kubernetes.io/load-balancer-cleanup';
 
 interface Recreation {
   readonly kind: Kind;
@@ -173,9 +172,9 @@ async function recreationObstacle(
   { kind, saved, found, mapping }: Recreation,
 ): Promise<string | null> {
   const { namespace, finalizers = [] } = found.metadata;
-  const guard = finalizers.find((finalizer) => finalizer !== ofLoadBalancers);
+  const guard = finalizers.find((finalizer) => finalizer !== loadBalancerFinalizer);
   if (guard !== undefined) return `the finalizer ${guard} guards its deletion`;
-  const wanted = actedOn(saved.resource, cleanDefinition(saved.object), {
+  const wanted = applyItemActions(saved.resource, cleanDefinition(saved.object), {
     mapping,
     keepNodePorts: false,
     volumes: noVolumes,

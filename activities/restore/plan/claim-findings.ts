@@ -1,11 +1,11 @@
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
-import { volumeStanding } from '../../../contracts/finalizers.ts';
+import { getPvState } from '../../../contracts/finalizers.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
-import type { VolumeData } from '../../velero/api/volume-infos.ts';
+import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { ClaimFinding, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
@@ -17,11 +17,11 @@ export interface ClaimOptions {
 }
 
 /** Finds what blocks the PVCs to create, or leaves them empty. */
-export async function claimFindings(
+export async function findClaimProblems(
   cluster: KubernetesPort,
   saved: readonly SavedObject[],
   planned: readonly PlannedObject[],
-  volumes: ReadonlyMap<string, VolumeData>,
+  volumes: ReadonlyMap<string, BackupMethod>,
   { remapped, zones: zoneMapping = {}, signal }: ClaimOptions,
 ): Promise<{ findings: ClaimFinding[]; withData: number }> {
   const created = planned.filter(
@@ -80,7 +80,7 @@ export async function claimFindings(
       });
     }
     const there = live.get(spec.volumeName ?? '');
-    const standing = volumeStanding(there?.status?.phase);
+    const standing = getPvState(there?.status?.phase);
     const isInTheWay = there !== undefined && (standing === 'released' || standing === 'stuck');
     if (isInTheWay && !remapped && promised?.volumeName === undefined && data === 'native-snapshot') {
       const detail = `PersistentVolume ${there.metadata.name} is ${there.status?.phase} and in the way. If its data is not needed, run \`kubectl delete pv ${there.metadata.name}\``;
@@ -92,7 +92,7 @@ export async function claimFindings(
 }
 
 /** Null if there is no data. A retained volume is reused. */
-function dataOf(volume: PersistentVolume | undefined, data: VolumeData): VolumeData | 'kept' | null {
+function dataOf(volume: PersistentVolume | undefined, data: BackupMethod): BackupMethod | 'kept' | null {
   if (data !== 'none') return data;
   return volume !== undefined && volume.spec.persistentVolumeReclaimPolicy !== 'Delete' ? 'kept' : null;
 }

@@ -14,7 +14,7 @@ import type { SavedObject } from '../core/saved-objects.ts';
 import { keyOf } from '../core/saved-objects.ts';
 import type { Modifiers } from '../transform/modifiers.ts';
 import { withModifiers } from '../transform/prepare-object.ts';
-import { lostOwners } from './definitions.ts';
+import { findLostOwners } from './definitions.ts';
 
 type Tree = Readonly<Record<string, unknown>>;
 
@@ -29,19 +29,23 @@ export interface CreatedContext {
 }
 
 /** At most ten paths of missing or changed fields. Never includes values. */
-export function lostFields(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string[] {
-  const owners = lostOwners(saved.resource, saved.object, found);
+export function findLostFields(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string[] {
+  const owners = findLostOwners(saved.resource, saved.object, found);
   const wanted = wantedObject(saved, context);
   // Fields cannot be compared across API versions, or after a modifier that only Velero applies.
   if (wanted === null || (found.apiVersion ?? '') !== (saved.object.apiVersion ?? '')) return owners;
-  const kept = lasting(saved, comparable(saved.resource, wanted, context.mapping), context);
+  const kept = omitRewrittenFields(saved, comparable(saved.resource, wanted, context.mapping), context);
   const lost = lostPaths(kept, comparable(saved.resource, found));
   const ports = context.nodePorts && saved.resource === 'services' ? changedNodePorts(wanted, found) : [];
   return [...lost, ...ports, ...owners].slice(0, 10);
 }
 
 /** Why an object is checked only for existence, or null. */
-export function notCompared(saved: SavedObject, found: KubernetesObject, context: CreatedContext): string | null {
+export function explainNotCompared(
+  saved: SavedObject,
+  found: KubernetesObject,
+  context: CreatedContext,
+): string | null {
   if (byPresence.has(saved.resource)) return 'looked for alone';
   if (wantedObject(saved, context) === null) return 'changed by a modifier that only Velero applies';
   return (found.apiVersion ?? '') === (saved.object.apiVersion ?? '') ? null : 'served in another version';
@@ -58,7 +62,7 @@ function wantedObject(saved: SavedObject, { modifiers, mapping, nodePorts = fals
 }
 
 /** Omits the fields that the cluster or Velero's item actions rewrite. */
-function lasting(saved: SavedObject, tree: Tree, { autoscaled }: CreatedContext): Tree {
+function omitRewrittenFields(saved: SavedObject, tree: Tree, { autoscaled }: CreatedContext): Tree {
   const spec = isObject(tree.spec) ? tree.spec : {};
   switch (saved.resource) {
     case 'persistentvolumeclaims': {
@@ -85,7 +89,7 @@ const kindsOfWorkloads: Readonly<Record<string, string>> = {
 };
 
 /** Uses the backup's HorizontalPodAutoscalers, including those that KEDA creates. */
-export function autoscaledIn(saved: Iterable<SavedObject>): CreatedContext['autoscaled'] {
+export function indexAutoscaled(saved: Iterable<SavedObject>): CreatedContext['autoscaled'] {
   const targets = new Set<string>();
   for (const one of saved) {
     if (one.resource !== 'horizontalpodautoscalers.autoscaling') continue;
@@ -98,7 +102,7 @@ export function autoscaledIn(saved: Iterable<SavedObject>): CreatedContext['auto
   return ({ resource, namespace, name }) => targets.has(`${kindsOfWorkloads[resource]} ${namespace}/${name}`);
 }
 
-const mostTaken = 20;
+const maxTakenPorts = 20;
 
 interface ServicePort {
   readonly port?: number;
@@ -151,7 +155,7 @@ function takenNodePorts(
 }
 
 /** Checks the node ports of the Services to restore. */
-export async function nodePortFindings(
+export async function checkNodePorts(
   planned: readonly PlannedObject[],
   saved: readonly SavedObject[],
   live: LiveKinds,
@@ -163,5 +167,5 @@ export async function nodePortFindings(
   });
   const kind = live.kind('services');
   const there = returning.length === 0 || kind === null ? [] : await live.list(kind, {});
-  return { services: returning.length, taken: takenNodePorts(returning, there).slice(0, mostTaken) };
+  return { services: returning.length, taken: takenNodePorts(returning, there).slice(0, maxTakenPorts) };
 }

@@ -3,25 +3,25 @@ import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
 /** A CRD's name equals Velero's name for its resource, such as `widgets.example.org`. */
-export const definitionResource = 'customresourcedefinitions.apiextensions.k8s.io';
+export const crdResource = 'customresourcedefinitions.apiextensions.k8s.io';
 
 /**
  * The CRDs to restore first. If a needed CRD is missing, this returns all missing CRDs of the backup, because a
  * Restore selects whole kinds.
  */
-export async function lostDefinitions(
+export async function findMissingCrds(
   selected: readonly SavedObject[],
   saved: readonly SavedObject[],
   live: LiveKinds,
 ): Promise<readonly SavedObject[]> {
-  const definitions = saved.filter(({ resource }) => resource === definitionResource);
+  const definitions = saved.filter(({ resource }) => resource === crdResource);
   const unserved = new Set(
     selected.flatMap(({ resource }) =>
       live.kind(resource) === null && live.silence(resource) === null ? [resource] : [],
     ),
   );
   if (!definitions.some(({ name }) => unserved.has(name))) return [];
-  const there = await Promise.all(definitions.map(({ name }) => live.find(definitionResource, null, name)));
+  const there = await Promise.all(definitions.map(({ name }) => live.find(crdResource, null, name)));
   const lost = definitions.filter((_definition, index) => there[index] === null);
   return lost.some(({ name }) => unserved.has(name)) ? lost : [];
 }
@@ -40,7 +40,7 @@ export function isAdopted(resource: string): boolean {
  * The saved owners that the live object lacks, as `metadata.ownerReferences[Certificate web]`. Velero drops all
  * owners, so the object escapes garbage collection and its operator may reject it.
  */
-export function lostOwners(resource: string, saved: KubernetesObject, found: KubernetesObject): string[] {
+export function findLostOwners(resource: string, saved: KubernetesObject, found: KubernetesObject): string[] {
   if (isAdopted(resource)) return [];
   const there = new Set((found.metadata.ownerReferences ?? []).map(({ kind, name }) => `${kind} ${name}`));
   return (saved.metadata.ownerReferences ?? [])

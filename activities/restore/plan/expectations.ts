@@ -7,7 +7,7 @@ import type { KubernetesObject, OwnerReference } from '../../kubernetes/api/port
 import { workloadKinds } from '../../kubernetes/workloads/workload-status.ts';
 import type { Expectation, ExpectedAddresses, ExpectedPods, PlannedObject } from '../core/contract.ts';
 import { getGroup, isCustomResource, keyOf, nameOf, type SavedObject } from '../core/saved-objects.ts';
-import { finishedReason, getRunState } from '../transform/left-alone.ts';
+import { finishedReason, getRunState } from '../transform/skipped-objects.ts';
 import { getServiceName, hasSelector, listReadyBackends, sliceResource } from './service-endpoints.ts';
 
 export function getController({ metadata }: KubernetesObject): OwnerReference | undefined {

@@ -1,8 +1,8 @@
 /** Finds the GitOps controllers that would create, change or prune objects while a restore writes them. */
 import { createYielder } from '../../../lib/concurrency.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
+import { findMissingPermissions } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import { missingRights } from '../../kubernetes/api/rights.ts';
 import type { Reconciler } from '../../kubernetes/workloads/contract.ts';
 import { holdMethodOf } from '../../kubernetes/workloads/hold-methods.ts';
 import { describeObject } from '../../kubernetes/workloads/pause-reconcilers.ts';
@@ -104,7 +104,7 @@ async function findForbiddenKinds(cluster: KubernetesPort, reconcilers: readonly
   for (const name of new Set(reconcilers.map(({ kind }) => kind))) {
     const { apiVersion, plural: resource } = holdMethodOf(name).kind;
     const permissions = ['get', 'patch'].map((verb) => ({ verb, group: apiVersion.split('/')[0] ?? '', resource }));
-    if ((await missingRights(cluster, permissions)).length > 0) forbidden.add(name);
+    if ((await findMissingPermissions(cluster, permissions)).length > 0) forbidden.add(name);
   }
   return forbidden;
 }

@@ -7,7 +7,7 @@ import { createYielder } from '../../../lib/concurrency.ts';
 import type { HeldBack, NamedObjects, PlannedObject, SideEffects } from '../core/contract.ts';
 import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
 import { getGroup, isCustomResource, nameOf } from '../core/saved-objects.ts';
-import { finishedReason, getRunState } from '../transform/left-alone.ts';
+import { finishedReason, getRunState } from '../transform/skipped-objects.ts';
 
 /** Kinds, never whole groups: a group can gain a kind that acts outside the cluster. */
 const inClusterKinds: ReadonlySet<string> = new Set([

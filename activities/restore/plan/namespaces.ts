@@ -8,27 +8,27 @@ import type { SavedObject } from '../core/saved-objects.ts';
 export const changingActions: ReadonlySet<string> = new Set(['create', 'update', 'recreate']);
 
 /** Even an empty namespace has these. */
-export const ofEveryNamespace: ReadonlySet<string> = new Set([
+export const defaultNamespaceObjects: ReadonlySet<string> = new Set([
   'configmaps kube-root-ca.crt',
   'configmaps openshift-service-ca.crt',
   'serviceaccounts default',
 ]);
 
 /** The requested namespaces that have no objects in the backup. Returns all of them if the selection is empty. */
-export function emptyNamespaces(
+export function findEmptyNamespaces(
   wanted: readonly string[] | null,
   saved: readonly SavedObject[],
   chosen: readonly SavedObject[],
 ): string[] {
   const own = (objects: readonly SavedObject[]) =>
-    objects.filter(({ resource, name }) => !ofEveryNamespace.has(`${resource} ${name}`));
+    objects.filter(({ resource, name }) => !defaultNamespaceObjects.has(`${resource} ${name}`));
   const held = new Set(own(saved).flatMap(({ namespace }) => namespace ?? []));
   const nothing = own(chosen).every(({ resource }) => resource === 'namespaces');
   return (wanted ?? []).filter((name) => nothing || !held.has(name));
 }
 
 /** The state of the target namespaces, and their labels for webhook selectors. */
-export async function namespaceStates(
+export async function readNamespaceStates(
   { clusters, pace }: PlanDependencies,
   { cluster: name, namespaceMapping }: Pick<SurveyInput, 'cluster' | 'namespaceMapping'>,
   objects: readonly PlannedObject[],

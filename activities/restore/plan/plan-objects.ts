@@ -2,23 +2,29 @@ import pLimit from 'p-limit';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 
 import { createYielder, limitConcurrency } from '../../../lib/concurrency.ts';
-import { grouped, ownValue } from '../../../lib/objects.ts';
+import { groupBy, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { VolumeData } from '../../velero/api/volume-infos.ts';
+import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { PlannedObject, RestoreSelectionInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import { findVersion, keyOf, type SavedObject } from '../core/saved-objects.ts';
-import { excludedKinds, finishedReason, getRunState, leftAlone } from '../transform/left-alone.ts';
 import { readModifiers } from '../transform/modifiers.ts';
-import { newVolumeInstead } from '../transform/volumes.ts';
-import { againstLive, type Comparing, type Decided, unservedBecause, type Wanted } from './against-live.ts';
+import { excludedKinds, finishedReason, getRunState, getSkipReason } from '../transform/skipped-objects.ts';
+import { explainReprovisioning } from '../transform/volumes.ts';
+import {
+  type ActionDecision,
+  type ComparisonContext,
+  explainUnserved,
+  planAgainstLive,
+  type TargetObject,
+} from './against-live.ts';
 
 import { isRecreatedForService } from './service-endpoints.ts';
 
 export interface PlanSources {
   readonly cluster: KubernetesPort;
   readonly live: LiveKinds;
-  readonly volumes: ReadonlyMap<string, VolumeData>;
+  readonly volumes: ReadonlyMap<string, BackupMethod>;
   /** Kinds whose CRD is restored first. */
   readonly returning: ReadonlySet<string>;
   /** The whole backup; default: the selected objects. */
@@ -47,7 +53,7 @@ const heldBackReason = 'held back: it may act outside the cluster';
 
 /** Concurrency limits for listing kinds and for dry runs. */
 const kindsAtOnce = 6;
-const rehearsalsAtOnce = 16;
+const dryRunsAtOnce = 16;
 
 /** Plans the action for each object against the live cluster. Changes nothing. */
 export async function planObjects(selected: readonly SavedObject[], sources: PlanSources): Promise<PlannedRestore> {
@@ -62,19 +68,19 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
       services.get(keyOf({ resource: 'services', namespace: saved.namespace, name }));
     if (isRecreatedForService(saved, findService)) return serviceReason;
     if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
-    if (sources.holdsBack?.(saved)) return leftAlone(saved, { usesCsiSnapshots }) ?? heldBackReason;
+    if (sources.holdsBack?.(saved)) return getSkipReason(saved, { usesCsiSnapshots }) ?? heldBackReason;
     // A file-system backup is restored through the pods.
     if (fileSystem && saved.resource === 'pods') return null;
-    return leftAlone(saved, { usesCsiSnapshots });
+    return getSkipReason(saved, { usesCsiSnapshots });
   };
   const excludedResources = excludedKinds(selected, why);
   const plan = {
     ...{ ...sources, why, excluded: new Set(excludedResources), outdated: new Set<string>() },
-    ...{ modifiers: readModifiers(sources.options.modifiers), rehearse: limitConcurrency(rehearsalsAtOnce) },
+    ...{ modifiers: readModifiers(sources.options.modifiers), rehearse: limitConcurrency(dryRunsAtOnce) },
   };
   const limited = pLimit(kindsAtOnce);
   const planned = await Promise.all(
-    [...grouped(selected, ({ resource }) => resource)].map(([resource, group]) =>
+    [...groupBy(selected, ({ resource }) => resource)].map(([resource, group]) =>
       limited(() => planKind(resource, group, plan)),
     ),
   );
@@ -85,8 +91,8 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
   return { objects: objects.sort(byName), excludedResources: [...excluded].sort() };
 }
 
-type Planning = PlanSources &
-  Comparing & {
+type PlanContext = PlanSources &
+  ComparisonContext & {
     readonly why: (saved: SavedObject) => string | null;
     readonly excluded: ReadonlySet<string>;
     /** Collects the kinds whose preferred version in the backup is no longer served. */
@@ -97,7 +103,7 @@ type Planning = PlanSources &
 async function planKind(
   resource: string,
   group: readonly SavedObject[],
-  planning: Planning,
+  planning: PlanContext,
 ): Promise<readonly PlannedObject[]> {
   const { live, options } = planning;
   const mapping = options.namespaceMapping;
@@ -114,7 +120,7 @@ async function planKind(
   const isOutdated = savedVersion !== undefined && versions !== null && !versions.includes(savedVersion);
   if (isOutdated) planning.outdated.add(resource);
   const done: PlannedObject[] = [];
-  const open: Wanted[] = [];
+  const open: TargetObject[] = [];
   const pause = createYielder();
   for (const saved of group) {
     await pause();
@@ -122,15 +128,15 @@ async function planKind(
     const target = namespace === null ? null : (ownValue(mapping, namespace) ?? namespace);
     const called = resource === 'namespaces' ? (ownValue(mapping, name) ?? name) : name;
     const wanted = { resource, kind: saidKind, from: namespace, namespace: target, name: called, saved };
-    const known = withoutLooking(saved, planning);
+    const known = planFromBackupAlone(saved, planning);
     if (known === null) open.push(wanted);
-    else done.push(plannedAs(wanted, known));
+    else done.push(toPlannedObject(wanted, known));
   }
   if (open.length === 0) return done;
   const judged = await live.judge(resource, open, async (wanted, found) =>
-    plannedAs(
+    toPlannedObject(
       wanted,
-      await (isOutdated ? planOutdated(wanted, found, versions, planning) : againstLive(wanted, found, planning)),
+      await (isOutdated ? planOutdated(wanted, found, versions, planning) : planAgainstLive(wanted, found, planning)),
     ),
   );
   return [...done, ...judged];
@@ -138,26 +144,29 @@ async function planKind(
 
 /** Uses another saved version that is served. Without one, an existing object can be compared but nothing can be written. */
 async function planOutdated(
-  wanted: Wanted,
+  wanted: TargetObject,
   found: KubernetesObject | null,
   versions: readonly string[],
-  planning: Planning,
-): Promise<Decided> {
+  planning: PlanContext,
+): Promise<ActionDecision> {
   const gone = `the cluster does not serve ${wanted.saved.object.apiVersion}`;
   for (const apiVersion of versions) {
     const saved = findVersion(wanted.saved, apiVersion);
     if (saved === undefined) continue;
-    const decided = await againstLive({ ...wanted, saved }, found, planning);
+    const decided = await planAgainstLive({ ...wanted, saved }, found, planning);
     return { why: `from its saved version ${apiVersion}, because ${gone}`, ...decided, apiVersion };
   }
   const options = { ...planning.options, existing: 'keep' } as const;
-  const decided = await againstLive(wanted, found, { ...planning, options });
+  const decided = await planAgainstLive(wanted, found, { ...planning, options });
   if (decided.action === 'same' || (decided.action === 'keep' && planning.options.existing === 'keep')) return decided;
   return { action: 'unserved', why: `${gone}, and the backup has none of the served versions: ${versions.join(', ')}` };
 }
 
 /** The action if it does not depend on the live object, or null. */
-function withoutLooking(saved: SavedObject, { live, volumes, returning, why, excluded }: Planning): Decided | null {
+function planFromBackupAlone(
+  saved: SavedObject,
+  { live, volumes, returning, why, excluded }: PlanContext,
+): ActionDecision | null {
   const { resource, name } = saved;
   const leftBecause = why(saved);
   if (leftBecause === heldBackReason) return { action: 'leave', why: leftBecause, heldBack: true };
@@ -175,10 +184,10 @@ function withoutLooking(saved: SavedObject, { live, volumes, returning, why, exc
   if (live.kind(resource) === null) {
     return returning.has(resource)
       ? { action: 'create', why: 'with its definition, which comes back first' }
-      : { action: 'unserved', why: unservedBecause(resource, live) };
+      : { action: 'unserved', why: explainUnserved(resource, live) };
   }
   if (resource !== 'persistentvolumes') return null;
-  const provisioned = newVolumeInstead(saved.object, volumes.get(name) ?? 'none');
+  const provisioned = explainReprovisioning(saved.object, volumes.get(name) ?? 'none');
   return provisioned === null ? null : { action: 'leave', why: provisioned };
 }
 
@@ -197,7 +206,7 @@ type Name = 'resource' | 'kind' | 'from' | 'namespace' | 'name';
  * Avoids a leading spread: Node.js 20 gives each `{ ...one, more }` its own hidden class, which triples a plan's
  * memory.
  */
-function plannedAs(
+function toPlannedObject(
   { resource, kind, from, namespace, name }: Pick<PlannedObject, Name>,
   decided: Omit<PlannedObject, Name>,
 ): PlannedObject {
@@ -205,6 +214,6 @@ function plannedAs(
 }
 
 /** Avoids a spread for the same reason. */
-export function changedTo(planned: PlannedObject, change: Partial<PlannedObject>): PlannedObject {
+export function updatePlannedObject(planned: PlannedObject, change: Partial<PlannedObject>): PlannedObject {
   return Object.assign({}, planned, change);
 }

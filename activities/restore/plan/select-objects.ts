@@ -1,9 +1,9 @@
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { ModifierRule, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { finishedReason } from '../transform/left-alone.ts';
+import { finishedReason } from '../transform/skipped-objects.ts';
 
 /** The selection, with full resource names. */
 export interface Selection {
@@ -82,7 +82,7 @@ export function buildExclusionRules(
 ): ModifierRule[] {
   const excluded = new Set(planned.filter((object) => mustExclude(object) && isRestoredByVelero(object)));
   const resources = new Set([...excluded].map(({ resource }) => resource));
-  const groups = grouped(
+  const groups = groupBy(
     planned.filter(({ resource }) => resources.has(resource)),
     ({ resource, from }) => `${resource} ${from}`,
   );

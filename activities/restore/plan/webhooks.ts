@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { formats } from '../../../errors/formats.ts';
+import { parseJsonAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import { type LabelSelector, selects } from '../../kubernetes/api/label-selector.ts';
-import { parseJsonAnnotation } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { DeadWebhook, Expectation, PlannedObject } from '../core/contract.ts';
+import type { Expectation, PlannedObject, UnreachableWebhook } from '../core/contract.ts';
 
 /** On a bypassed webhook configuration: the recovery's id and each webhook's original failurePolicy. */
 export const webhookHoldAnnotation = 'rekindle.io/webhook-hold';
@@ -17,7 +17,7 @@ const endpointSlice: Kind = {
   plural: 'endpointslices',
   namespaced: true,
 };
-const configurations: Readonly<Record<DeadWebhook['kind'], Kind>> = {
+const configurations: Readonly<Record<UnreachableWebhook['kind'], Kind>> = {
   ValidatingWebhookConfiguration: {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
@@ -90,16 +90,16 @@ function listControllerRequests(changed: readonly Request[], expectations: reado
  * unavailable. URL backends are not checked. Object selectors are ignored, which errs towards bypassing a webhook that
  * is never called.
  */
-export async function deadWebhooks(
+export async function findUnreachableWebhooks(
   cluster: KubernetesPort,
   changed: readonly PlannedObject[],
   labels: NamespaceLabels,
   signal: AbortSignal,
   expectations: readonly Expectation[] = [],
-): Promise<DeadWebhook[]> {
+): Promise<UnreachableWebhook[]> {
   const byControllers = listControllerRequests(changed, expectations);
-  const found: DeadWebhook[] = [];
-  for (const kind of Object.keys(configurations) as DeadWebhook['kind'][]) {
+  const found: UnreachableWebhook[] = [];
+  for (const kind of Object.keys(configurations) as UnreachableWebhook['kind'][]) {
     for (const { metadata, webhooks = [] } of await cluster.list<WebhookConfiguration>(
       configurations[kind],
       {},
@@ -107,9 +107,9 @@ export async function deadWebhooks(
     )) {
       for (const webhook of webhooks) {
         if (webhook.failurePolicy === 'Ignore') continue;
-        const blocksControllers = byControllers.some((request) => asks(webhook, request, labels));
-        if (!blocksControllers && !changed.some((object) => asks(webhook, object, labels))) continue;
-        const why = await missingBackend(cluster, webhook, signal);
+        const blocksControllers = byControllers.some((request) => intercepts(webhook, request, labels));
+        if (!blocksControllers && !changed.some((object) => intercepts(webhook, object, labels))) continue;
+        const why = await findBackendProblem(cluster, webhook, signal);
         if (why === null) continue;
         const dead = { kind, configuration: metadata.name, webhook: webhook.name, why };
         found.push({ ...dead, ...(blocksControllers && { blocksControllers }) });
@@ -119,7 +119,11 @@ export async function deadWebhooks(
   return found;
 }
 
-function asks({ rules = [], namespaceSelector }: Webhook, { resource, namespace }: Request, labels: NamespaceLabels) {
+function intercepts(
+  { rules = [], namespaceSelector }: Webhook,
+  { resource, namespace }: Request,
+  labels: NamespaceLabels,
+) {
   const [plural = '', ...rest] = resource.split('.');
   const group = rest.join('.');
   const [parent, subresource] = plural.split('/');
@@ -136,7 +140,7 @@ function asks({ rules = [], namespaceSelector }: Webhook, { resource, namespace 
   );
 }
 
-async function missingBackend(cluster: KubernetesPort, { clientConfig }: Webhook, signal: AbortSignal) {
+async function findBackendProblem(cluster: KubernetesPort, { clientConfig }: Webhook, signal: AbortSignal) {
   const { service: ref } = clientConfig;
   if (ref === undefined) return null;
   const told = `service ${ref.namespace}/${ref.name}`;
@@ -155,12 +159,12 @@ const noteSchema = z.object({ recoveryId: z.string(), policies: z.record(z.strin
 /** Sets `failurePolicy: Ignore` on the webhooks, and records the original values. */
 export async function holdWebhooks(
   cluster: KubernetesPort,
-  webhooks: readonly DeadWebhook[],
+  webhooks: readonly UnreachableWebhook[],
   { recoveryId }: RecoveryIdentity,
 ): Promise<string> {
   const version = formats['webhook-hold'].current;
   const held: string[] = [];
-  for (const { kind, name, names } of grouped(webhooks)) {
+  for (const { kind, name, names } of groupByConfiguration(webhooks)) {
     const found = await cluster.read<WebhookConfiguration>(configurations[kind], { name });
     if (found === null) continue;
     const note = noteOf(found);
@@ -190,11 +194,11 @@ export async function holdWebhooks(
 /** Restores each webhook's failurePolicy. A webhook that was removed meanwhile is not recreated. */
 export async function releaseWebhooks(
   cluster: KubernetesPort,
-  webhooks: readonly DeadWebhook[],
+  webhooks: readonly UnreachableWebhook[],
   { recoveryId }: RecoveryIdentity,
 ): Promise<string> {
   const released: string[] = [];
-  for (const { kind, name } of grouped(webhooks)) {
+  for (const { kind, name } of groupByConfiguration(webhooks)) {
     const found = await cluster.read<WebhookConfiguration>(configurations[kind], { name });
     const note = found === null ? null : noteOf(found);
     if (found === null || note === null || note.recoveryId !== recoveryId) continue;
@@ -219,8 +223,8 @@ function noteOf(configuration: KubernetesObject): z.infer<typeof noteSchema> | n
   return parseJsonAnnotation('webhook-hold', configuration, webhookHoldAnnotation, noteSchema);
 }
 
-function grouped(webhooks: readonly DeadWebhook[]) {
-  const groups = new Map<string, { kind: DeadWebhook['kind']; name: string; names: string[] }>();
+function groupByConfiguration(webhooks: readonly UnreachableWebhook[]) {
+  const groups = new Map<string, { kind: UnreachableWebhook['kind']; name: string; names: string[] }>();
   for (const { kind, configuration, webhook } of webhooks) {
     const key = `${kind} ${configuration}`;
     const group = groups.get(key) ?? { kind, name: configuration, names: [] };

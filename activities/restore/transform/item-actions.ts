@@ -5,7 +5,7 @@
 import { fieldsOf, isObject, objectsOf, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import { changeAt, changeEach, omit, removeAt, type Tree } from './fields.ts';
-import { preparedClaim, preparedVolume, type RestoredVolumes } from './volumes.ts';
+import { prepareClaim, prepareVolume, type RestoredVolumes } from './volumes.ts';
 
 export interface ActionContext {
   readonly mapping: Readonly<Record<string, string>>;
@@ -17,26 +17,26 @@ export interface ActionContext {
 type Action = (object: KubernetesObject, context: ActionContext) => KubernetesObject;
 
 const actions: Readonly<Record<string, Action>> = {
-  pods: preparedPod,
-  'jobs.batch': preparedJob,
-  secrets: preparedSecret,
-  services: (object, { keepNodePorts }) => preparedService(object, keepNodePorts),
-  serviceaccounts: preparedAccount,
-  'rolebindings.rbac.authorization.k8s.io': preparedBinding,
-  'clusterrolebindings.rbac.authorization.k8s.io': preparedBinding,
-  'customresourcedefinitions.apiextensions.k8s.io': preparedDefinition,
-  'mutatingwebhookconfigurations.admissionregistration.k8s.io': preparedWebhooks,
-  'validatingwebhookconfigurations.admissionregistration.k8s.io': preparedWebhooks,
-  persistentvolumeclaims: (object, { volumes }) => preparedClaim(object, volumes),
-  persistentvolumes: (object, { volumes, mapping }) => preparedVolume(object, volumes, mapping),
+  pods: preparePod,
+  'jobs.batch': prepareJob,
+  secrets: prepareSecret,
+  services: (object, { keepNodePorts }) => prepareService(object, keepNodePorts),
+  serviceaccounts: prepareServiceAccount,
+  'rolebindings.rbac.authorization.k8s.io': prepareBinding,
+  'clusterrolebindings.rbac.authorization.k8s.io': prepareBinding,
+  'customresourcedefinitions.apiextensions.k8s.io': prepareCrd,
+  'mutatingwebhookconfigurations.admissionregistration.k8s.io': prepareWebhooks,
+  'validatingwebhookconfigurations.admissionregistration.k8s.io': prepareWebhooks,
+  persistentvolumeclaims: (object, { volumes }) => prepareClaim(object, volumes),
+  persistentvolumes: (object, { volumes, mapping }) => prepareVolume(object, volumes, mapping),
 };
 
-export function actedOn(resource: string, object: KubernetesObject, context: ActionContext): KubernetesObject {
+export function applyItemActions(resource: string, object: KubernetesObject, context: ActionContext): KubernetesObject {
   return ownValue(actions, resource)?.(object, context) ?? object;
 }
 
 /** The scheduler sets the node, admission sets the priority, and the new cluster issues the token. */
-function preparedPod(pod: KubernetesObject): KubernetesObject {
+function preparePod(pod: KubernetesObject): KubernetesObject {
   const { serviceAccountName = '' } = (pod.spec ?? {}) as { serviceAccountName?: string };
   const isToken = (name: unknown) => typeof name === 'string' && name.startsWith(`${serviceAccountName}-token-`);
   const withoutTokens = (field: string) => (list: unknown) =>
@@ -50,21 +50,21 @@ function preparedPod(pod: KubernetesObject): KubernetesObject {
 const controllerLabels = ['batch.kubernetes.io/controller-uid', 'controller-uid'];
 
 /** The API server selects the pods of a Job by its new uid. */
-function preparedJob(job: KubernetesObject): KubernetesObject {
+function prepareJob(job: KubernetesObject): KubernetesObject {
   const withoutUid = (labels: unknown) => (isObject(labels) ? omit(labels, controllerLabels) : labels);
   const selected = changeAt(job, ['spec', 'selector', 'matchLabels'], withoutUid);
   return changeAt(selected, ['spec', 'template', 'metadata', 'labels'], withoutUid);
 }
 
 /** A token is valid in one cluster only. The new cluster issues its own. */
-function preparedSecret(secret: KubernetesObject): KubernetesObject {
+function prepareSecret(secret: KubernetesObject): KubernetesObject {
   if (secret.type !== 'kubernetes.io/service-account-token') return secret;
   const unnamed = removeAt(secret, ['metadata', 'annotations', 'kubernetes.io/service-account.uid']);
   return changeAt(unnamed, ['data'], (data) => (isObject(data) ? omit(data, ['token', 'ca.crt']) : data));
 }
 
 /** Removes the reference to the token Secret that Kubernetes generated before 1.24, which is not restored. */
-function preparedAccount(account: KubernetesObject): KubernetesObject {
+function prepareServiceAccount(account: KubernetesObject): KubernetesObject {
   const own = `${account.metadata.name}-token-`;
   return changeAt(account, ['secrets'], (secrets) => {
     const listed = objectsOf(secrets);
@@ -73,14 +73,14 @@ function preparedAccount(account: KubernetesObject): KubernetesObject {
   });
 }
 
-function preparedBinding(binding: KubernetesObject, { mapping }: ActionContext): KubernetesObject {
+function prepareBinding(binding: KubernetesObject, { mapping }: ActionContext): KubernetesObject {
   return changeEach(binding, ['subjects'], (subject) =>
     changeAt(subject, ['namespace'], (namespace) => ownValue(mapping, String(namespace)) ?? namespace),
   );
 }
 
 /** v1 rejects `preserveUnknownFields: true`, so the setting moves into the schemas. */
-function preparedDefinition(definition: KubernetesObject): KubernetesObject {
+function prepareCrd(definition: KubernetesObject): KubernetesObject {
   const { preserveUnknownFields } = (definition.spec ?? {}) as { preserveUnknownFields?: boolean };
   if (definition.apiVersion !== 'apiextensions.k8s.io/v1' || preserveUnknownFields !== true) return definition;
   const strict = changeAt(definition, ['spec', 'preserveUnknownFields'], () => false);
@@ -92,7 +92,7 @@ function preparedDefinition(definition: KubernetesObject): KubernetesObject {
 }
 
 /** v1 accepts only these two `sideEffects` values. Configurations created with earlier versions can have others. */
-function preparedWebhooks(configuration: KubernetesObject): KubernetesObject {
+function prepareWebhooks(configuration: KubernetesObject): KubernetesObject {
   if (configuration.apiVersion !== 'admissionregistration.k8s.io/v1') return configuration;
   return changeEach(configuration, ['webhooks'], (webhook) =>
     webhook.sideEffects === 'None' || webhook.sideEffects === 'NoneOnDryRun'
@@ -104,19 +104,19 @@ function preparedWebhooks(configuration: KubernetesObject): KubernetesObject {
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** The cluster allocates new IP addresses and node ports, except for ports that were set explicitly. */
-export function preparedService(service: KubernetesObject, keepNodePorts: boolean): KubernetesObject {
+export function prepareService(service: KubernetesObject, keepNodePorts: boolean): KubernetesObject {
   const headless = fieldsOf(service.spec).clusterIP === 'None';
   const free = headless ? service : changeAt(service, ['spec'], (spec) => omit(fieldsOf(spec), addresses));
-  return keepNodePorts ? free : withoutGivenPorts(free);
+  return keepNodePorts ? free : withoutAllocatedPorts(free);
 }
 
 const addresses = ['clusterIP', 'clusterIPs'];
 
-function withoutGivenPorts(service: KubernetesObject): KubernetesObject {
+function withoutAllocatedPorts(service: KubernetesObject): KubernetesObject {
   const { type, externalTrafficPolicy } = fieldsOf(service.spec);
   const applied = appliedSpec(service);
   const managed = managedSpecs(service);
-  const asked = applied === null ? askedByManagers(managed) : askedByApply(applied);
+  const asked = applied === null ? matchManagedPorts(managed) : matchAppliedPorts(applied);
   const ports =
     type === 'ExternalName'
       ? service
@@ -142,14 +142,14 @@ function managedSpecs({ metadata }: KubernetesObject): readonly Tree[] {
   return objectsOf(metadata.managedFields).map(({ fieldsV1 }) => fieldsOf(fieldsOf(fieldsV1)['f:spec']));
 }
 
-function askedByApply({ ports }: Tree): (port: Tree) => boolean {
+function matchAppliedPorts({ ports }: Tree): (port: Tree) => boolean {
   const explicit = objectsOf(ports).filter(({ nodePort }) => Number(nodePort) > 0);
   const names = new Set(explicit.flatMap(({ name }) => name ?? []));
   const numbers = new Set(explicit.filter(({ name }) => name === undefined).map(({ nodePort }) => Number(nodePort)));
   return ({ name, nodePort }) => (name ? names.has(name) : numbers.has(Number(nodePort)));
 }
 
-function askedByManagers(specs: readonly Tree[]): (port: Tree) => boolean {
+function matchManagedPorts(specs: readonly Tree[]): (port: Tree) => boolean {
   const keys = new Set(
     specs.flatMap((spec) =>
       Object.entries(fieldsOf(spec['f:ports'])).flatMap(([key, port]) =>

@@ -32,7 +32,7 @@ interface Rule {
  * @throws RekindleError `invalid-input` naming the rule whose conditions are invalid
  */
 export function readModifiers(rules: readonly ModifierRule[]): Modifiers {
-  const read = rules.map((rule, index) => named(index, () => readRule(rule)));
+  const read = rules.map((rule, index) => withRuleNumber(index, () => readRule(rule)));
   const meeting = (resource: string, object: KubernetesObject) =>
     read.flatMap((rule, index) => (rule.meets(resource, object) ? [{ rule, index }] : []));
   return {
@@ -40,7 +40,7 @@ export function readModifiers(rules: readonly ModifierRule[]): Modifiers {
     meets: (resource, object) => meeting(resource, object).length > 0,
     modified: (resource, object) =>
       meeting(resource, object).reduce<KubernetesObject>(
-        (changed, { rule, index }) => named(index, () => rule.change(changed) as KubernetesObject),
+        (changed, { rule, index }) => withRuleNumber(index, () => rule.change(changed) as KubernetesObject),
         object,
       ),
   };
@@ -48,7 +48,7 @@ export function readModifiers(rules: readonly ModifierRule[]): Modifiers {
 
 export const noModifiers: Modifiers = { rules: 0, meets: () => false, modified: (_resource, object) => object };
 
-function named<T>(index: number, read: () => T): T {
+function withRuleNumber<T>(index: number, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -74,7 +74,7 @@ function readChange({ patches, mergePatches, strategicPatches }: ModifierRule): 
   const kinds = [patches, mergePatches, strategicPatches].filter((list) => objectsOf(list).length > 0);
   if (kinds.length !== 1) throw new Error('it needs one of patches, mergePatches and strategicPatches');
   if (kinds[0] === strategicPatches) throw new Error('only Velero applies strategicPatches');
-  return kinds[0] === patches ? byPaths(patches) : byMerging(mergePatches);
+  return kinds[0] === patches ? readJsonPatches(patches) : readMergePatches(mergePatches);
 }
 
 function readConditions({ conditions }: ModifierRule): Rule['meets'] {
@@ -90,7 +90,7 @@ function readConditions({ conditions }: ModifierRule): Rule['meets'] {
       (namespace === '' || homes.length === 0 || homes.some((home) => home.test(namespace))) &&
       name.test(object.metadata.name) &&
       (labelSelector === undefined || selects(labelSelector, labels)) &&
-      tests.every(({ path, value }) => tested(object, path, value) === 'equal')
+      tests.every(({ path, value }) => testPath(object, path, value) === 'equal')
     );
   };
 }
@@ -100,16 +100,16 @@ function testOf(match: Pick<PatchOperation, 'path' | 'value'>): { readonly path:
   return { path: operation.path, value: 'value' in operation ? operation.value : null };
 }
 
-function byPaths(patches: unknown): Rule['change'] {
+function readJsonPatches(patches: unknown): Rule['change'] {
   const operations: readonly Operation[] = objectsOf(patches).map((patch) =>
     readOperation(patch as unknown as PatchOperation),
   );
-  return (object) => patched(object, operations);
+  return (object) => applyOperations(object, operations);
 }
 
-function byMerging(patches: unknown): Rule['change'] {
+function readMergePatches(patches: unknown): Rule['change'] {
   const read = objectsOf(patches).map(({ patchData }) => readYaml(String(patchData ?? '')));
-  return (object) => read.reduce(mergePatched, object);
+  return (object) => read.reduce(applyMergePatch, object);
 }
 
 /** YAML 1.1, as in Velero: `yes` is true, while dates and times stay strings. */
@@ -125,13 +125,13 @@ function readYaml(text: string): unknown {
  * Applies a JSON merge patch as Go's json-patch does. Null removes a field. Nulls inside a new or replaced value are
  * dropped, even in lists, where RFC 7396 keeps them.
  */
-function mergePatched(target: unknown, patch: unknown): unknown {
+function applyMergePatch(target: unknown, patch: unknown): unknown {
   if (!isObject(target)) return withoutNulls(patch);
   if (!isObject(patch)) return patch;
   const kept = Object.entries(target).filter(([field]) => !Object.hasOwn(patch, field));
   const set = Object.entries(patch).flatMap(([field, value]) => {
     if (value === null) return [];
-    return [[field, Object.hasOwn(target, field) ? mergePatched(target[field], value) : withoutNulls(value)]];
+    return [[field, Object.hasOwn(target, field) ? applyMergePatch(target[field], value) : withoutNulls(value)]];
   });
   return Object.fromEntries([...kept, ...set]);
 }
@@ -170,14 +170,14 @@ export function readOperation({ operation, path, from = '', value = '' }: PatchO
   try {
     read = JSON.parse(text) as Operation;
   } catch {
-    throw refused(`${operation} ${path}: its value is no JSON`);
+    throw buildPatchError(`${operation} ${path}: its value is no JSON`);
   }
-  if (!operations.has(read.op)) throw refused(`${read.op} is no operation of a JSON patch`);
+  if (!operations.has(read.op)) throw buildPatchError(`${read.op} is no operation of a JSON patch`);
   for (const pointer of read.op === 'move' || read.op === 'copy' ? [read.path, read.from] : [read.path]) {
-    if (!/^\//.test(pointer)) throw refused(`${operation} ${pointer}: a path begins with /`);
+    if (!/^\//.test(pointer)) throw buildPatchError(`${operation} ${pointer}: a path begins with /`);
     // The library ignores these keys, and treats a negative index as a new field.
     if (/\/(__proto__|constructor|prototype|-\d+)(\/|$)/.test(pointer))
-      throw refused(`${pointer} cannot be a path here`);
+      throw buildPatchError(`${pointer} cannot be a path here`);
   }
   return read;
 }
@@ -186,12 +186,12 @@ export function readOperation({ operation, path, from = '', value = '' }: PatchO
  * Applies the operations. Returns the object unchanged if a `test` fails.
  * @throws RekindleError `invalid-input` for an operation that cannot be applied
  */
-function patched(object: unknown, operations: readonly Operation[]): unknown {
+function applyOperations(object: unknown, operations: readonly Operation[]): unknown {
   const copy = JSON.parse(JSON.stringify(object)) as unknown;
   for (const operation of operations) {
     if (operation.op === 'test') {
-      const found = tested(copy, operation.path, operation.value);
-      if (found === 'missing') throw refused(`test ${operation.path}: the object has no such path`);
+      const found = testPath(copy, operation.path, operation.value);
+      if (found === 'missing') throw buildPatchError(`test ${operation.path}: the object has no such path`);
       if (found === 'differs') return object;
       continue;
     }
@@ -199,7 +199,7 @@ function patched(object: unknown, operations: readonly Operation[]): unknown {
       // Inherited properties do not count as fields.
       const there = step.op === 'add' || fieldAt(copy, step.path).found !== undefined;
       const [problem = null] = there ? applyPatch(copy, [step]) : [step];
-      if (problem !== null) throw refused(`${operation.op} ${step.path}: the object has no such path`);
+      if (problem !== null) throw buildPatchError(`${operation.op} ${step.path}: the object has no such path`);
     }
   }
   return copy;
@@ -210,13 +210,13 @@ function stepsOf(object: unknown, operation: Exclude<Operation, TestOperation>):
   if (operation.op !== 'move' && operation.op !== 'copy') return [operation];
   const { from, path } = operation;
   const { found: value } = fieldAt(object, from);
-  if (value === undefined) throw refused(`${operation.op} ${from}: the object has no such path`);
+  if (value === undefined) throw buildPatchError(`${operation.op} ${from}: the object has no such path`);
   const add = { op: 'add', path, value } as const;
   return operation.op === 'copy' ? [add] : [{ op: 'remove', path: from }, add];
 }
 
 /** As in Velero, a missing field equals null, and a missing parent cannot be tested. */
-function tested(object: unknown, path: string, value: unknown): 'equal' | 'differs' | 'missing' {
+function testPath(object: unknown, path: string, value: unknown): 'equal' | 'differs' | 'missing' {
   const { parent, found } = fieldAt(object, path);
   if (!isObject(parent) && (!Array.isArray(parent) || found === undefined)) return 'missing';
   return isDeepStrictEqual(found ?? null, value ?? null) ? 'equal' : 'differs';
@@ -232,6 +232,6 @@ function fieldAt(object: unknown, path: string): { readonly parent: unknown; rea
   return { parent, found };
 }
 
-function refused(message: string): RekindleError {
+function buildPatchError(message: string): RekindleError {
   return new RekindleError('invalid-input', message);
 }

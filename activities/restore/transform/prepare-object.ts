@@ -1,16 +1,16 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, ownValue } from '../../../lib/objects.ts';
-import { ofOneObject } from '../../kubernetes/api/definitions.ts';
-import { recoveryMarks } from '../../kubernetes/api/marks.ts';
-import { deepest } from '../../kubernetes/api/nesting.ts';
+import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
+import { instanceMetadataFields } from '../../kubernetes/api/definitions.ts';
+import { maxNestingDepth } from '../../kubernetes/api/nesting.ts';
 import type { KubernetesObject, ObjectMeta } from '../../kubernetes/api/port.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { labelValue } from '../core/saved-objects.ts';
 import { omit } from './fields.ts';
-import { type ActionContext, actedOn } from './item-actions.ts';
-import { whySkipped } from './left-alone.ts';
+import { type ActionContext, applyItemActions } from './item-actions.ts';
 import type { Modifiers } from './modifiers.ts';
+import { getCreationSkip } from './skipped-objects.ts';
 import { noVolumes } from './volumes.ts';
 
 export interface PrepareContext extends ActionContext, RecoveryIdentity {
@@ -36,7 +36,7 @@ export type Prepared =
   | { readonly kind: 'skip'; readonly why: string }
   | { readonly kind: 'refuse'; readonly why: string };
 
-export type Ready = Extract<Prepared, { kind: 'create' }>;
+export type CreatableObject = Extract<Prepared, { kind: 'create' }>;
 
 /**
  * Prepares a saved object as Velero 1.18 does: removes server-set fields, runs the item actions and the modifiers,
@@ -44,9 +44,9 @@ export type Ready = Extract<Prepared, { kind: 'create' }>;
  */
 export function prepareObject(saved: SavedObject, context: PrepareContext): Prepared {
   const { resource, object } = saved;
-  const strange = otherThanItsPath(saved);
+  const strange = findPathMismatch(saved);
   if (strange !== null) return { kind: 'refuse', why: strange };
-  const skipped = whySkipped(saved, context.volumes);
+  const skipped = getCreationSkip(saved, context.volumes);
   if (skipped !== null) return skipped;
   let made: KubernetesObject;
   try {
@@ -55,12 +55,12 @@ export function prepareObject(saved: SavedObject, context: PrepareContext): Prep
     if (!(error instanceof RekindleError)) throw error;
     return { kind: 'refuse', why: error.message };
   }
-  const why = renamed(made, object) ?? unsendable(made);
+  const why = findIdentityChange(made, object) ?? findUnsafeValue(made);
   if (why !== null) return { kind: 'refuse', why };
   const { managedFields = [], ...metadata } = made.metadata;
   return {
     kind: 'create',
-    object: { ...made, metadata: named(saved, metadata as ObjectMeta, context) },
+    object: { ...made, metadata: buildTargetMetadata(saved, metadata as ObjectMeta, context) },
     ...(object.status !== undefined && wantsStatus(resource, made, context) && { status: object.status }),
     managedFields: managedFields as readonly unknown[],
   };
@@ -68,17 +68,17 @@ export function prepareObject(saved: SavedObject, context: PrepareContext): Prep
 
 /** Removes server-set fields and runs the item actions. */
 function resetObject({ resource, object }: SavedObject, context: ActionContext): KubernetesObject {
-  const reset = { ...omit(object, ['status']), metadata: omit(object.metadata, ofOldCluster) } as KubernetesObject;
-  return actedOn(resource, reset, context);
+  const reset = { ...omit(object, ['status']), metadata: omit(object.metadata, serverSetFields) } as KubernetesObject;
+  return applyItemActions(resource, reset, context);
 }
 
 /** Callers that only compare objects have no volume information. */
 type ModifyContext = Partial<ActionContext> & { readonly modifiers: Modifiers };
 
 /** Velero does not apply modifiers to namespaces. */
-export function meetsModifier(saved: SavedObject, { modifiers, ...context }: ModifyContext): boolean {
+export function matchesModifier(saved: SavedObject, { modifiers, ...context }: ModifyContext): boolean {
   if (modifiers.rules === 0 || saved.resource === 'namespaces') return false;
-  return modifiers.meets(saved.resource, resetObject(saved, { ...nothingKnown, ...context }));
+  return modifiers.meets(saved.resource, resetObject(saved, { ...defaultActionContext, ...context }));
 }
 
 /**
@@ -86,27 +86,27 @@ export function meetsModifier(saved: SavedObject, { modifiers, ...context }: Mod
  * @throws RekindleError `invalid-input` for a matching modifier that cannot be applied
  */
 export function withModifiers(saved: SavedObject, context: ModifyContext): KubernetesObject | null {
-  if (!meetsModifier(saved, context)) return null;
-  return context.modifiers.modified(saved.resource, resetObject(saved, { ...nothingKnown, ...context }));
+  if (!matchesModifier(saved, context)) return null;
+  return context.modifiers.modified(saved.resource, resetObject(saved, { ...defaultActionContext, ...context }));
 }
 
-const nothingKnown: ActionContext = { mapping: {}, keepNodePorts: false, volumes: noVolumes };
+const defaultActionContext: ActionContext = { mapping: {}, keepNodePorts: false, volumes: noVolumes };
 
-const ofOldCluster = [...ofOneObject, 'generateName', 'ownerReferences'];
+const serverSetFields = [...instanceMetadataFields, 'generateName', 'ownerReferences'];
 
 /** The plan, the approval and the rollback identify an object by its path in the archive. */
-function otherThanItsPath({ resource, namespace, name, object }: SavedObject): string | null {
+function findPathMismatch({ resource, namespace, name, object }: SavedObject): string | null {
   const { name: called, namespace: home = null } = object.metadata;
   if (called === name && home === namespace) return null;
   return `the backup's file ${resource}/${namespace ?? 'cluster'}/${name} holds another object`;
 }
 
-function renamed(made: KubernetesObject, { apiVersion, kind, metadata }: KubernetesObject): string | null {
+function findIdentityChange(made: KubernetesObject, { apiVersion, kind, metadata }: KubernetesObject): string | null {
   const same = made.kind === kind && made.apiVersion === apiVersion && fieldsOf(made.metadata).name === metadata.name;
   return same ? null : 'a modifier gives it another kind or name';
 }
 
-function named(
+function buildTargetMetadata(
   { resource, namespace, name }: SavedObject,
   metadata: ObjectMeta,
   { mapping, backup, restoreName, ...holder }: PrepareContext,
@@ -119,7 +119,7 @@ function named(
     name: called,
     ...(home !== null && { namespace: home }),
     ...(resource !== 'namespaces' && { labels: { ...metadata.labels, ...labels } }),
-    annotations: { ...metadata.annotations, ...recoveryMarks(holder) },
+    annotations: { ...metadata.annotations, ...recoveryAnnotations(holder) },
   };
 }
 
@@ -140,7 +140,7 @@ export function wantsStatus(
  * Why an object cannot be sent unchanged, or null. An integer beyond 2^53 lost digits during parsing, and writing it
  * back would silently change it.
  */
-function unsendable(object: unknown): string | null {
+function findUnsafeValue(object: unknown): string | null {
   const found = search(object, 0);
   return found === null ? null : `${found.path.reverse().join('.')} ${found.why}`;
 }
@@ -157,7 +157,7 @@ function search(value: unknown, depth: number): Found | null {
     return exact ? null : { path: [], why: 'is a whole number of more than 53 bits' };
   }
   if (typeof value !== 'object' || value === null) return null;
-  if (depth >= deepest) return { path: ['...'], why: `is nested more than ${deepest} deep` };
+  if (depth >= maxNestingDepth) return { path: ['...'], why: `is nested more than ${maxNestingDepth} deep` };
   for (const [field, inner] of Object.entries(value)) {
     const found = search(inner, depth + 1);
     if (found === null) continue;

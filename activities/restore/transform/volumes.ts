@@ -1,7 +1,7 @@
 import { fieldsOf, isObject, ownValue } from '../../../lib/objects.ts';
 import { withoutAnnotations } from '../../kubernetes/api/definitions.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import type { VolumeData } from '../../velero/api/volume-infos.ts';
+import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { changeAt, omit, removeAt } from './fields.ts';
 
@@ -17,14 +17,14 @@ export interface RestoredVolumes {
 
 export const noVolumes: RestoredVolumes = { provisioned: new Set(), snapshots: new Set(), made: {} };
 
-export function restoredVolumes(
+export function classifyVolumes(
   saved: readonly SavedObject[],
-  data: ReadonlyMap<string, VolumeData>,
+  data: ReadonlyMap<string, BackupMethod>,
   made: RestoredVolumes['made'] = {},
 ): RestoredVolumes {
   const volumes = saved.filter(({ resource }) => resource === 'persistentvolumes');
   const dataOf = (name: string) => data.get(name) ?? 'none';
-  const provisioned = volumes.filter(({ name, object }) => newVolumeInstead(object, dataOf(name)) !== null);
+  const provisioned = volumes.filter(({ name, object }) => explainReprovisioning(object, dataOf(name)) !== null);
   const snapshots = volumes.filter(({ name }) => dataOf(name) === 'native-snapshot');
   return {
     provisioned: new Set(provisioned.map(({ name }) => name)),
@@ -34,7 +34,7 @@ export function restoredVolumes(
 }
 
 /** Why Velero skips the PV and provisions a new volume for the PVC, or null. */
-export function newVolumeInstead({ spec }: KubernetesObject, data: VolumeData): string | null {
+export function explainReprovisioning({ spec }: KubernetesObject, data: BackupMethod): string | null {
   const { persistentVolumeReclaimPolicy: policy } = fieldsOf(spec);
   if (data === 'csi-snapshot' || data === 'file-system') return 'its claim gets a new volume, filled from the backup';
   return data === 'none' && policy === 'Delete' ? 'its claim gets a new, empty volume' : null;
@@ -51,13 +51,13 @@ const claimAnnotations = [
   'velero.io/data-upload-name',
 ];
 
-export function preparedClaim(claim: KubernetesObject, { provisioned }: RestoredVolumes): KubernetesObject {
+export function prepareClaim(claim: KubernetesObject, { provisioned }: RestoredVolumes): KubernetesObject {
   const free = withoutAnnotations(claim, claimAnnotations);
   const { volumeName } = fieldsOf(claim.spec);
   return typeof volumeName === 'string' && provisioned.has(volumeName) ? removeAt(free, ['spec', 'volumeName']) : free;
 }
 
-export function preparedVolume(
+export function prepareVolume(
   volume: KubernetesObject,
   { made }: RestoredVolumes,
   mapping: Readonly<Record<string, string>>,

@@ -9,13 +9,13 @@ import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { KopiaCopy } from '../../velero/api/contract.ts';
-import { ofVelero } from '../../velero/api/objects.ts';
-import { volumeRecords } from '../../velero/api/volume-infos.ts';
+import { veleroKind } from '../../velero/api/objects.ts';
+import { parseVolumeRecords } from '../../velero/api/volume-infos.ts';
 import { backupKinds } from '../../velero/backup/objects.ts';
-import type { FailedObject, JudgeInput, PlannedObject } from '../core/contract.ts';
+import type { FailedObject, PlannedObject, VerifyRestoreInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 
-export const podVolumeRestore = ofVelero('PodVolumeRestore', 'podvolumerestores');
+export const podVolumeRestore = veleroKind('PodVolumeRestore', 'podvolumerestores');
 
 export interface FileVolume {
   /** The source and target namespaces. */
@@ -34,7 +34,7 @@ export interface FileVolume {
 
 /** The volumes whose PVC or pod the plan creates. A PVC that several pods mount can appear more than once. */
 export function fileVolumes(planned: readonly PlannedObject[], infos: string | null, backup: string): FileVolume[] {
-  const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
+  const records = parseVolumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
     ({ backupMethod, pvcName, result, skipped }) =>
       backupMethod === 'PodVolumeBackup' && pvcName && result !== 'failed' && !skipped,
   );
@@ -67,7 +67,7 @@ export function movedVolumes(
   infos: string | null,
   backup: string,
 ): Pick<FileVolume, 'from' | 'uploader'>[] {
-  const records = volumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
+  const records = parseVolumeRecords(infos, `BackupVolumeInfos of ${backup}`).filter(
     (one) => one.snapshotDataMoved === true,
   );
   const moved = new Set(records.map(({ pvcNamespace, pvcName }) => `${pvcNamespace}/${pvcName}`));
@@ -89,7 +89,7 @@ export function kopiaCopies(volumes: readonly FileVolume[], location: string): {
 }
 
 /** Describes PVCs and pods that would not be restored together. */
-export function separated(volumes: readonly FileVolume[]): string[] {
+export function findSeparatedClaims(volumes: readonly FileVolume[]): string[] {
   const filled = new Set(volumes.flatMap(({ namespace, claim, newPod }) => (newPod ? `${namespace}/${claim}` : [])));
   return volumes.flatMap(({ namespace, claim, pod, newClaim }) => {
     const name = `${namespace}/${claim}`;
@@ -106,7 +106,7 @@ export function separated(volumes: readonly FileVolume[]): string[] {
  * Why the files cannot be restored. `location` is null for another cluster's backup, whose repositories are not known
  * here yet.
  */
-export async function missingMovers(
+export async function findDataMoverProblems(
   live: Pick<LiveKinds, 'list'>,
   volumes: readonly Pick<FileVolume, 'from' | 'uploader'>[],
   namespace: string,
@@ -131,10 +131,10 @@ export async function missingMovers(
 }
 
 /** The PVCs for which no PodVolumeRestore of this recovery completed. */
-export async function unfilledClaims(
+export async function findUnfilledClaims(
   cluster: KubernetesPort,
   volumes: readonly FileVolume[],
-  { veleroNamespace, restores }: Pick<JudgeInput, 'veleroNamespace' | 'restores'>,
+  { veleroNamespace, restores }: Pick<VerifyRestoreInput, 'veleroNamespace' | 'restores'>,
   signal: AbortSignal,
 ): Promise<FailedObject[]> {
   if (volumes.length === 0) return [];
@@ -161,7 +161,7 @@ export async function unfilledClaims(
     });
 }
 
-const mostNamed = 5;
+const maxNamed = 5;
 
 /** Velero 1.19 removed restic. A version that cannot be parsed is assumed to have it. */
 export function hasRestic(version: string): boolean {
@@ -173,7 +173,7 @@ export function hasRestic(version: string): boolean {
  * Without restic, Velero would restore the pods with empty volumes.
  * @throws RekindleError `backup-not-usable` if the restore needs restic data that this Velero cannot read
  */
-export function demandUploader(
+export function assertUploaderSupported(
   planned: readonly PlannedObject[],
   { infos, file, version }: { readonly infos: string | null; readonly file: string; readonly version: string },
 ): void {
@@ -183,7 +183,7 @@ export function demandUploader(
       action === 'create' && /^(persistentvolumeclaims|pods)$/.test(resource) ? `${resource} ${from}/${name}` : [],
     ),
   );
-  const lost = volumeRecords(infos, file).flatMap((record) => {
+  const lost = parseVolumeRecords(infos, file).flatMap((record) => {
     const { uploaderType, podNamespace, podName, volumeName } = fieldsOf(record.pvbInfo);
     if (uploaderType !== 'restic') return [];
     const claim = `${record.pvcNamespace}/${record.pvcName}`;
@@ -193,7 +193,7 @@ export function demandUploader(
       : [];
   });
   if (lost.length === 0) return;
-  const some = `${lost.slice(0, mostNamed).join(', ')}${lost.length > mostNamed ? ` and ${lost.length - mostNamed} more` : ''}`;
+  const some = `${lost.slice(0, maxNamed).join(', ')}${lost.length > maxNamed ? ` and ${lost.length - maxNamed} more` : ''}`;
   const message = `the data of ${some} was saved by restic, which Velero ${version} has no more: restore it with Velero 1.18`;
   throw new RekindleError('backup-not-usable', message);
 }

@@ -1,15 +1,20 @@
-import { type BackupScope, backupScope, lackingNamespaces, lackingParts } from '../../../contracts/backup-scope.ts';
+import {
+  type BackupScope,
+  backupScope,
+  describeMissingContent,
+  describeMissingNamespaces,
+} from '../../../contracts/backup-scope.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { BackupObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
-import { storedBackups } from '../../velero/api/stored-backups.ts';
+import { listStoredBackups } from '../../velero/api/stored-backups.ts';
 import { backupSummary } from '../../velero/api/translate.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { FindBackupInput, FoundBackup } from '../core/contract.ts';
 
-const mostOthers = 10;
+const maxOthers = 10;
 
-type Wanted = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable'>;
+type BackupQuery = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable'>;
 
 /**
  * Finds the named backup, or the newest completed one that covers the selection. If Velero is unavailable, reads the
@@ -21,7 +26,7 @@ export async function findBackup(
 ): Promise<FoundBackup> {
   if (fromBucket) {
     const store = stores(cluster);
-    return chooseBackup(store === null ? [] : await storedBackups(regions, store, pace.signal()), wanted);
+    return chooseBackup(store === null ? [] : await listStoredBackups(regions, store, pace.signal()), wanted);
   }
   return chooseBackup(await clusters.cluster(cluster).list(veleroKinds.backup, { namespace }, pace.signal()), wanted);
 }
@@ -40,52 +45,56 @@ interface Candidate {
  * `latest` is the newest backup that covers the whole selection, or else the newest that covers a part.
  * `olderHoldsMore` is set if an older one covers something else.
  */
-export function chooseBackup(backups: readonly BackupObject[], wanted: Wanted): FoundBackup {
+export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQuery): FoundBackup {
   const all = [...backups].sort(newestFirst);
   if (wanted.backup !== 'latest') {
     const named = all.find(({ metadata }) => metadata.name === wanted.backup);
     if (named === undefined)
-      return { backup: null, others: all.slice(0, mostOthers).map(({ metadata }) => metadata.name) };
-    return { backup: backupSummary(named), others: [], lacks: lackingOf(backupScope(named.spec), wanted) };
+      return { backup: null, others: all.slice(0, maxOthers).map(({ metadata }) => metadata.name) };
+    return { backup: backupSummary(named), others: [], lacks: describeMissingScope(backupScope(named.spec), wanted) };
   }
   const candidates = all.map((object) => candidateOf(object, wanted));
   const fit = candidates.filter(({ unfit }) => unfit === null);
   const whole = fit.filter(({ lacks }) => lacks === null);
   const chosen = whole.find(({ volumes }) => volumes) ?? whole[0] ?? fit[0];
   const newer = chosen === undefined ? candidates : candidates.slice(0, candidates.indexOf(chosen));
-  const others = newer.slice(0, mostOthers).map(passedOver);
+  const others = newer.slice(0, maxOthers).map(describeSkipped);
   if (chosen === undefined) return { backup: null, others };
   const olderHoldsMore = chosen.lacks !== null && fit.some(({ lacks }) => lacks !== chosen.lacks);
   return { backup: backupSummary(chosen.object), others, lacks: chosen.lacks, olderHoldsMore };
 }
 
-function candidateOf(object: BackupObject, wanted: Wanted): Candidate {
+function candidateOf(object: BackupObject, wanted: BackupQuery): Candidate {
   const scope = backupScope(object.spec);
   const phase = object.status?.phase ?? 'New';
   const empty = wanted.empty?.includes(object.metadata.name)
     ? 'it holds no object of a namespace that is wanted'
     : null;
   // If no namespaces are named, a missing one makes the backup partial, not unusable.
-  const absent = wanted.namespaces === null ? null : lackingNamespaces(scope, wantedScope(wanted));
+  const absent = wanted.namespaces === null ? null : describeMissingNamespaces(scope, wantedScope(wanted));
   const unfit =
     phase === 'Completed' ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent) : phase;
-  return { object, unfit, lacks: lackingOf(scope, wanted), volumes: scope.volumes || !wantsClaims(wanted) };
+  return { object, unfit, lacks: describeMissingScope(scope, wanted), volumes: scope.volumes || !wantsClaims(wanted) };
 }
 
-function wantsClaims({ resources = null }: Wanted): boolean {
+function wantsClaims({ resources = null }: BackupQuery): boolean {
   return resources === null || resources.some((kind) => /^(pvc|persistentvolumeclaims?)(\.|$)/i.test(kind));
 }
 
-function wantedScope({ namespaces, resources = null }: Wanted) {
+function wantedScope({ namespaces, resources = null }: BackupQuery) {
   return { namespaces, resources };
 }
 
-function lackingOf(scope: BackupScope, wanted: Wanted): string | null {
+function describeMissingScope(scope: BackupScope, wanted: BackupQuery): string | null {
   const asked = wantedScope(wanted);
-  return [lackingNamespaces(scope, asked), lackingParts(scope, asked)].filter((one) => one !== null).join(', ') || null;
+  return (
+    [describeMissingNamespaces(scope, asked), describeMissingContent(scope, asked)]
+      .filter((one) => one !== null)
+      .join(', ') || null
+  );
 }
 
-function passedOver({ object, unfit, lacks }: Candidate): string {
+function describeSkipped({ object, unfit, lacks }: Candidate): string {
   return `${object.metadata.name}: ${unfit ?? lacks ?? 'without the data of volumes'}`;
 }
 

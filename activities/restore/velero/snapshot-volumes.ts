@@ -32,8 +32,8 @@ export function snapshotVolumes(
     return [
       {
         ...{ snapshotId, type, iops, fromZone: zone, zone },
-        volume: ofClass(volume, storageClasses) as PersistentVolume,
-        claim: ofClass(claim, storageClasses) as PersistentVolumeClaim,
+        volume: mapStorageClass(volume, storageClasses) as PersistentVolume,
+        claim: mapStorageClass(claim, storageClasses) as PersistentVolumeClaim,
         namespace: { name: namespace, labels, annotations },
       },
     ];
@@ -44,7 +44,7 @@ export function snapshotVolumes(
  * The volumes whose zone is mapped, with the new zone. A modifier cannot move them: Velero takes the zone from its
  * backup metadata, not from the PV (`pkg/restore/pv_restorer.go` in 1.18).
  */
-export function inOtherZones(
+export function mapVolumeZones(
   volumes: readonly SnapshotVolume[],
   zones: Readonly<Record<string, string>>,
 ): readonly SnapshotVolume[] {
@@ -54,7 +54,7 @@ export function inOtherZones(
   });
 }
 
-function ofClass(object: PersistentVolume | PersistentVolumeClaim, classes: Readonly<Record<string, string>>) {
+function mapStorageClass(object: PersistentVolume | PersistentVolumeClaim, classes: Readonly<Record<string, string>>) {
   const { status: _status, metadata: whole, spec, ...rest } = object;
   const to = classes[spec.storageClassName ?? ''];
   const { managedFields: _managed, ...metadata } = whole;

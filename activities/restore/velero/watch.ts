@@ -1,11 +1,11 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { madeBy } from '../../kubernetes/api/marks.ts';
+import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { type ActivityRuntime, endOfWait } from '../../runtime/activity-runtime.ts';
+import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
-import { restoreSummary, standingOf } from '../../velero/api/translate.ts';
+import { classifyPhase, restoreSummary } from '../../velero/api/translate.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { RestoreProgress, SettledRestores, SettleRestoreInput, WatchRestoreInput } from '../core/contract.ts';
 import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
@@ -14,7 +14,7 @@ import { storeList } from '../core/stored-list.ts';
 
 const pauseMs = 500;
 /** The minimum interval between progress results, to keep the workflow history small. */
-const leastSeconds = 5;
+const minProgressSeconds = 5;
 
 /** Polls until the Restore ends, makes progress or the timeout passes, and returns its state. */
 export async function watchRestore(
@@ -23,13 +23,13 @@ export async function watchRestore(
   pace: ActivityRuntime,
 ): Promise<RestoreProgress> {
   const began = pace.now();
-  const until = endOfWait(pace, began, limitSeconds);
+  const until = getWaitDeadline(pace, began, limitSeconds);
   for (;;) {
-    const object = await patientRead(cluster, { namespace, name }, pace);
+    const object = await tryReadRestore(cluster, { namespace, name }, pace);
     const waited = (pace.now() - began) / 1000;
     if (object !== null) {
       const progress = { ...restoreSummary(object), itemsRestored: object.status?.progress?.itemsRestored ?? 0 };
-      const further = seen !== progress.itemsRestored && waited >= Math.min(leastSeconds, limitSeconds);
+      const further = seen !== progress.itemsRestored && waited >= Math.min(minProgressSeconds, limitSeconds);
       if (progress.standing === 'ended' || further || pace.now() >= until) return progress;
       pace.report(`Restore ${name}: ${progress.phase || 'not begun'}, ${progress.itemsRestored} items`);
     } else if (pace.now() >= until) {
@@ -45,7 +45,11 @@ export async function watchRestore(
 }
 
 /** Null while the API is unreachable. */
-async function patientRead(cluster: KubernetesPort, ref: { namespace: string; name: string }, pace: ActivityRuntime) {
+async function tryReadRestore(
+  cluster: KubernetesPort,
+  ref: { namespace: string; name: string },
+  pace: ActivityRuntime,
+) {
   try {
     const object = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
     if (object === null)
@@ -58,7 +62,7 @@ async function patientRead(cluster: KubernetesPort, ref: { namespace: string; na
 }
 
 const restoreLabel = 'velero.io/restore-name';
-const mostSamples = 10;
+const maxSamples = 10;
 
 /**
  * Runs after a cancellation. Deletes Restores that have not started and waits for the others, which Velero cannot
@@ -72,7 +76,7 @@ export async function settleRestores(deps: RestoreDependencies, input: SettleRes
   for (const name of input.names) {
     const ref = { namespace: input.veleroNamespace, name };
     const restore = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
-    if (restore === null || madeBy(restore) !== input.recoveryId) continue;
+    if (restore === null || getRecoveryId(restore) !== input.recoveryId) continue;
     const phase = restore.status?.phase ?? '';
     const { resourceVersion = '' } = restore.metadata;
     if (phase === '' || phase === 'New') {
@@ -87,7 +91,7 @@ export async function settleRestores(deps: RestoreDependencies, input: SettleRes
     }
     const ended = await poll(pace, input.limitSeconds, 'not-yet', async () => {
       const seen = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
-      if (seen === null || standingOf(seen.status?.phase ?? '') === 'ended') return { done: true };
+      if (seen === null || classifyPhase(seen.status?.phase ?? '') === 'ended') return { done: true };
       return { missing: `Velero still works on ${name}, and knows no cancel` };
     }).catch((error: unknown) => {
       if (error instanceof RekindleError && error.code === 'not-yet') return false;
@@ -97,18 +101,22 @@ export async function settleRestores(deps: RestoreDependencies, input: SettleRes
   }
   const begun = input.names.filter((name) => !withdrawn.includes(name));
   const { created, silences } =
-    begun.length === 0 ? { created: [], silences: [] } : await labelled(deps, input.cluster, begun);
+    begun.length === 0 ? { created: [], silences: [] } : await listRestoredObjects(deps, input.cluster, begun);
   return {
     withdrawn,
     running,
     created: created.length,
-    samples: created.slice(0, mostSamples).map(nameOf),
-    silences: silences.slice(0, mostSamples),
+    samples: created.slice(0, maxSamples).map(nameOf),
+    silences: silences.slice(0, maxSamples),
     list: created.length === 0 ? null : await storeList(deps.regions, input.lists, input, 'created', created),
   };
 }
 
-async function labelled({ clusters, pace }: RestoreDependencies, clusterName: string, names: readonly string[]) {
+async function listRestoredObjects(
+  { clusters, pace }: RestoreDependencies,
+  clusterName: string,
+  names: readonly string[],
+) {
   const cluster = clusters.cluster(clusterName);
   const labelSelector = `${restoreLabel} in (${names.join(',')})`;
   const found: { resource: string; kind: string; namespace: string | null; name: string }[] = [];

@@ -1,6 +1,6 @@
 /** Compares the cluster with what the backup shows under custom controllers and behind Services. */
 import { fieldsOf } from '../../../lib/objects.ts';
-import { quoted } from '../../../lib/shell-quote.ts';
+import { quoteAll } from '../../../lib/shell-quote.ts';
 import { groupOf } from '../../kubernetes/api/discovery.ts';
 import { type Kind, kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { Pod } from '../../kubernetes/api/objects.ts';
@@ -12,7 +12,7 @@ import { type LiveKinds, resourceOf } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { getController, getReplicas } from '../plan/expectations.ts';
 import { getServiceName, listReadyBackends, sliceResource } from '../plan/service-endpoints.ts';
-import { getRunState } from '../transform/left-alone.ts';
+import { getRunState } from '../transform/skipped-objects.ts';
 
 const endpointSlice = kind('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices');
 const endpoints = kind('v1', 'Endpoints', 'endpoints');
@@ -85,7 +85,7 @@ async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap
   if (ready >= wanted) return 'ready';
   // CloudNativePG runs a Job before it creates the first pod.
   const hasActiveJob = (await listOwned(kinds.job, [owner])).some(({ status }) => Boolean(fieldsOf(status).active));
-  const describe = `kubectl -n ${quoted([namespace, 'describe', resourceOf(served), name])}`;
+  const describe = `kubectl -n ${quoteAll([namespace, 'describe', resourceOf(served), name])}`;
   return {
     detail: `${nameOf(expected)}: ${ready} of ${wanted} pods are ready; ${explainMissingPods(pods, replicaSets)}`,
     next: `Check that the controller of ${resourceOf(served)} is running and read its logs. Then run: ${describe}`,
@@ -116,7 +116,7 @@ async function checkAddresses(
     );
   if ((await hasAddress(endpointSlice, sliceResource)) || (await hasAddress(endpoints, 'endpoints'))) return null;
   const cause = workload === undefined ? 'it has no selector' : `its selector matches no ready pod of ${workload}`;
-  const describe = `kubectl -n ${quoted([namespace, 'describe', 'service', name])}`;
+  const describe = `kubectl -n ${quoteAll([namespace, 'describe', 'service', name])}`;
   return {
     detail: `Service ${namespace}/${name} had addresses in the backup and has none now; ${cause}`,
     next:

@@ -1,6 +1,6 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
-import { quoted } from '../../../lib/shell-quote.ts';
+import { quoteAll } from '../../../lib/shell-quote.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { workloadKinds } from '../../kubernetes/workloads/workload-status.ts';
@@ -13,19 +13,22 @@ import { readList } from '../core/stored-list.ts';
 import { checkClaimData } from '../volumes/check-data.ts';
 import { checkExpectations, type Gap, type LiveObjects } from './check-expectations.ts';
 
-const mostNamed = 20;
-const mostCommands = 3;
+const maxNamed = 20;
+const maxCommands = 3;
 /** A running operator reacts to a new object within seconds, and at the latest in its next periodic reconciliation. */
 const stalledSeconds = 120;
 
 /** The objects that should exist after the restore. */
-function toBeThere(planned: readonly PlannedObject[]): readonly PlannedObject[] {
+function filterExpected(planned: readonly PlannedObject[]): readonly PlannedObject[] {
   return planned.filter(({ action }) => ['create', 'update', 'recreate', 'same'].includes(action));
 }
 
 /** Counts the PVCs and workloads to verify. */
-export function expectedOf(planned: readonly PlannedObject[]): { readonly claims: number; readonly workloads: number } {
-  const there = toBeThere(planned);
+export function countExpected(planned: readonly PlannedObject[]): {
+  readonly claims: number;
+  readonly workloads: number;
+} {
+  const there = filterExpected(planned);
   return {
     claims: there.filter(({ resource }) => resource === 'persistentvolumeclaims').length,
     workloads: there.filter(({ resource }) => Object.hasOwn(workloadKinds, resource)).length,
@@ -54,17 +57,17 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
   const canBeAsked = ({ resource }: PlannedObject) =>
     resource === 'persistentvolumeclaims' || Object.hasOwn(workloadKinds, resource);
   const listed = await readList(regions, input.lists.region, input.list, pace.signal(), canBeAsked);
-  const planned = toBeThere(listed);
+  const planned = filterExpected(listed);
   const kept = listed.filter(({ action }) => action === 'keep' || action === 'conflict');
   const expectations =
     input.expectations === undefined
       ? []
       : await readList<Expectation>(regions, input.lists.region, input.expectations, pace.signal());
-  let last: Seen | null = null;
+  let last: ReadinessState | null = null;
   let progressAt = pace.now();
   try {
     last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
-      last = await look(openLive(deps, input.cluster), { planned, kept, expectations });
+      last = await checkReadiness(openLive(deps, input.cluster), { planned, kept, expectations });
       const { claims, workloads, others } = last;
       const starting = claims.missing.length + workloads.missing.length;
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
@@ -76,16 +79,16 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
     if (!(error instanceof RekindleError && error.code === 'not-yet') || last === null) throw error;
   }
   const { claims, workloads, others, commands } = last;
-  const next = [...commands, ...others.gaps.map((gap) => gap.next)].slice(0, mostCommands).join('\n');
+  const next = [...commands, ...others.gaps.map((gap) => gap.next)].slice(0, maxCommands).join('\n');
   const data = await checkClaimData(deps, input, listed);
   const retainedClaims = listed.flatMap((one) =>
     one.data?.source === 'retained' ? `${one.namespace}/${one.name}` : [],
   );
   return {
-    claims: { ...claims, missing: named(claims.missing) },
-    workloads: { ...workloads, missing: named(workloads.missing), idle: named(workloads.idle) },
+    claims: { ...claims, missing: truncateList(claims.missing) },
+    workloads: { ...workloads, missing: truncateList(workloads.missing), idle: truncateList(workloads.idle) },
     ...(others.met + others.gaps.length > 0 && {
-      others: { ready: others.met, missing: named(others.gaps.map(({ detail }) => detail)) },
+      others: { ready: others.met, missing: truncateList(others.gaps.map(({ detail }) => detail)) },
     }),
     ...(next !== '' && { next }),
     filledClaims: filledClaims(listed, input.withoutData ?? []),
@@ -103,23 +106,23 @@ export async function findMissingPods(
   const pods = expectations.filter(({ type }) => type === 'pods');
   const { gaps } = await checkExpectations(pods, openLive(deps, cluster), new Set());
   if (gaps.length === 0) return undefined;
-  const commands = gaps.slice(0, mostCommands).map(({ next }) => next);
-  return { missing: named(gaps.map(({ detail }) => detail)), next: commands.join('\n') };
+  const commands = gaps.slice(0, maxCommands).map(({ next }) => next);
+  return { missing: truncateList(gaps.map(({ detail }) => detail)), next: commands.join('\n') };
 }
 
 /** Truncates a list and counts the rest. */
-function named(lines: readonly string[]): readonly string[] {
-  if (lines.length <= mostNamed) return lines;
-  return [...lines.slice(0, mostNamed), `${lines.length - mostNamed} more`];
+function truncateList(lines: readonly string[]): readonly string[] {
+  if (lines.length <= maxNamed) return lines;
+  return [...lines.slice(0, maxNamed), `${lines.length - maxNamed} more`];
 }
 
-interface Seen extends Pick<Readiness, 'claims' | 'workloads'> {
+interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads'> {
   readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
   /** One for each workload that is missing. */
   readonly commands: readonly string[];
 }
 
-interface Checked {
+interface ReadinessTargets {
   readonly planned: readonly PlannedObject[];
   /** Objects that differ from the backup and were not changed. */
   readonly kept: readonly PlannedObject[];
@@ -134,11 +137,16 @@ function openLive({ clusters, pace }: RestoreDependencies, cluster: string): Liv
       discovered ??= LiveKinds.of(port, pace.signal());
       return discovered;
     },
-    list: once((kind: Kind, namespace: string) => port.list(kind, kind.namespaced ? { namespace } : {}, pace.signal())),
+    list: memoizeList((kind: Kind, namespace: string) =>
+      port.list(kind, kind.namespaced ? { namespace } : {}, pace.signal()),
+    ),
   };
 }
 
-async function look(live: LiveObjects, { planned, kept, expectations }: Checked): Promise<Seen> {
+async function checkReadiness(
+  live: LiveObjects,
+  { planned, kept, expectations }: ReadinessTargets,
+): Promise<ReadinessState> {
   const find = async (kind: Kind, { namespace, name }: PlannedObject) =>
     (await live.list(kind, namespace ?? '')).find(({ metadata }) => metadata.name === name);
   const checkWorkload = async (object: PlannedObject) => {
@@ -181,11 +189,11 @@ async function look(live: LiveObjects, { planned, kept, expectations }: Checked)
 }
 
 function adviseDescribing({ resource, namespace, name }: PlannedObject): string {
-  return `Find the cause with: kubectl -n ${quoted([namespace ?? '', 'describe', resource, name])}`;
+  return `Find the cause with: kubectl -n ${quoteAll([namespace ?? '', 'describe', resource, name])}`;
 }
 
 /** Caches each list for one check. */
-function once<T>(read: (kind: Kind, namespace: string) => Promise<T>) {
+function memoizeList<T>(read: (kind: Kind, namespace: string) => Promise<T>) {
   const known = new Map<string, Promise<T>>();
   return (kind: Kind, namespace: string): Promise<T> => {
     const key = `${resourceOf(kind)} ${namespace}`;

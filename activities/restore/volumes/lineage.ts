@@ -2,10 +2,10 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
-import { workflowAnnotation } from '../../kubernetes/api/marks.ts';
+import { workflowAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { ebsVolumeOf } from '../../kubernetes/volumes/volume-state.ts';
-import type { VolumeData } from '../../velero/api/volume-infos.ts';
+import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
+import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 
 /** Velero sets it on a PV that it restores under another name, and so do we. */
 export const originalNameAnnotation = 'velero.io/original-pv-name';
@@ -19,12 +19,12 @@ const maxGenerations = 5;
 export interface SavedClaim {
   readonly claim: PersistentVolumeClaim;
   readonly volume: PersistentVolume | undefined;
-  readonly method: VolumeData;
+  readonly method: BackupMethod;
   readonly snapshotId: string | undefined;
 }
 
 export function getHandle(volume: PersistentVolume): string {
-  return ebsVolumeOf(volume) ?? volume.spec.csi?.volumeHandle ?? volume.metadata.name;
+  return getEbsVolumeId(volume) ?? volume.spec.csi?.volumeHandle ?? volume.metadata.name;
 }
 
 /** Reads EBS volumes and their origins, each once. An EC2 error gives `unknown`, because objects can be restored without EC2. */
@@ -40,7 +40,7 @@ export class EbsVolumes {
 
   /** Null if the PV is not an EBS volume. */
   async get(volume: PersistentVolume): Promise<Ec2Volume | 'missing' | 'unknown' | null> {
-    const volumeId = ebsVolumeOf(volume);
+    const volumeId = getEbsVolumeId(volume);
     return volumeId === null ? null : this.#getById(volumeId);
   }
 
@@ -113,7 +113,7 @@ export async function descendsFrom(volume: PersistentVolume, saved: SavedClaim, 
 /** A static PV with the policy Delete is wiped and offered again under the same handle. An EBS volume id is never reused. */
 export function isSameVolume(volume: PersistentVolume, { volume: saved }: SavedClaim): boolean {
   if (saved === undefined || getHandle(saved) !== getHandle(volume)) return false;
-  return ebsVolumeOf(volume) !== null || isRetained(saved);
+  return getEbsVolumeId(volume) !== null || isRetained(saved);
 }
 
 export function isRetained({ spec }: PersistentVolume): boolean {

@@ -2,18 +2,18 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 
-import { grouped, ownValue } from '../../../lib/objects.ts';
+import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { missingRights, type Right } from '../../kubernetes/api/rights.ts';
-import type { NativeSnapshot, VolumeData } from '../../velero/api/volume-infos.ts';
+import type { BackupMethod, NativeSnapshot } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { ClaimReplacement } from '../core/volume-data-contract.ts';
-import { changedTo } from '../plan/plan-objects.ts';
+import { updatePlannedObject } from '../plan/plan-objects.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import { chooseData, type DataChoice, reserveSnapshot, type WantedClaim } from './choose-data.ts';
 import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
@@ -36,7 +36,7 @@ export interface ClaimSources {
   readonly saved: readonly SavedObject[];
   readonly selected: readonly SavedObject[];
   readonly live: LiveKinds;
-  readonly methods: ReadonlyMap<string, VolumeData>;
+  readonly methods: ReadonlyMap<string, BackupMethod>;
   readonly snapshots: ReadonlyMap<string, NativeSnapshot>;
   readonly savedAt: string | null;
   readonly isOwnBackup: boolean;
@@ -95,13 +95,13 @@ export class ClaimPlan {
   }
 
   /** How each PV is restored, without those whose PVC must not get the backup's data from an engine. */
-  listMethods(): ReadonlyMap<string, VolumeData> {
+  listMethods(): ReadonlyMap<string, BackupMethod> {
     const all = [...this.#claims.values()];
     if (!all.some(isSpared)) return this.#sources.methods;
     const used = new Set(all.filter((one) => !isSpared(one)).map(({ savedVolumeName }) => savedVolumeName));
     const spared = new Set(all.filter(isSpared).map(({ savedVolumeName }) => savedVolumeName));
     // One file-system backup is enough for all pods to be restored, and they would write files to the spared PVCs.
-    const isNeeded = ([name, method]: [string, VolumeData]) =>
+    const isNeeded = ([name, method]: [string, BackupMethod]) =>
       method === 'file-system' ? used.has(name) : !spared.has(name);
     return new Map([...this.#sources.methods].filter(isNeeded));
   }
@@ -114,9 +114,9 @@ export class ClaimPlan {
     );
     return planned.map((one) => {
       const data = one.resource === claims ? this.#claims.get(`${one.from}/${one.name}`)?.data : undefined;
-      if (data !== undefined) return changedTo(one, { data });
+      if (data !== undefined) return updatePlannedObject(one, { data });
       const isUnused = one.resource === volumes && /^(create|leave)$/.test(one.action) && unused.has(one.name);
-      return isUnused ? changedTo(one, { action: 'leave', why: 'its PVC does not use this PV' }) : one;
+      return isUnused ? updatePlannedObject(one, { action: 'leave', why: 'its PVC does not use this PV' }) : one;
     });
   }
 
@@ -320,8 +320,11 @@ function describeSources(planned: readonly PlannedClaim[]): string[] {
   return rest === 0 ? lines : [...lines, `The stored list of objects has the data source of ${rest} more PVCs`];
 }
 
-async function listMissingPermissions(cluster: KubernetesPort, further: readonly Right[] = []): Promise<string[]> {
-  const missing = await missingRights(cluster, [
+async function listMissingPermissions(
+  cluster: KubernetesPort,
+  further: readonly KubernetesPermission[] = [],
+): Promise<string[]> {
+  const missing = await findMissingPermissions(cluster, [
     ...further,
     { verb: 'create', group: '', resource: 'namespaces' },
     { verb: 'create', group: '', resource: claims },
@@ -376,8 +379,8 @@ async function readStorage(
   const all = await cluster.list<PersistentVolume>(kinds.volume, {}, signal);
   return {
     volumes: new Map(all.map((volume) => [volume.metadata.name, volume])),
-    volumesByClaim: grouped(all, ({ spec }) => `${spec.claimRef?.namespace}/${spec.claimRef?.name}`),
-    volumesByHandle: grouped(all, getHandle),
+    volumesByClaim: groupBy(all, ({ spec }) => `${spec.claimRef?.namespace}/${spec.claimRef?.name}`),
+    volumesByHandle: groupBy(all, getHandle),
     nodes: await cluster.list<Node>(kinds.node, {}, signal),
     ebs: new EbsVolumes(deps.ec2?.region(region), signal),
     region,

@@ -7,13 +7,13 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { applyObject } from '../apply/apply-object.ts';
-import { Lanes } from '../apply/lanes.ts';
 import type { ApplySources } from '../apply/opened-plan.ts';
 import { ServedKinds } from '../apply/served-kinds.ts';
+import { AdaptiveWritePool } from '../apply/write-pool.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openSaved } from '../archive/open-saved.ts';
 import type { PlannedObject, ReserveVolumesInput } from '../core/contract.ts';
-import { nameOf, type SavedObject, savedByPlan } from '../core/saved-objects.ts';
+import { indexSavedObjects, nameOf, type SavedObject } from '../core/saved-objects.ts';
 import { readList } from '../core/stored-list.ts';
 import { readModifiers } from '../transform/modifiers.ts';
 import { type Prepared, prepareObject } from '../transform/prepare-object.ts';
@@ -26,14 +26,14 @@ export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVo
   const port = deps.clusters.cluster(input.cluster);
   const hasVolume = ({ data }: PlannedObject) => data?.volumeName !== undefined;
   const planned = await readList(regions, input.lists.region, input.list, pace.signal(), hasVolume);
-  const savedOf = savedByPlan((await openSaved(deps, input)).objects, input.namespaceMapping);
+  const savedOf = indexSavedObjects((await openSaved(deps, input)).objects, input.namespaceMapping);
   const { recoveryId, workflowId, backup, restoreName, namespaceMapping: mapping } = input;
   const context = {
     ...{ recoveryId, workflowId, backup, restoreName, mapping, modifiers: readModifiers(input.modifiers) },
     ...{ keepNodePorts: false, restoreStatus: [], volumes: noVolumes },
   };
   const sources: ApplySources = {
-    ...{ port, pace, recoveryId, mapping, existing: 'keep', lanes: new Lanes(pace) },
+    ...{ port, pace, recoveryId, mapping, existing: 'keep', lanes: new AdaptiveWritePool(pace) },
     bulk: deps.clusters.bulk(input.cluster),
     kinds: await ServedKinds.of(port, pace),
     prepare: (saved) => prepareObject(saved, context),

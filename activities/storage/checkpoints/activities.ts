@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { objectOf } from '../../../config/keys/report-code.ts';
+import { parseJsonObject } from '../../../config/keys/report-hmac.ts';
 import { seal, unsealed } from '../../../config/keys/sealed-document.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
@@ -43,11 +43,11 @@ export interface CheckpointDependencies {
 /** After a week a plan no longer describes the cluster, and must not hold up the recovery from another incident. */
 export const checkpointLifeMs = 7 * 86_400_000;
 /** Each loss of Temporal adds one. */
-const mostSuperseded = 20;
+const maxSuperseded = 20;
 const readsAtOnce = 20;
 
 /** The workflow parses these strings, and would fail on one that is not JSON. */
-const jsonObjectText = z.string().refine((text) => objectOf(text) !== null);
+const jsonObjectText = z.string().refine((text) => parseJsonObject(text) !== null);
 
 const checkpointSchema = z.object({
   version: z.number().optional(),
@@ -106,7 +106,7 @@ export class CheckpointFolder {
     const key = this.#latestKey(workflowId);
     const before = await this.#readSuperseded(key, discards);
     if (before.includes(recoveryId)) return 'superseded';
-    const superseded = [...new Set(before.concat(supersedes ?? []))].slice(-mostSuperseded);
+    const superseded = [...new Set(before.concat(supersedes ?? []))].slice(-maxSuperseded);
     if (basis !== undefined) await this.#put(this.#planKey(recoveryId), basis);
     const savedAt = new Date(this.#pace.now()).toISOString();
     await this.#put(key, {

@@ -1,5 +1,5 @@
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { signedRecord } from '../../../config/keys/signed-record.ts';
+import { signRecord } from '../../../config/keys/signed-record.ts';
 import { describeRetention } from '../../../contracts/etcd-snapshots.ts';
 import { formatMetadata, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -8,13 +8,13 @@ import { collectConfiguration } from './collect.ts';
 import type { ArchiveSummary, CheckedArchive, ConfigPlace, SaveConfigInput, SavedConfig } from './contract.ts';
 import type { ConfigDependencies } from './port.ts';
 import {
+  type AuthenticatedRecord,
   archiveKeys,
   type ConfigRecord,
   configPrefix,
   diffOf,
   digestOf,
   entriesOf,
-  type JudgedRecord,
   openArchive,
   readArchive,
   readRecord,
@@ -24,7 +24,7 @@ import {
   summaryOf,
 } from './stored-archives.ts';
 
-export function archiveSummary({ record, authenticity }: JudgedRecord): ArchiveSummary {
+export function archiveSummary({ record, authenticity }: AuthenticatedRecord): ArchiveSummary {
   const { key, takenAt, digest, keyId, bytes, counts, skipped } = record;
   return { key, takenAt, digest, keyId, bytes, counts, skipped, authenticity };
 }
@@ -52,7 +52,7 @@ export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInpu
   const takenAt = new Date(deps.pace.now()).toISOString();
   const archive = `${configPrefix(cluster)}${takenAt.replaceAll(/[:.]/g, '-')}-${recoveryId}-${part}.yaml.age`;
   const last = records[0]?.record;
-  const record = signedRecord(keys, archive, {
+  const record = signRecord(keys, archive, {
     version: 2,
     cluster,
     recoveryId,
@@ -100,7 +100,7 @@ function copyOf({ added, removed, changed }: ReturnType<typeof diffOf>) {
   return { added: [...added], removed: [...removed], changed: [...changed] };
 }
 
-function savedOf(judged: JudgedRecord): SavedConfig {
+function savedOf(judged: AuthenticatedRecord): SavedConfig {
   const { diff } = judged.record;
   return { ...archiveSummary(judged), diff: diff === null ? null : summaryOf(diff) };
 }

@@ -16,14 +16,14 @@ export interface ConfigObject {
 
 /** Prepares an object for reapplying: removes uid, status, managedFields and fields that controllers compute. */
 export function configObject(object: KubernetesObject): ConfigObject {
-  const clean = computedLeftOut(withoutAnnotations(cleanDefinition(object), [lastApplied]));
+  const clean = omitComputedFields(withoutAnnotations(cleanDefinition(object), [lastApplied]));
   const { apiVersion, kind, metadata, ...rest } = clean;
   const whole = { apiVersion, kind, metadata, ...rest } as KubernetesObject;
   return { id: idOf(whole), object: whole, yaml: stringify(whole, { sortMapEntries: true, lineWidth: 0 }) };
 }
 
 /** The controller computes the rules of an aggregated ClusterRole. */
-function computedLeftOut(object: KubernetesObject): KubernetesObject {
+function omitComputedFields(object: KubernetesObject): KubernetesObject {
   if (object.kind !== 'ClusterRole' || object.aggregationRule === undefined) return object;
   const { rules: _rules, ...rest } = object;
   return rest;

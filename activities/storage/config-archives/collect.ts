@@ -4,14 +4,14 @@ import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type ConfigObject, configObject } from './clean-yaml.ts';
 
-export interface Collected {
+export interface CollectedConfig {
   readonly objects: readonly ConfigObject[];
   readonly counts: Readonly<Record<string, number>>;
   readonly skipped: readonly string[];
 }
 
 /** Reads the cluster's current configuration. Kinds that the cluster does not serve are reported as skipped. */
-export async function collectConfiguration(cluster: KubernetesPort, signal: AbortSignal): Promise<Collected> {
+export async function collectConfiguration(cluster: KubernetesPort, signal: AbortSignal): Promise<CollectedConfig> {
   const limited = pLimit(4);
   const found = await Promise.all(
     configurationKinds.map((entry) =>

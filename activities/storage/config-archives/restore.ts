@@ -15,9 +15,9 @@ interface Line {
   readonly text: string;
 }
 
-const atOnce = 8;
-const mostSamples = 50;
-const mostRefused = 20;
+const concurrency = 8;
+const maxSamples = 50;
+const maxRefused = 20;
 /** Errors that affect only one object. Any other error fails the restore. */
 const refusals: readonly string[] = ['rejected-by-api', 'not-found', 'forbidden', 'admission-refused'];
 
@@ -32,7 +32,7 @@ export async function restoreConfig(
   const { objects, ...archive } = await openArchive(deps, input, input.archive, input.approved);
   const cluster = deps.clusters.cluster(input.cluster);
   const meant = objects.filter(({ object }) => input.kinds === null || input.kinds.includes(object.kind ?? ''));
-  const limited = pLimit(atOnce);
+  const limited = pLimit(concurrency);
   const lines = await Promise.all(
     meant.map((one) => limited(() => applyOne(cluster, one, rehearse, deps.pace.signal()))),
   );
@@ -43,10 +43,10 @@ export async function restoreConfig(
   return {
     counts,
     ...(absentKinds.length > 0 && { absentKinds }),
-    samples: changed.slice(0, mostSamples).map(({ text }) => text),
+    samples: changed.slice(0, maxSamples).map(({ text }) => text),
     refused: lines
       .filter(({ outcome }) => outcome === 'refused')
-      .slice(0, mostRefused)
+      .slice(0, maxRefused)
       .map(({ text }) => text),
     sha256: createHash('sha256')
       .update(changed.map(({ text }) => text).join('\n'))

@@ -2,7 +2,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { z } from 'zod';
 import type { MasterKey } from '../../../config/keys/key-ring.ts';
 import { macFor } from '../../../config/keys/key-ring.ts';
-import { type Authenticity, authenticityOf } from '../../../config/keys/signed-record.ts';
+import { type Authenticity, checkAuthenticity } from '../../../config/keys/signed-record.ts';
 import type { UnreadableBackup } from '../../../contracts/etcd-snapshots.ts';
 import { checkFormat, checkFormatVersion, isUnsupportedFormat, versionMetadataKey } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -19,21 +19,21 @@ export function configPrefix(cluster: string): string {
 
 export const recordSuffix = '.record.json';
 const archiveName = /^\d{4}-\d{2}-\d{2}T[\w-]{1,120}\.yaml\.age$/;
-const mostRead = 20;
+const maxRecordsRead = 20;
 
 type StoreDependencies = Pick<ConfigDependencies, 'stores' | 'keys'> & {
   readonly pace: Pick<ActivityRuntime, 'signal'>;
 };
 type BucketPlace = Pick<ConfigPlace, 'cluster' | 'region' | 'bucket'>;
 
-export interface JudgedRecord {
+export interface AuthenticatedRecord {
   readonly record: ConfigRecord;
   readonly authenticity: Exclude<Authenticity, 'forged'>;
 }
 
 export interface StoredRecords {
   /** Newest first, at most 20. */
-  readonly records: readonly JudgedRecord[];
+  readonly records: readonly AuthenticatedRecord[];
   /** Archives whose record is invalid, modified or moved. They are not used. */
   readonly distrusted: readonly string[];
   /** Archives whose record a newer release wrote, newest first. */
@@ -56,10 +56,10 @@ export async function archiveKeys(
 }
 
 export async function readRecords(deps: StoreDependencies, place: BucketPlace): Promise<StoredRecords> {
-  const records: JudgedRecord[] = [];
+  const records: AuthenticatedRecord[] = [];
   const distrusted: string[] = [];
   const unsupported: UnreadableBackup[] = [];
-  for (const key of (await archiveKeys(deps, place)).slice(0, mostRead)) {
+  for (const key of (await archiveKeys(deps, place)).slice(0, maxRecordsRead)) {
     try {
       const judged = await readRecord(deps, place, key);
       if (judged === 'distrusted') distrusted.push(key);
@@ -88,12 +88,12 @@ export async function readRecord(
   { stores, keys, pace }: StoreDependencies,
   { cluster, region, bucket }: BucketPlace,
   archive: string,
-): Promise<JudgedRecord | 'distrusted' | null> {
+): Promise<AuthenticatedRecord | 'distrusted' | null> {
   const text = await stores.region(region).getText(bucket, archive + recordSuffix, pace.signal());
   if (text === null) return null;
   const record = parseRecord(text, s3Uri(bucket, archive + recordSuffix));
   if (record === null || record.cluster !== cluster || record.key !== archive) return 'distrusted';
-  const authenticity = authenticityOf(keys(), archive, JSON.parse(text));
+  const authenticity = checkAuthenticity(keys(), archive, JSON.parse(text));
   return authenticity === 'forged' ? 'distrusted' : { record, authenticity };
 }
 
@@ -102,7 +102,7 @@ export interface OpenedArchive {
   readonly objects: readonly ConfigObject[];
   /** Hex SHA-256 of the stored bytes. */
   readonly sha256: string;
-  readonly authenticity: JudgedRecord['authenticity'];
+  readonly authenticity: AuthenticatedRecord['authenticity'];
 }
 
 /**
@@ -249,7 +249,7 @@ function changedKeys(before: Readonly<Record<string, string>> = {}, after: Reado
   return differing.length === 0 ? '' : ` (keys ${differing.join(', ')})`;
 }
 
-const mostSamples = 20;
+const maxSamples = 20;
 
 export function summaryOf({ added, removed, changed }: ConfigDiff): DiffSummary {
   const samples = [
@@ -261,6 +261,6 @@ export function summaryOf({ added, removed, changed }: ConfigDiff): DiffSummary 
     added: added.length,
     removed: removed.length,
     changed: changed.length,
-    samples: samples.slice(0, mostSamples),
+    samples: samples.slice(0, maxSamples),
   };
 }

@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { withReportCode } from '../../../config/keys/report-code.ts';
+import { withReportHmac } from '../../../config/keys/report-hmac.ts';
 import { withSignature } from '../../../config/keys/report-signature.ts';
 import {
   checkFormatVersion,
@@ -75,7 +75,7 @@ export function createS3Activities({
       });
       const stored = outcome === 'stored' ? null : await bucket.get(input.bucket, key, pace.signal());
       checkFormatVersion('definitions', s3Uri(input.bucket, key), stored?.metadata[versionMetadataKey]);
-      if (stored !== null && sha256Of(stored.body) !== sha256) throw damaged(s3Uri(input.bucket, key));
+      if (stored !== null && sha256Of(stored.body) !== sha256) throw damagedDefinitionsError(s3Uri(input.bucket, key));
       return {
         uri: s3Uri(input.bucket, key),
         sha256,
@@ -100,7 +100,7 @@ export function createS3Activities({
       const parts = [
         {
           key: names.json,
-          body: withReportCode(keys(), withSignature(signingKey, input.json)),
+          body: withReportHmac(keys(), withSignature(signingKey, input.json)),
           contentType: 'application/json',
         },
         { key: names.markdown, body: input.markdown, contentType: 'text/markdown; charset=utf-8' },
@@ -115,7 +115,7 @@ export function createS3Activities({
 }
 
 /** Bounds the reads that anyone with write access to the bucket can cause. */
-const mostRead = 200;
+const maxSavesRead = 200;
 
 /**
  * Picks the newest save that is authentic and has all preferred kinds; else one with those kinds, an authentic one, or
@@ -133,7 +133,7 @@ async function findDefinitions(
   const result = (found: FoundDefinitions | null) => ({ found, ...(skipped.length > 0 && { skipped }) });
   const usable: { readonly whole: boolean; readonly found: FoundDefinitions }[] = [];
   let unsupported: RekindleError | undefined;
-  for (const info of [...saved].sort(newestFirst).slice(0, mostRead)) {
+  for (const info of [...saved].sort(newestFirst).slice(0, maxSavesRead)) {
     const stored = await bucket.get(input.bucket, info.key, pace.signal());
     if (stored === null) continue;
     const uri = s3Uri(input.bucket, info.key);
@@ -174,7 +174,7 @@ function foundDefinitions(uri: string, info: ObjectInfo, stored: StoredObject, k
 
 function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedDefinitions {
   const sha256 = sha256Of(stored.body);
-  if (stored.metadata.sha256 !== sha256) throw damaged(uri);
+  if (stored.metadata.sha256 !== sha256) throw damagedDefinitionsError(uri);
   const folders = info.key.split('/');
   return {
     uri,
@@ -186,7 +186,7 @@ function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedD
   };
 }
 
-function damaged(uri: string): RekindleError {
+function damagedDefinitionsError(uri: string): RekindleError {
   return new RekindleError(
     'definitions-damaged',
     `The bytes of ${uri} differ from the digest that was stored with them`,

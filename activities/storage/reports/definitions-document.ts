@@ -1,22 +1,22 @@
 import { createHash } from 'node:crypto';
 import { parseAllDocuments, stringify } from 'yaml';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { type Authenticity, authenticityOf, signedRecord } from '../../../config/keys/signed-record.ts';
+import { type Authenticity, checkAuthenticity, signRecord } from '../../../config/keys/signed-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
 
 /** A save holds a PVC, its PV, its workload and a few related objects. */
-const mostObjects = 200;
+const maxObjects = 200;
 
 /**
  * Serialises definitions as multi-document YAML for `kubectl apply -f`. Equal objects give equal bytes.
  * @throws RekindleError `secret-refused` for a Secret, also inside a List
  */
 export function definitionsYaml(objects: readonly KubernetesDefinition[]): string {
-  if (objects.length === 0 || objects.length > mostObjects) {
+  if (objects.length === 0 || objects.length > maxObjects) {
     throw new RekindleError(
       'internal',
-      `Between 1 and ${mostObjects} definitions are saved at once, not ${objects.length}`,
+      `Between 1 and ${maxObjects} definitions are saved at once, not ${objects.length}`,
     );
   }
   for (const object of objects) refuseSecret(object);
@@ -61,17 +61,17 @@ type Metadata = Readonly<Record<string, string>>;
 
 /** Adds an HMAC over the metadata and the S3 key. The metadata must include the body's digest. */
 export function signedMetadata(keys: KeyRing | null, key: string, metadata: Metadata): Metadata {
-  const { mac } = signedRecord(keys, key, metadata);
+  const { mac } = signRecord(keys, key, metadata);
   return mac === undefined ? metadata : { ...metadata, mac: `${encodeURIComponent(mac.keyId)} ${mac.value}` };
 }
 
 export function authenticityOfMetadata(keys: KeyRing | null, key: string, { mac, ...rest }: Metadata): Authenticity {
   if (mac === undefined) return 'unsigned';
   const [keyId = '', value = ''] = mac.split(' ');
-  return authenticityOf(keys, key, { ...rest, mac: { keyId: decoded(keyId), value } });
+  return checkAuthenticity(keys, key, { ...rest, mac: { keyId: decodeKeyId(keyId), value } });
 }
 
-function decoded(text: string): string {
+function decodeKeyId(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {

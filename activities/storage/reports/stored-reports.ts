@@ -1,6 +1,6 @@
 /** Lists, reads and verifies the reports that `saveReport` stored. */
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { judgeReport, objectOf } from '../../../config/keys/report-code.ts';
+import { parseJsonObject, verifyReportHmac } from '../../../config/keys/report-hmac.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { reportSchema } from '../../../contracts/recovery/report-schema.ts';
@@ -48,16 +48,16 @@ export async function readReport(
   const uri = s3Uri(bucket, key);
   const stored = await s3.get(bucket, key);
   if (stored === null) return null;
-  const document = objectOf(stored.body);
-  if (document === null) throw damaged(uri, 'it is not a JSON object');
+  const document = parseJsonObject(stored.body);
+  if (document === null) throw damagedReportError(uri, 'it is not a JSON object');
   checkFormat('report', uri, document);
   // The HMAC in the document also covers a copy that has lost its S3 metadata.
-  const { verdict } = judgeReport(keys, stored.body);
-  if (verdict === 'altered') throw modified(uri);
+  const { verdict } = verifyReportHmac(keys, stored.body);
+  if (verdict === 'altered') throw modifiedReportError(uri);
   const unverified = verdict === 'ours' ? null : checkMetadata(keys, uri, key, stored, 'mac' in document);
   // An authentic report opens unchanged, even if the current schema is stricter.
   const [issue] = verdict === 'ours' ? [] : (reportSchema.safeParse({ version: 1, ...document }).error?.issues ?? []);
-  if (issue !== undefined) throw damaged(uri, `${issue.path.join('.')}: ${issue.message}`);
+  if (issue !== undefined) throw damagedReportError(uri, `${issue.path.join('.')}: ${issue.message}`);
   const { mac: _mac, signature: _signature, ...report } = document as Report & { mac?: unknown; signature?: unknown };
   if (report.workflowId !== recovery.workflowId || report.recoveryId !== recovery.recoveryId) {
     throw new RekindleError('artefact-forged', `${uri} holds the report of another recovery`, { advice });
@@ -85,7 +85,7 @@ function checkMetadata(
 ): string | null {
   const authenticity = authenticityOfMetadata(keys, key, metadata);
   const digestDiffers = metadata.sha256 !== undefined && metadata.sha256 !== sha256Of(body);
-  if (authenticity === 'forged' || digestDiffers) throw modified(uri);
+  if (authenticity === 'forged' || digestDiffers) throw modifiedReportError(uri);
   if (authenticity === 'authentic') return null;
   if (!hasOwnHmac && metadata.mac === undefined) {
     return keys === null ? null : 'it has no HMAC: it was stored without codec keys, or the HMAC was removed';
@@ -97,10 +97,10 @@ function checkMetadata(
 
 const advice = 'Find out who can write to the bucket, and restore the previous version of the object.';
 
-function modified(uri: string): RekindleError {
+function modifiedReportError(uri: string): RekindleError {
   return new RekindleError('artefact-forged', `${uri} was altered after it was stored`, { advice });
 }
 
-function damaged(uri: string, reason: string): RekindleError {
+function damagedReportError(uri: string, reason: string): RekindleError {
   return new RekindleError('report-damaged', `${uri} is not a valid report (${reason})`);
 }

@@ -3,7 +3,7 @@
  * current inventory.
  */
 import { z } from 'zod';
-import type { RunbookStanding } from '../../../contracts/runbook.ts';
+import type { RunbookStatus } from '../../../contracts/runbook.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import { ofCluster } from '../../runtime/input-fields.ts';
 
@@ -11,7 +11,7 @@ import { ofCluster } from '../../runtime/input-fields.ts';
 export interface RunbookActivities {
   /** The files are named after `madeAt`. */
   storeRunbook(input: Input<typeof runbookInputs.storeRunbook>): Promise<void>;
-  readRunbookStanding(input: Input<typeof runbookInputs.readRunbookStanding>): Promise<RunbookStanding>;
+  readRunbookStanding(input: Input<typeof runbookInputs.readRunbookStanding>): Promise<RunbookStatus>;
 }
 
 /** Both documents must fit in one Temporal payload of 2 MiB. */

@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
-import { madeBy, recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesClusters, KubernetesObject } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { confirmApproved } from './approved-content.ts';
 import type { CreateRunInput, VeleroActivities } from './contract.ts';
 import type { SignedFiles } from './download.ts';
-import { absenceBehind } from './download.ts';
+import { explainMissingVelero } from './download.ts';
 import type { BackupObject, ServerStatusObject, StorageLocationObject } from './objects.ts';
 import { veleroKinds } from './objects.ts';
 import { backupSummary, locationSummary } from './translate.ts';
@@ -39,11 +39,15 @@ export function createVeleroActivities({
     const before = await cluster.read(kind, ref, pace.signal());
     if (before === null) {
       await confirm();
-      const metadata = { ...ref, ...(input.labels && { labels: input.labels }), annotations: recoveryMarks(input) };
+      const metadata = {
+        ...ref,
+        ...(input.labels && { labels: input.labels }),
+        annotations: recoveryAnnotations(input),
+      };
       const made = await cluster.create<KubernetesObject>(kind, { metadata, spec: input.spec });
       return { uid: made.metadata.uid ?? '', alreadyThere: false };
     }
-    if (madeBy(before) === input.recoveryId) return { uid: before.metadata.uid ?? '', alreadyThere: true };
+    if (getRecoveryId(before) === input.recoveryId) return { uid: before.metadata.uid ?? '', alreadyThere: true };
     throw new RekindleError('already-exists', `${kind.kind} ${input.name} is there and not of this recovery`);
   }
 
@@ -56,15 +60,15 @@ export function createVeleroActivities({
       const cluster = clusters.cluster(input.cluster);
       const { veleroNamespace: namespace } = input;
       const ref = { namespace, name: `rekindle-${randomUUID()}` };
-      const metadata = { ...ref, annotations: recoveryMarks(input) };
+      const metadata = { ...ref, annotations: recoveryAnnotations(input) };
       try {
         await cluster.create<KubernetesObject>(veleroKinds.serverStatusRequest, { metadata, spec: {} });
       } catch (error) {
         const none = { server: null, locations: [] };
-        const absent = await absenceBehind(cluster, namespace, error, pace.signal());
+        const absent = await explainMissingVelero(cluster, namespace, error, pace.signal());
         if (absent !== null) return { absent, ...none };
         if (!(error instanceof RekindleError && error.code === 'not-found')) throw error;
-        return { absent: absentPart(error, namespace), ...none };
+        return { absent: describeMissingInstallation(error, namespace), ...none };
       }
       let server = null;
       try {
@@ -121,7 +125,7 @@ export function createVeleroActivities({
 }
 
 /** A 404 for a kind that is not served has no reason. A 404 for a missing namespace has one. */
-function absentPart({ details }: RekindleError, namespace: string): string {
+function describeMissingInstallation({ details }: RekindleError, namespace: string): string {
   const { kind, apiVersion } = veleroKinds.serverStatusRequest;
   return details.reason === 'NotFound' ? `it has no namespace ${namespace}` : `it serves no ${kind} of ${apiVersion}`;
 }

@@ -6,7 +6,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { CreateRestoreInput } from './contract.ts';
-import { type DownloadSources, openKnown } from './download.ts';
+import { type DownloadSources, openRequiredFile } from './download.ts';
 
 /** The SHA-256 of the tarball identifies a backup's content in plans. */
 async function digestOf(tarball: Readable): Promise<string> {
@@ -16,7 +16,7 @@ async function digestOf(tarball: Readable): Promise<string> {
 }
 
 /** @throws RekindleError `artefact-changed` if the tarball differs from the planned one */
-export function demandContent(content: string, backup: string, approved: string): void {
+export function assertApprovedContent(content: string, backup: string, approved: string): void {
   if (content === approved) return;
   throw new RekindleError('artefact-changed', `the content of backup ${backup} is not the one that was approved`, {
     details: { backup, approved },
@@ -31,7 +31,7 @@ export async function confirmApproved(
   if (approved === undefined) return;
   const { backup, content, modifiers } = approved;
   const target = { veleroNamespace, kind: 'BackupContents', name: backup, holder } as const;
-  demandContent(await digestOf(await openKnown(sources, target)), backup, content);
+  assertApprovedContent(await digestOf(await openRequiredFile(sources, target)), backup, content);
   const { name } = (spec.resourceModifier ?? {}) as { readonly name?: string };
   if (name === undefined) return;
   const signal = sources.pace.signal();

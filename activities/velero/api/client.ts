@@ -3,7 +3,7 @@ import type { ReadableStream } from 'node:stream/web';
 import { Agent, fetch as fetchWith } from 'undici';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { isLinkLocal } from '../../../lib/outgoing-address.ts';
-import { receivedParts } from '../../../lib/streams.ts';
+import { translateStreamErrors } from '../../../lib/streams.ts';
 import type { SignedFiles } from './download.ts';
 
 /** The timeout for the response headers. The body has none, because its size varies. */
@@ -29,7 +29,7 @@ export function httpSignedFiles(): SignedFiles {
         });
         if (answer.ok) {
           const body = Readable.fromWeb((answer.body ?? new Blob([]).stream()) as ReadableStream);
-          return receivedParts(body, (error) => (signal.aborted ? error : brokenOff(file)));
+          return translateStreamErrors(body, (error) => (signal.aborted ? error : buildInterruptedError(file)));
         }
         await answer.body?.cancel();
         if (answer.status === 404) return null;
@@ -57,6 +57,6 @@ function isUntrusted(error: unknown): boolean {
   return /SELF_SIGNED_CERT|UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT)/.test(String(code));
 }
 
-function brokenOff(file: string): RekindleError {
+function buildInterruptedError(file: string): RekindleError {
   return new RekindleError('unavailable', `GET ${file}: the store of the backups broke off`);
 }

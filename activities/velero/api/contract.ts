@@ -8,7 +8,7 @@ import type { Input } from '../../runtime/checked-inputs.ts';
 import { identity, labels, objectName, seconds, sha256, veleroPlace } from '../../runtime/input-fields.ts';
 
 /** A Velero installation: its inventory cluster and its namespace. */
-export interface VeleroPlace {
+export interface VeleroTarget {
   readonly cluster: string;
   readonly veleroNamespace: string;
 }
@@ -36,13 +36,13 @@ export interface KopiaCopy {
 }
 
 /** Only `ended` is terminal. An `unknown` phase is treated as `running`. */
-export type RunStanding = 'running' | 'ended' | 'unknown';
+export type VeleroRunState = 'running' | 'ended' | 'unknown';
 
 export interface BackupSummary {
   readonly name: string;
   readonly uid: string;
   readonly phase: string;
-  readonly standing: RunStanding;
+  readonly standing: VeleroRunState;
   readonly storageLocation: string;
   readonly startedAt: string | null;
   readonly completedAt: string | null;
@@ -62,7 +62,7 @@ export interface RestoreSummary {
   readonly uid: string;
   readonly backup: string;
   readonly phase: string;
-  readonly standing: RunStanding;
+  readonly standing: VeleroRunState;
   readonly errors: number;
   readonly warnings: number;
   readonly hooksFailed: number;
@@ -104,7 +104,7 @@ export interface BackedUpItem {
   readonly name: string;
 }
 
-export interface ReadFilesInput extends VeleroPlace, RecoveryIdentity {
+export interface ReadFilesInput extends VeleroTarget, RecoveryIdentity {
   readonly name: string;
 }
 

@@ -3,11 +3,11 @@ import type { Readable } from 'node:stream';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
-import { boundedBytes, longestUnpacked, unpack } from '../../../lib/streams.ts';
+import { maxUnpackedBytes, readBounded, unpack } from '../../../lib/streams.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import { kind, kinds } from '../../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -54,7 +54,7 @@ export async function openFile(
   const ref = { namespace: veleroNamespace, name: `rekindle-${randomUUID()}` };
   try {
     await cluster.create(veleroKinds.downloadRequest, {
-      metadata: { ...ref, annotations: recoveryMarks(holder) },
+      metadata: { ...ref, annotations: recoveryAnnotations(holder) },
       spec: { target: { kind, name } },
     });
   } catch (error) {
@@ -122,23 +122,23 @@ export interface DownloadTarget {
 }
 
 /** The size limit of a compressed list or results file, in bytes. */
-const longestPacked = 64 * 1024 * 1024;
+const maxCompressedBytes = 64 * 1024 * 1024;
 
 /** Decompresses a small gzip file. @throws RekindleError `velero-file-damaged` */
-export async function unpackedText(packed: Readable, file: string): Promise<string> {
+export async function readGzipText(packed: Readable, file: string): Promise<string> {
   const damaged = (what: string, cause?: unknown) =>
     new RekindleError('velero-file-damaged', `${file} cannot be read: ${what}`, { cause, details: { file } });
-  const bytes = await boundedBytes(packed, longestPacked);
-  if (bytes === null) throw damaged(`it is longer than ${longestPacked} bytes`);
+  const bytes = await readBounded(packed, maxCompressedBytes);
+  if (bytes === null) throw damaged(`it is longer than ${maxCompressedBytes} bytes`);
   try {
-    return unpack(bytes, longestUnpacked.list).toString('utf8');
+    return unpack(bytes, maxUnpackedBytes.list).toString('utf8');
   } catch (cause) {
     throw damaged(vendorMessage((cause as Error).message), cause);
   }
 }
 
 /** @throws RekindleError `velero-file-missing` */
-export async function openKnown(sources: DownloadSources, target: DownloadTarget): Promise<Readable> {
+export async function openRequiredFile(sources: DownloadSources, target: DownloadTarget): Promise<Readable> {
   const file = await openFile(sources, target);
   if (file !== null) return file;
   throw new RekindleError('velero-file-missing', `the store holds no ${target.kind} of ${target.name}`, {
@@ -147,14 +147,14 @@ export async function openKnown(sources: DownloadSources, target: DownloadTarget
 }
 
 /** Downloads and decompresses a gzip file. */
-export async function downloadKnown(sources: DownloadSources, target: DownloadTarget): Promise<string> {
-  return unpackedText(await openKnown(sources, target), `${target.kind} of ${target.name}`);
+export async function downloadRequiredFile(sources: DownloadSources, target: DownloadTarget): Promise<string> {
+  return readGzipText(await openRequiredFile(sources, target), `${target.kind} of ${target.name}`);
 }
 
 /** Returns null for a missing file, which older Velero versions may not write. */
-export async function downloadIfThere(sources: DownloadSources, target: DownloadTarget): Promise<string | null> {
+export async function downloadOptionalFile(sources: DownloadSources, target: DownloadTarget): Promise<string | null> {
   const file = await openFile(sources, target);
-  return file === null ? null : unpackedText(file, `${target.kind} of ${target.name}`);
+  return file === null ? null : readGzipText(file, `${target.kind} of ${target.name}`);
 }
 
 const isForbidden = (error: unknown) => error instanceof RekindleError && error.code === 'forbidden';
@@ -163,7 +163,7 @@ const isForbidden = (error: unknown) => error instanceof RekindleError && error.
  * Explains a Forbidden error by a missing Velero installation, or returns null. The API server authorizes first, and
  * the worker has no permissions in a namespace without Velero.
  */
-export async function absenceBehind(
+export async function explainMissingVelero(
   cluster: KubernetesPort,
   name: string,
   error: unknown,

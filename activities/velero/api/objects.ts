@@ -72,14 +72,14 @@ export interface SecretObject extends KubernetesObject {
 }
 
 /** Velero's kinds are all namespaced, in its own namespace. */
-export function ofVelero(name: string, plural: string): Kind {
+export function veleroKind(name: string, plural: string): Kind {
   return kind('velero.io/v1', name, plural);
 }
 
 export const veleroKinds = {
-  backup: ofVelero('Backup', 'backups'),
-  restore: ofVelero('Restore', 'restores'),
-  storageLocation: ofVelero('BackupStorageLocation', 'backupstoragelocations'),
-  downloadRequest: ofVelero('DownloadRequest', 'downloadrequests'),
-  serverStatusRequest: ofVelero('ServerStatusRequest', 'serverstatusrequests'),
+  backup: veleroKind('Backup', 'backups'),
+  restore: veleroKind('Restore', 'restores'),
+  storageLocation: veleroKind('BackupStorageLocation', 'backupstoragelocations'),
+  downloadRequest: veleroKind('DownloadRequest', 'downloadrequests'),
+  serverStatusRequest: veleroKind('ServerStatusRequest', 'serverstatusrequests'),
 } as const satisfies Record<string, Kind>;

@@ -1,5 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { fieldsOf, textsOf } from '../../../lib/objects.ts';
+import { fieldsOf, stringsOf } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { BackedUpItem } from './contract.ts';
 
@@ -28,10 +28,10 @@ export function parseResults(text: string, file: string): RunResults {
 function messages(group: unknown): RunMessage[] {
   const { velero, cluster, namespaces } = fieldsOf(group);
   return [
-    ...textsOf(velero).map((text): RunMessage => ({ scope: 'velero', namespace: null, text })),
-    ...textsOf(cluster).map((text): RunMessage => ({ scope: 'cluster', namespace: null, text })),
+    ...stringsOf(velero).map((text): RunMessage => ({ scope: 'velero', namespace: null, text })),
+    ...stringsOf(cluster).map((text): RunMessage => ({ scope: 'cluster', namespace: null, text })),
     ...Object.entries(fieldsOf(namespaces)).flatMap(([namespace, list]) =>
-      textsOf(list).map((text): RunMessage => ({ scope: 'namespace', namespace, text })),
+      stringsOf(list).map((text): RunMessage => ({ scope: 'namespace', namespace, text })),
     ),
   ];
 }
@@ -43,7 +43,7 @@ export function parseBackupList(text: string, file: string): BackedUpItem[] {
 
 function entriesOf(text: string, file: string): [type: string, entry: string][] {
   return Object.entries(parseRecord(text, file)).flatMap(([type, list]) =>
-    textsOf(list).map((entry): [string, string] => [type, entry]),
+    stringsOf(list).map((entry): [string, string] => [type, entry]),
   );
 }
 
@@ -59,12 +59,13 @@ function parseRecord(text: string, file: string): Record<string, unknown> {
   try {
     parsed = JSON.parse(text);
   } catch (cause) {
-    throw damaged(file, vendorMessage((cause as Error).message));
+    throw buildDamagedError(file, vendorMessage((cause as Error).message));
   }
-  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw damaged(file, 'no JSON object');
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
+    throw buildDamagedError(file, 'no JSON object');
   return parsed as Record<string, unknown>;
 }
 
-function damaged(file: string, what: string): RekindleError {
+function buildDamagedError(file: string, what: string): RekindleError {
   return new RekindleError('velero-file-damaged', `${file} cannot be read: ${what}`, { details: { file } });
 }

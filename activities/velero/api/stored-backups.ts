@@ -25,7 +25,7 @@ export function findStoreRegion(stores: S3Regions, place: BackupStore, signal: A
 }
 
 /** Lists the backups in a bucket. A folder without a record is a running or unfinished backup. */
-export async function storedBackups(
+export async function listStoredBackups(
   stores: S3Regions,
   place: BackupStore,
   signal: AbortSignal,
@@ -39,13 +39,13 @@ export async function storedBackups(
   const backups: BackupObject[] = [];
   for (let start = 0; start < names.length; start += atOnce) {
     const some = names.slice(start, start + atOnce);
-    const read = await Promise.all(some.map((name) => storedBackup(stores, place, name, signal)));
+    const read = await Promise.all(some.map((name) => readStoredBackup(stores, place, name, signal)));
     backups.push(...read.flatMap((one) => one ?? []));
   }
   return backups;
 }
 
-export async function storedBackup(
+export async function readStoredBackup(
   stores: S3Regions,
   place: BackupStore,
   name: string,
@@ -53,11 +53,11 @@ export async function storedBackup(
 ): Promise<BackupObject | null> {
   const key = `${folderOf(place, 'backups')}${name}/${record}`;
   const text = await stores.region(place.region).getText(place.bucket, key, signal);
-  return text === null ? null : parsed(text, name, key);
+  return text === null ? null : parseBackupRecord(text, name, key);
 }
 
 /** A damaged record becomes an unusable backup with a failure reason, so that it does not hide the others. */
-function parsed(text: string, name: string, key: string): BackupObject {
+function parseBackupRecord(text: string, name: string, key: string): BackupObject {
   try {
     const { metadata, spec, status } = JSON.parse(text) as BackupObject;
     if (metadata.name === name && typeof spec === 'object')
@@ -87,13 +87,13 @@ export function describeStore({ bucket, prefix = '' }: BackupStore): string {
 }
 
 /** @throws RekindleError `not-found` */
-export async function knownStoredBackup(
+export async function getStoredBackup(
   stores: S3Regions,
   place: BackupStore,
   name: string,
   signal: AbortSignal,
 ): Promise<BackupObject> {
-  const found = await storedBackup(stores, place, name, signal);
+  const found = await readStoredBackup(stores, place, name, signal);
   if (found !== null) return found;
   throw new RekindleError('not-found', `${describeStore(place)} holds no backup ${name}`);
 }

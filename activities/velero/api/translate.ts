@@ -1,10 +1,10 @@
 import { vendorMessage } from '../../../lib/vendor-message.ts';
-import type { BackupSummary, RestoreSummary, RunStanding, StorageLocationSummary } from './contract.ts';
+import type { BackupSummary, RestoreSummary, StorageLocationSummary, VeleroRunState } from './contract.ts';
 import type { BackupObject, RestoreObject, StorageLocationObject } from './objects.ts';
 
 /** `Deleting` is terminal too, so nothing waits for it. */
-const ended = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation', 'Deleting']);
-const running = new Set([
+const terminalPhases = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation', 'Deleting']);
+const runningPhases = new Set([
   '',
   'New',
   'Queued',
@@ -17,9 +17,9 @@ const running = new Set([
 ]);
 
 /** An unknown phase is not terminal, because a later Velero may add intermediate phases. */
-export function standingOf(phase: string): RunStanding {
-  if (ended.has(phase)) return 'ended';
-  return running.has(phase) ? 'running' : 'unknown';
+export function classifyPhase(phase: string): VeleroRunState {
+  if (terminalPhases.has(phase)) return 'ended';
+  return runningPhases.has(phase) ? 'running' : 'unknown';
 }
 
 /** On startup, Velero fails everything that was in progress with this reason. */
@@ -34,7 +34,7 @@ export function backupSummary({ metadata, spec, status = {} }: BackupObject): Ba
     name: metadata.name,
     uid: metadata.uid ?? '',
     phase,
-    standing: standingOf(phase),
+    standing: classifyPhase(phase),
     storageLocation: spec.storageLocation ?? '',
     startedAt: status.startTimestamp ?? null,
     completedAt: status.completionTimestamp ?? null,
@@ -59,7 +59,7 @@ export function restoreSummary({ metadata, spec, status = {} }: RestoreObject): 
     uid: metadata.uid ?? '',
     backup: spec.backupName ?? '',
     phase,
-    standing: standingOf(phase),
+    standing: classifyPhase(phase),
     errors: status.errors ?? 0,
     warnings: status.warnings ?? 0,
     hooksFailed: status.hookStatus?.hooksFailed ?? 0,
@@ -80,7 +80,7 @@ function reasonOf({
 }
 
 /** Velero's default validation frequency. */
-const usualValidationSeconds = 60;
+const defaultValidationSeconds = 60;
 /** Validation can be late on a busy server. */
 const slackSeconds = 30;
 
@@ -89,7 +89,7 @@ export function locationSummary({ metadata, spec, status = {} }: StorageLocation
   const validated = status.lastValidationTime === undefined ? null : Date.parse(status.lastValidationTime);
   const validatedSecondsAgo = validated === null ? null : Math.max(0, Math.round((now - validated) / 1000));
   const phase = status.phase ?? '';
-  const every = durationSeconds(spec.validationFrequency) || usualValidationSeconds;
+  const every = durationSeconds(spec.validationFrequency) || defaultValidationSeconds;
   const fresh = validatedSecondsAgo !== null && validatedSecondsAgo <= 2 * every + slackSeconds;
   return {
     name: metadata.name,

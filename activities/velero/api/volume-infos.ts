@@ -5,9 +5,9 @@ import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 
 /** How a backup saved a volume's data. With `none`, the PVC is restored empty. */
-export type VolumeData = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
+export type BackupMethod = 'native-snapshot' | 'csi-snapshot' | 'file-system' | 'none';
 
-const methods: Readonly<Record<string, VolumeData>> = {
+const methods: Readonly<Record<string, BackupMethod>> = {
   NativeSnapshot: 'native-snapshot',
   CSISnapshot: 'csi-snapshot',
   PodVolumeBackup: 'file-system',
@@ -45,7 +45,7 @@ export interface VolumeInfo {
   };
 }
 
-export function getBackupMethod({ skipped, backupMethod }: VolumeInfo): VolumeData {
+export function getBackupMethod({ skipped, backupMethod }: VolumeInfo): BackupMethod {
   return skipped ? 'none' : (ownValue(methods, String(backupMethod ?? '')) ?? 'none');
 }
 
@@ -54,9 +54,9 @@ export function getBackupMethod({ skipped, backupMethod }: VolumeInfo): VolumeDa
  * writes no such file.
  * @throws RekindleError `velero-file-damaged`
  */
-export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap<string, VolumeData> {
-  const known = new Map<string, VolumeData>();
-  for (const info of volumeRecords(text, file))
+export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap<string, BackupMethod> {
+  const known = new Map<string, BackupMethod>();
+  for (const info of parseVolumeRecords(text, file))
     if (typeof info.pvName === 'string')
       known.set(info.pvName, info.result === 'failed' ? 'none' : getBackupMethod(info));
   return known;
@@ -66,7 +66,7 @@ export function parseVolumeInfos(text: string | null, file: string): ReadonlyMap
 export function parseNativeSnapshots(text: string | null, file: string): ReadonlyMap<string, NativeSnapshot> {
   const data = parseVolumeInfos(text, file);
   const known = new Map<string, NativeSnapshot>();
-  for (const { pvName, nativeSnapshotInfo: info } of volumeRecords(text, file)) {
+  for (const { pvName, nativeSnapshotInfo: info } of parseVolumeRecords(text, file)) {
     if (
       typeof pvName !== 'string' ||
       data.get(pvName) !== 'native-snapshot' ||
@@ -88,8 +88,8 @@ export function parseNativeSnapshots(text: string | null, file: string): Readonl
 /** The EBS snapshots that hold the data of these PVs. One whose data was moved to the bucket is not needed. */
 export function parseEbsSnapshots(text: string | null, file: string, volumeNames: ReadonlySet<string>) {
   const methods = parseVolumeInfos(text, file);
-  const list = (method: VolumeData, getHandle: (info: VolumeInfo) => unknown) =>
-    volumeRecords(text, file)
+  const list = (method: BackupMethod, getHandle: (info: VolumeInfo) => unknown) =>
+    parseVolumeRecords(text, file)
       .filter(({ pvName }) => typeof pvName === 'string' && volumeNames.has(pvName) && methods.get(pvName) === method)
       .map(getHandle)
       .filter((handle): handle is string => typeof handle === 'string' && /^snap-[0-9a-f]{8,17}$/.test(handle));
@@ -103,7 +103,7 @@ export function parseEbsSnapshots(text: string | null, file: string, volumeNames
 }
 
 /** The entries of the file, or none if there is no file. @throws RekindleError `velero-file-damaged` */
-export function volumeRecords(text: string | null, file: string): readonly VolumeInfo[] {
+export function parseVolumeRecords(text: string | null, file: string): readonly VolumeInfo[] {
   if (text === null) return [];
   let infos: unknown;
   try {
@@ -136,7 +136,7 @@ export async function deriveVolumeInfos(
   const claims = objects.filter(({ resource }) => resource === 'persistentvolumeclaims');
   if (claims.length === 0) return null;
   const listCompleted = async (kind: VolumeFile) =>
-    (volumeRecords(await read(kind), `${kind} of ${backup}`) as readonly Partial<KubernetesObject>[])
+    (parseVolumeRecords(await read(kind), `${kind} of ${backup}`) as readonly Partial<KubernetesObject>[])
       .map(({ metadata, spec, status }) => ({ metadata, spec: fieldsOf(spec), status: fieldsOf(status) }))
       .filter(({ status }) => status.phase === 'Completed');
   const [snapshots, copies] = [await listCompleted('BackupVolumeSnapshots'), await listCompleted('PodVolumeBackups')];

@@ -5,19 +5,18 @@ import type { KubernetesClusters } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { ReadFilesInput } from '../api/contract.ts';
 import type { SignedFiles } from '../api/download.ts';
-import { downloadIfThere, downloadKnown, type FileKind } from '../api/download.ts';
+import { downloadOptionalFile, downloadRequiredFile, type FileKind } from '../api/download.ts';
 import type { BackupObject } from '../api/objects.ts';
 import { veleroKinds } from '../api/objects.ts';
 import { parseBackupList, parseResults, type RunMessage } from '../api/results.ts';
 import { backupSummary } from '../api/translate.ts';
+import { keepLastCopies, readBackupInventory } from './backup-inventory.ts';
 import type { BackupActivities } from './contract.ts';
 import { ensureObject } from './ensure-object.ts';
 import type { PodVolumeBackupObject } from './objects.ts';
-
 import { backupKinds } from './objects.ts';
 import { readTests, recordTest } from './restore-tests.ts';
 import { fileCopies, parseSavedVolumes } from './saved-volumes.ts';
-import { keepLastCopies, readStanding } from './standing.ts';
 
 export type { BackupActivities } from './contract.ts';
 
@@ -41,8 +40,8 @@ export interface BackupDependencies {
 }
 
 /** Limits the errors and warnings stored in the workflow history. A broken backup can have thousands. */
-const longestMessages = 50;
-const longestText = 400;
+const maxMessages = 50;
+const maxMessageLength = 400;
 
 export function createBackupActivities({
   clusters,
@@ -56,7 +55,7 @@ export function createBackupActivities({
   async function savedVolumes(input: ReadFilesInput) {
     const kind: FileKind = 'BackupVolumeInfos';
     const { veleroNamespace, name } = input;
-    const text = await downloadIfThere(sourcesOf(input.cluster), { veleroNamespace, name, kind, holder: input });
+    const text = await downloadOptionalFile(sourcesOf(input.cluster), { veleroNamespace, name, kind, holder: input });
     // A backup that failed before its first volume has no such file.
     return text === null ? [] : parseSavedVolumes(text, `${kind} of ${name}`);
   }
@@ -68,7 +67,7 @@ export function createBackupActivities({
 
     /** Safe to retry: reads only. */
     readBackupStanding: ({ cluster, veleroNamespace, withoutVelero = false }) =>
-      readStanding(clusters.cluster(cluster), withoutVelero ? null : veleroNamespace, pace.now(), pace.signal()),
+      readBackupInventory(clusters.cluster(cluster), withoutVelero ? null : veleroNamespace, pace.now(), pace.signal()),
 
     /** Safe to retry: reads only. */
     async listFileCopies({ cluster, veleroNamespace: namespace }) {
@@ -125,8 +124,8 @@ export function createBackupActivities({
         return { backup: summary, items: 0, namespaces: [], errors: [], warnings: [], volumes: [] };
       }
       const target = { veleroNamespace: namespace, name, holder: input };
-      const list = await downloadKnown(sourcesOf(cluster), { ...target, kind: 'BackupResourceList' });
-      const results = await downloadKnown(sourcesOf(cluster), { ...target, kind: 'BackupResults' });
+      const list = await downloadRequiredFile(sourcesOf(cluster), { ...target, kind: 'BackupResourceList' });
+      const results = await downloadRequiredFile(sourcesOf(cluster), { ...target, kind: 'BackupResults' });
       const items = parseBackupList(list, `BackupResourceList of ${name}`);
       const { errors, warnings } = parseResults(results, `BackupResults of ${name}`);
       return {
@@ -143,8 +142,8 @@ export function createBackupActivities({
 
 function texts(messages: readonly RunMessage[]): string[] {
   return messages
-    .slice(0, longestMessages)
-    .map(({ namespace, text }) => `${namespace === null ? '' : `${namespace}: `}${text}`.slice(0, longestText));
+    .slice(0, maxMessages)
+    .map(({ namespace, text }) => `${namespace === null ? '' : `${namespace}: `}${text}`.slice(0, maxMessageLength));
 }
 
 /** The names that Velero's installer and Helm chart use. */

@@ -7,8 +7,8 @@ import type { NamespaceChoice } from '../../../contracts/backup-scope.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import { identity, name, objectName, text, texts, veleroPlace } from '../../runtime/input-fields.ts';
-import type { BackupSummary, VeleroPlace } from '../api/contract.ts';
-import type { VolumeData } from '../api/volume-infos.ts';
+import type { BackupSummary, VeleroTarget } from '../api/contract.ts';
+import type { BackupMethod } from '../api/volume-infos.ts';
 
 /** The backup capabilities of a Velero installation. */
 export interface VeleroInstallation {
@@ -58,7 +58,7 @@ export interface ScheduleFacts {
   readonly overdueSince: string | null;
 }
 
-export interface StandingBackup
+export interface ListedBackup
   extends Pick<
     BackupSummary,
     'name' | 'phase' | 'storageLocation' | 'startedAt' | 'completedAt' | 'expiresAt' | 'errors' | 'warnings'
@@ -69,12 +69,12 @@ export interface StandingBackup
 }
 
 /** A cluster's namespaces and PVCs, and the schedules and backups that cover them. */
-export interface BackupStanding {
+export interface BackupInventory {
   readonly namespaces: readonly string[];
   readonly claims: readonly ScopeClaim[];
   readonly schedules: readonly ScheduleFacts[];
   /** Newest first; at most 100. */
-  readonly backups: readonly StandingBackup[];
+  readonly backups: readonly ListedBackup[];
 }
 
 /** A volume as the backup's volume-info file records it. */
@@ -82,7 +82,7 @@ export interface SavedVolume {
   readonly namespace: string;
   readonly claim: string;
   readonly volume: string;
-  readonly method: VolumeData;
+  readonly method: BackupMethod;
   /** Whether the data mover copied the snapshot to the storage location. Default: false. */
   readonly moved?: boolean;
   /** The EBS or CSI snapshot id, or the id in the file repository. */
@@ -123,7 +123,7 @@ export interface BackupOutcome {
   readonly volumes: readonly SavedVolume[];
 }
 
-export type Ensured = 'created' | 'changed' | 'as it was' | 'removed';
+export type EnsureOutcome = 'created' | 'changed' | 'as it was' | 'removed';
 
 /** A stored test result, or the reason why a line of the ConfigMap cannot be read. */
 export type StoredRestoreTest = RestoreTest | { readonly unreadable: string };
@@ -131,14 +131,14 @@ export type StoredRestoreTest = RestoreTest | { readonly unreadable: string };
 export interface BackupActivities {
   /** Returns the backups that are now kept at least until `until`. */
   keepLastCopies(input: KeepCopiesInput): Promise<readonly string[]>;
-  readRestoreTests(input: VeleroPlace): Promise<readonly StoredRestoreTest[]>;
+  readRestoreTests(input: VeleroTarget): Promise<readonly StoredRestoreTest[]>;
   recordRestoreTest(input: Input<typeof backupInputs.recordRestoreTest>): Promise<void>;
-  readVeleroInstallation(input: VeleroPlace): Promise<VeleroInstallation>;
-  readBackupStanding(input: StandingInput): Promise<BackupStanding>;
-  listFileCopies(input: VeleroPlace): Promise<FileCopies>;
+  readVeleroInstallation(input: VeleroTarget): Promise<VeleroInstallation>;
+  readBackupStanding(input: BackupInventoryInput): Promise<BackupInventory>;
+  listFileCopies(input: VeleroTarget): Promise<FileCopies>;
   readSavedVolumes(input: Input<typeof backupInputs.readSavedVolumes>): Promise<readonly SavedVolume[]>;
-  ensureVolumePolicy(input: VolumePolicyInput): Promise<{ readonly outcome: Ensured }>;
-  ensureBackupSchedule(input: ScheduleInput): Promise<{ readonly outcome: Ensured }>;
+  ensureVolumePolicy(input: VolumePolicyInput): Promise<{ readonly outcome: EnsureOutcome }>;
+  ensureBackupSchedule(input: ScheduleInput): Promise<{ readonly outcome: EnsureOutcome }>;
   readBackupOutcome(input: Input<typeof backupInputs.readBackupOutcome>): Promise<BackupOutcome>;
 }
 
@@ -190,7 +190,7 @@ export const backupInputs = {
   readBackupOutcome: z.strictObject({ ...veleroPlace, ...identity, name: objectName }),
 };
 
-export type StandingInput = Input<typeof backupInputs.readBackupStanding>;
+export type BackupInventoryInput = Input<typeof backupInputs.readBackupStanding>;
 export type VolumePolicyInput = Input<typeof backupInputs.ensureVolumePolicy>;
 export type ScheduleInput = Input<typeof backupInputs.ensureBackupSchedule>;
 export type KeepCopiesInput = Input<typeof backupInputs.keepLastCopies>;

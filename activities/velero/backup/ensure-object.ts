@@ -1,9 +1,9 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { Ensured } from './contract.ts';
+import type { EnsureOutcome } from './contract.ts';
 import { policyLabel } from './translate.ts';
 
 export interface WantedObject {
@@ -24,7 +24,7 @@ export async function ensureObject(
   cluster: KubernetesPort,
   wanted: WantedObject,
   signal: AbortSignal,
-): Promise<Ensured> {
+): Promise<EnsureOutcome> {
   const { kind, namespace, name, policy, holder, body } = wanted;
   const ref = { namespace, name };
   const before = await cluster.read<KubernetesObject>(kind, ref, signal);
@@ -35,33 +35,40 @@ export async function ensureObject(
   }
   if (before === null) {
     if (body === null) return 'as it was';
-    const metadata = { ...ref, labels: { [policyLabel]: policy }, annotations: recoveryMarks(holder) };
+    const metadata = { ...ref, labels: { [policyLabel]: policy }, annotations: recoveryAnnotations(holder) };
     await cluster.create<KubernetesObject>(kind, { metadata, ...body });
     return 'created';
   }
   const { uid = '', resourceVersion = '' } = before.metadata;
   if (body === null) return (await cluster.remove(kind, ref, { uid })) ? 'removed' : 'as it was';
-  if (holds(before, body)) return 'as it was';
-  const annotations = recoveryMarks(holder);
-  await cluster.patch(kind, ref, { metadata: { annotations }, ...replacing(before, body) }, { resourceVersion });
+  if (containsFields(before, body)) return 'as it was';
+  const annotations = recoveryAnnotations(holder);
+  await cluster.patch(
+    kind,
+    ref,
+    { metadata: { annotations }, ...buildReplacingPatch(before, body) },
+    { resourceVersion },
+  );
   return 'changed';
 }
 
 /** Whether all desired fields match. The API server may have defaulted others. */
-function holds(seen: unknown, wanted: unknown): boolean {
+function containsFields(seen: unknown, wanted: unknown): boolean {
   if (Array.isArray(wanted)) {
     return (
-      Array.isArray(seen) && seen.length === wanted.length && wanted.every((item, index) => holds(seen[index], item))
+      Array.isArray(seen) &&
+      seen.length === wanted.length &&
+      wanted.every((item, index) => containsFields(seen[index], item))
     );
   }
   if (wanted === null || typeof wanted !== 'object') return seen === wanted;
   if (seen === null || typeof seen !== 'object') return false;
   const there = seen as Readonly<Record<string, unknown>>;
-  return Object.entries(wanted).every(([field, value]) => holds(there[field], value));
+  return Object.entries(wanted).every(([field, value]) => containsFields(there[field], value));
 }
 
 /** A merge patch that also removes the fields that are no longer desired. */
-function replacing(before: unknown, wanted: unknown): Record<string, unknown> {
+function buildReplacingPatch(before: unknown, wanted: unknown): Record<string, unknown> {
   const former = (before ?? {}) as Readonly<Record<string, unknown>>;
   const patch: Record<string, unknown> = {};
   for (const [field, value] of Object.entries(wanted as object)) {
@@ -69,7 +76,10 @@ function replacing(before: unknown, wanted: unknown): Record<string, unknown> {
     if (!nested) patch[field] = value;
     else {
       const gone = Object.keys((former[field] ?? {}) as object).filter((key) => !Object.hasOwn(value, key));
-      patch[field] = { ...replacing(former[field], value), ...Object.fromEntries(gone.map((key) => [key, null])) };
+      patch[field] = {
+        ...buildReplacingPatch(former[field], value),
+        ...Object.fromEntries(gone.map((key) => [key, null])),
+      };
     }
   }
   return patch;

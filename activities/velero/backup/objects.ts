@@ -1,6 +1,6 @@
 import { type Kind, kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import { ofVelero } from '../api/objects.ts';
+import { veleroKind } from '../api/objects.ts';
 
 /** The fields of Velero's backup-related objects that Rekindle reads. */
 export interface ScheduleObject extends KubernetesObject {
@@ -62,10 +62,10 @@ export interface SnapshotClassObject extends KubernetesObject {
 }
 
 export const backupKinds = {
-  schedule: ofVelero('Schedule', 'schedules'),
-  volumeLocation: ofVelero('VolumeSnapshotLocation', 'volumesnapshotlocations'),
-  repository: ofVelero('BackupRepository', 'backuprepositories'),
-  podVolumeBackup: ofVelero('PodVolumeBackup', 'podvolumebackups'),
+  schedule: veleroKind('Schedule', 'schedules'),
+  volumeLocation: veleroKind('VolumeSnapshotLocation', 'volumesnapshotlocations'),
+  repository: veleroKind('BackupRepository', 'backuprepositories'),
+  podVolumeBackup: veleroKind('PodVolumeBackup', 'podvolumebackups'),
   dataUpload: kind('velero.io/v2alpha1', 'DataUpload', 'datauploads'),
   dataDownload: kind('velero.io/v2alpha1', 'DataDownload', 'datadownloads'),
 } as const satisfies Record<string, Kind>;

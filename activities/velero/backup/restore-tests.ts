@@ -1,17 +1,17 @@
 /** Stores each PVC's last restore test in a ConfigMap in Velero's namespace, which outlasts Temporal's retention. */
 
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
-import { authenticityOf, signedRecord } from '../../../config/keys/signed-record.ts';
+import { checkAuthenticity, signRecord } from '../../../config/keys/signed-record.ts';
 import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
+import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../kubernetes/api/marks.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type BackupActivities, type RestoreTest, restoreTest, type StoredRestoreTest } from './contract.ts';
 
 const name = 'rekindle-restore-tests';
 /** A ConfigMap holds 1 MiB. */
-const mostTests = 800;
+const maxTests = 800;
 
 export interface TestStore {
   readonly cluster: KubernetesPort;
@@ -32,12 +32,12 @@ interface StoredTests {
 function parseTests(store: TestStore, namespace: string, record: KubernetesObject | null): StoredTests {
   const location = `ConfigMap ${namespace}/${name}`;
   const found: StoredTests = { tests: [], problems: new Set(), newerLines: [] };
-  const lines = String(fieldsOf(record?.data).tests ?? '').split('\n', mostTests);
+  const lines = String(fieldsOf(record?.data).tests ?? '').split('\n', maxTests);
   for (const line of lines.filter((one) => one.trim() !== '')) {
     try {
       const stored = JSON.parse(line);
       checkFormat('restore-test', location, stored);
-      const trusted = store.keys === null || authenticityOf(store.keys, placeOf(store), stored) === 'authentic';
+      const trusted = store.keys === null || checkAuthenticity(store.keys, placeOf(store), stored) === 'authentic';
       if (trusted) found.tests.push(restoreTest.parse(stored));
     } catch (error) {
       if (isUnsupportedFormat(error)) found.newerLines.push(line);
@@ -64,13 +64,13 @@ export async function recordTest(
 ): Promise<void> {
   const { cluster, keys } = store;
   const { test, veleroNamespace: namespace } = input;
-  const metadata = { namespace, name, annotations: recoveryMarks(input) };
+  const metadata = { namespace, name, annotations: recoveryAnnotations(input) };
   const record = await cluster.read(kinds.configMap, metadata);
   const { tests: earlier, newerLines } = parseTests(store, namespace, record);
-  const tests = [test, ...earlier.filter(({ claim }) => claim !== test.claim)].slice(0, mostTests - newerLines.length);
+  const tests = [test, ...earlier.filter(({ claim }) => claim !== test.claim)].slice(0, maxTests - newerLines.length);
   const version = formats['restore-test'].current;
   const lines = [
-    ...tests.map((one) => JSON.stringify(signedRecord(keys, placeOf(store), { version, ...one }))),
+    ...tests.map((one) => JSON.stringify(signRecord(keys, placeOf(store), { version, ...one }))),
     ...newerLines,
   ];
   const body = { metadata, data: { tests: lines.join('\n') } };

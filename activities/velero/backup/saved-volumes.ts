@@ -1,6 +1,6 @@
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
-import { getBackupMethod, type VolumeInfo, volumeRecords } from '../api/volume-infos.ts';
+import { getBackupMethod, parseVolumeRecords, type VolumeInfo } from '../api/volume-infos.ts';
 import type { FileCopies, FileCopy, SavedVolume } from './contract.ts';
 import type { PodVolumeBackupObject } from './objects.ts';
 
@@ -9,7 +9,7 @@ import type { PodVolumeBackupObject } from './objects.ts';
  * @throws RekindleError `velero-file-damaged`
  */
 export function parseSavedVolumes(text: string, file: string): SavedVolume[] {
-  return volumeRecords(text, file)
+  return parseVolumeRecords(text, file)
     .filter(({ pvcName }) => pvcName)
     .map(savedVolume);
 }
@@ -26,7 +26,7 @@ function savedVolume(info: VolumeInfo): SavedVolume {
     ...(info.snapshotDataMoved === true && { moved: true }),
     handle,
     succeeded,
-    reason: succeeded ? null : whyNot(info),
+    reason: succeeded ? null : explainNotSaved(info),
   };
 }
 
@@ -37,12 +37,12 @@ function handleOf({ snapshotDataMoved, snapshotDataMovementInfo, ...info }: Volu
   return handles.find((handle) => handle !== undefined && handle !== '' && handle !== 'unknown') ?? null;
 }
 
-function whyNot({ skipped, skippedReason, result }: VolumeInfo): string {
+function explainNotSaved({ skipped, skippedReason, result }: VolumeInfo): string {
   if (skipped) return skippedReason || 'Velero left it out and does not say why';
   return result ? `Velero says: ${result}` : 'Velero does not say how it ended';
 }
 
-const mostOfClaim = 5;
+const maxPerClaim = 5;
 
 /** Velero sets this only on backups of PVCs, not of other pod volumes. */
 const claimAnnotation = 'velero.io/pvc-name';
@@ -53,7 +53,7 @@ export function fileCopies(objects: readonly PodVolumeBackupObject[]): FileCopie
     groupOf: ({ namespace, claim }) => `${namespace}/${claim}`,
     takenAt: ({ startedAt }) => startedAt,
     isGood: ({ phase, handle }) => phase === 'Completed' && handle !== null,
-    most: mostOfClaim,
+    most: maxPerClaim,
   });
   return { copies: kept, omitted };
 }

@@ -1,28 +1,28 @@
 import { parseCron } from '../../../config/schema/cron.ts';
-import { backupScope, lackingParts } from '../../../contracts/backup-scope.ts';
+import { backupScope, describeMissingContent } from '../../../contracts/backup-scope.ts';
 import { marks } from '../../../contracts/marks.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { BackupObject } from '../api/objects.ts';
 import { backupSummary, durationSeconds } from '../api/translate.ts';
-import type { ScheduleFacts, StandingBackup } from './contract.ts';
+import type { ListedBackup, ScheduleFacts } from './contract.ts';
 import type { ScheduleObject, ServerDeployment, SnapshotClassObject } from './objects.ts';
 
 /** The name of the Schedule that created a Backup. */
 const scheduleLabel = 'velero.io/schedule-name';
 export const policyLabel = marks.backupPolicy;
 
-export function standingBackup(object: BackupObject): StandingBackup {
+export function toListedBackup(object: BackupObject): ListedBackup {
   const { name, phase, storageLocation, startedAt, completedAt, expiresAt, errors, warnings } = backupSummary(object);
   const scope = backupScope(object.spec);
   return {
     ...{ name, phase, storageLocation, startedAt, completedAt, expiresAt, errors, warnings },
     namespaces: scope.namespaces,
-    narrowedTo: lackingParts(scope, { resources: null }),
+    narrowedTo: describeMissingContent(scope, { resources: null }),
   };
 }
 
 /** `now` in milliseconds since the epoch. */
-export function scheduleFacts(
+export function summarizeSchedule(
   { metadata, spec, status }: ScheduleObject,
   backups: readonly BackupObject[],
   now: number,
@@ -48,7 +48,7 @@ export function scheduleFacts(
     paused,
     phase: status?.phase ?? 'New',
     namespaces: scope.namespaces,
-    narrowedTo: lackingParts(scope, { resources: null }),
+    narrowedTo: describeMissingContent(scope, { resources: null }),
     lastCompletedAt: last,
     overdueSince: due === null ? null : new Date(due).toISOString(),
   };

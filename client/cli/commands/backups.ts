@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
-import { namedClusters } from '../../readiness/readiness.ts';
-import { BackupsClient, type BackupsQuestion } from '../../readiness/restore-points.ts';
+import { selectClusters } from '../../readiness/readiness.ts';
+import { BackupsClient, type BackupsRequest } from '../../readiness/restore-points.ts';
 import { withSession } from '../../session.ts';
 import {
   createCheckReporter,
@@ -36,10 +36,10 @@ export function backupsCommand(): Command {
 }
 
 async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void> {
-  const scope = scopeOf(asked);
+  const scope = parseScope(asked);
   const settings = loadSettings();
   const { inventory } = settings;
-  const names = namedClusters(inventory, cluster);
+  const names = selectClusters(inventory, cluster);
   await withSession(async ({ client, recoveries, history }) => {
     const looks = new BackupsClient(client, inventory.temporal, recoveries, history);
     const answers = await Promise.all(
@@ -53,7 +53,10 @@ async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void
   }, settings);
 }
 
-function scopeOf({ namespace, claim }: Pick<BackupsOptions, 'namespace' | 'claim'>): Omit<BackupsQuestion, 'cluster'> {
+function parseScope({
+  namespace,
+  claim,
+}: Pick<BackupsOptions, 'namespace' | 'claim'>): Omit<BackupsRequest, 'cluster'> {
   const [within, name] = claim?.includes('/') === true ? claim.split('/') : [namespace, claim];
   if (name !== undefined && within === undefined) {
     throw new UsageError('--claim: name its namespace with --namespace, or write it as namespace/claim.');

@@ -5,8 +5,8 @@ import { formatScheduleWarning, listScheduleWarnings } from '../../../config/day
 import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadInventory } from '../../../config/load.ts';
 import type { Inventory } from '../../../config/schema.ts';
-import { usableRules } from '../../../server/alerts/rules.ts';
-import { wantedSchedules } from '../../schedules/wanted.ts';
+import { validateAlertRules } from '../../../server/alerts/rules.ts';
+import { listDesiredSchedules } from '../../schedules/desired-schedules.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
 
 export function configCommand(): Command {
@@ -16,10 +16,10 @@ export function configCommand(): Command {
     .addOption(outputOption())
     .action((file: string | undefined, { output }: OutputOptions) => {
       const path = file ?? readEnvironment().inventoryPath;
-      const inventory = checked(path, output);
+      const inventory = loadOrReportProblems(path, output);
       const { clusters } = inventory;
-      wantedSchedules(inventory);
-      usableRules(inventory);
+      listDesiredSchedules(inventory);
+      validateAlertRules(inventory);
       const warnings = listScheduleWarnings(inventory);
       warnings.map(formatScheduleWarning).forEach(printWarning);
       if (output === 'json') {
@@ -40,7 +40,7 @@ export function configCommand(): Command {
 }
 
 /** Loads the inventory. With `-o json`, its problems are also printed to standard output. */
-function checked(file: string, output: OutputOptions['output']): Inventory {
+function loadOrReportProblems(file: string, output: OutputOptions['output']): Inventory {
   try {
     return loadInventory(file);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { sandboxHint } from '../../../config/settings.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText, styleOf } from '../output.ts';
+import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf } from '../output.ts';
 import { printable } from '../render/format.ts';
 import { renderFindings } from '../render/readiness.ts';
 
@@ -16,6 +16,6 @@ export function doctorCommand(): Command {
       if (!findings.some(({ state }) => state === 'fail')) return;
       process.exitCode = 1;
       const hint = sandboxHint();
-      if (hint !== null) printAside(hint);
+      if (hint !== null) printStderr(hint);
     });
 }

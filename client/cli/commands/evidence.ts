@@ -8,7 +8,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { ClientError } from '../../recoveries/client-error.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
-import { type CollectedRun, type Evidence, evidenceOf } from '../../reports/evidence.ts';
+import { buildEvidence, type CollectedRun, type Evidence } from '../../reports/evidence.ts';
 import { evidencePage } from '../../reports/html/evidence-page.ts';
 import { reportPage } from '../../reports/html/report-page.ts';
 import type { RecoveryHistory } from '../../reports/recovery-history.ts';
@@ -31,14 +31,14 @@ export function evidenceCommand(): Command {
         'artefact bucket, so the evidence also covers runs that Temporal has deleted.',
     )
     .requiredOption('-c, --cluster <name>', 'cluster of the inventory')
-    .requiredOption('--from <date>', 'first day, such as 2026-10-01 (UTC)', day)
-    .requiredOption('--to <date>', 'last day, such as 2026-12-31 (UTC)', day)
+    .requiredOption('--from <date>', 'first day, such as 2026-10-01 (UTC)', parseDay)
+    .requiredOption('--to <date>', 'last day, such as 2026-12-31 (UTC)', parseDay)
     .requiredOption('--output <folder>', 'where to write; it must be empty or not there')
     .addOption(new Option('-o <format>', 'what to print').choices(['text', 'json']).default('text'))
     .action(async ({ cluster, from, to, output, o: format }: EvidenceOptions) => {
       const end = new Date(to.getTime() + 86_400_000);
       if (end <= from) throw new UsageError('--to lies before --from: nothing could be in between. Exchange them.');
-      await refuseFilled(output);
+      await requireEmptyDirectory(output);
       const settings = loadSettings();
       const known = ownValue(settings.inventory.clusters, cluster);
       if (known === undefined) {
@@ -53,9 +53,9 @@ export function evidenceCommand(): Command {
           runs.push(await collect(history, listed, output, problems));
         }
       }, settings);
-      const evidence = evidenceOf({ cluster, from: from.toISOString(), to: end.toISOString() }, runs, {
+      const evidence = buildEvidence({ cluster, from: from.toISOString(), to: end.toISOString() }, runs, {
         madeAt: new Date().toISOString(),
-        drillSchedule: told(known.schedules['recovery-drill']),
+        drillSchedule: formatSchedule(known.schedules['recovery-drill']),
         hasCodecKeys: settings.codecKeyFile !== null,
         problems: [...new Set(problems)],
       });
@@ -109,14 +109,14 @@ function summary({ runs, drillsByQuarter, complete }: Evidence, folder: string):
   return `${join(folder, 'index.html')}: ${runs.length} recoveries; ${drills}${complete ? '' : '; see the warnings'}`;
 }
 
-function told(schedule: Schedule | undefined): string | null {
+function formatSchedule(schedule: Schedule | undefined): string | null {
   if (schedule === undefined) return null;
   const { cron, every, timeZone } = schedule;
   return cron === undefined ? `every ${every}` : `${cron}${timeZone === undefined ? '' : ` (${timeZone})`}`;
 }
 
 /** The evidence must not be mixed with other files. */
-async function refuseFilled(folder: string): Promise<void> {
+async function requireEmptyDirectory(folder: string): Promise<void> {
   const there = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw new UsageError(`--output: ${error.message}. Name a folder.`);
@@ -124,7 +124,7 @@ async function refuseFilled(folder: string): Promise<void> {
   if (there.length > 0) throw new UsageError(`--output: ${folder} is not empty. Name a folder that is, or a new one.`);
 }
 
-function day(text: string): Date {
+function parseDay(text: string): Date {
   const date = new Date(`${text}T00:00:00Z`);
   if (!/^\d{4}-\d\d-\d\d$/.test(text) || Number.isNaN(date.getTime()) || !date.toISOString().startsWith(text)) {
     throw new InvalidArgumentError('expected a day such as 2026-10-01');

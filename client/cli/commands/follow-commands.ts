@@ -2,20 +2,20 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { ClientError } from '../../recoveries/client-error.ts';
 import { failureOf } from '../../recoveries/failure-of.ts';
 import type { HistorySource } from '../../recoveries/recovery-source.ts';
-import { exitCode, followToEnd, screenOn } from '../ended.ts';
+import { withHistory, withRecoveries } from '../backend.ts';
 import { watchAll } from '../follow.ts';
 import { deadlineOf, timeoutOption } from '../options.ts';
+import { createScreen, exitCode, followToEnd } from '../outcome.ts';
 import {
   type OutputOptions,
   outputOption,
-  printAside,
   printJson,
+  printStderr,
   printText,
   printWarning,
   styleOf,
   UsageError,
 } from '../output.ts';
-import { withHistory, withRecoveries } from '../reach.ts';
 import { printable } from '../render/format.ts';
 import { renderListed } from '../render/list.ts';
 import { renderPlan, renderProgress } from '../render/progress.ts';
@@ -66,7 +66,7 @@ export function watchCommand(): Command {
         }
         if (options.output === 'json')
           throw new UsageError('-o json: name the recovery; `rekindle list -o json` lists all.');
-        return watchAll(recoveries, screenOn(process.stdout), deadline);
+        return watchAll(recoveries, createScreen(process.stdout), deadline);
       }),
     );
 }
@@ -77,7 +77,7 @@ async function show(recoveries: HistorySource, workflowId: string, { output, run
     // A partial answer from Temporal helps a person. A tool needs the full answer or an error.
     if (output === 'json' || !(error instanceof ClientError && error.code === 'no-worker')) throw error;
     const ended = 'no worker answers, and only a worker knows more than Temporal itself. Start one: rekindle worker';
-    printAside(printable(`rekindle: ${listed.status === 'running' ? error.message : ended}`));
+    printStderr(printable(`rekindle: ${listed.status === 'running' ? error.message : ended}`));
     return null;
   });
   progress?.warnings?.forEach(printWarning);

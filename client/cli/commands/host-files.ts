@@ -9,10 +9,10 @@ import { loadSettings } from '../../../config/settings.ts';
 import * as names from '../../../contracts/names.ts';
 import type { Archive, ArchiveAddress, ListedArchive } from '../../../worker/host-files/archive.ts';
 import type { BucketOptions } from '../../../worker/host-files/main.ts';
-import { namedClusters } from '../../readiness/readiness.ts';
+import { selectClusters } from '../../readiness/readiness.ts';
 import { parseName } from '../options.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText, UsageError } from '../output.ts';
-import { columns, minute, printable } from '../render/format.ts';
+import { type OutputOptions, outputOption, printJson, printStderr, printText, UsageError } from '../output.ts';
+import { columns, formatMinute, printable } from '../render/format.ts';
 
 type CommonOptions = BucketOptions & OutputOptions;
 
@@ -87,7 +87,7 @@ async function list(options: ListOptions): Promise<void> {
   if (options.output === 'json') printJson({ archives });
   else if (archives.length === 0) printText('No archives found. etcd-restore saves them before it changes a host.');
   else {
-    const rows = archives.map(({ savedAt, cluster, host, uri }) => [minute(savedAt), cluster, host, uri]);
+    const rows = archives.map(({ savedAt, cluster, host, uri }) => [formatMinute(savedAt), cluster, host, uri]);
     printText(columns([['SAVED (UTC)', 'CLUSTER', 'HOST', 'URI'], ...printable(rows)]).join('\n'));
   }
 }
@@ -98,7 +98,7 @@ function chooseLocations(
 ): { readonly bucket: string; readonly cluster: string | undefined }[] {
   if (bucket !== undefined) return [{ bucket, cluster }];
   if (inventory === null) throw new UsageError('--bucket is required when there is no inventory.');
-  const chosen = namedClusters(inventory, cluster);
+  const chosen = selectClusters(inventory, cluster);
   return Object.entries(inventory.clusters)
     .filter(([name, { kind }]) => chosen.includes(name) && kind === 'self-managed')
     .map(([name, { buckets }]) => ({ bucket: buckets.artefacts, cluster: name }));
@@ -126,7 +126,7 @@ function describeUnencrypted(uri: string): string {
 
 async function show(uri: string, options: CommonOptions): Promise<void> {
   const archive = await openArchive(uri, options);
-  if (archive.keyId === null) printAside(printable(describeUnencrypted(uri)));
+  if (archive.keyId === null) printStderr(printable(describeUnencrypted(uri)));
   if (options.output === 'json') printJson(summarize(archive));
   else {
     const rows = archive.files.map(({ path, content }) => [String(content.length), path]);

@@ -9,9 +9,9 @@ import { parseInventory } from '../../../config/load.ts';
 import type { InventoryFile } from '../../../config/schema.ts';
 import { bucket as bucketName, eksClusterName, externalId, label, region, roleArn } from '../../../contracts/names.ts';
 import type { Discovery } from '../../../worker/doctor/discover.ts';
-import { askLine } from '../ask-person.ts';
 import { parseName } from '../options.ts';
 import { printText, styleOf, UsageError } from '../output.ts';
+import { promptLine } from '../prompt.ts';
 import { printable } from '../render/format.ts';
 import { renderFindings } from '../render/readiness.ts';
 
@@ -73,7 +73,7 @@ async function init(options: InitOptions): Promise<void> {
 
 async function discoverContexts(options: InitOptions): Promise<Map<string, Discovery>> {
   const { discoverCluster, kubeconfigContexts } = await import('../../../worker/doctor/discover.ts');
-  const contexts = options.context ?? (await chosenContexts(kubeconfigContexts()));
+  const contexts = options.context ?? (await chooseContexts(kubeconfigContexts()));
   const bucket = await chooseBucket(options);
   const found = new Map<string, Discovery>();
   for (const [name, context] of nameClusters(contexts))
@@ -96,7 +96,7 @@ async function discoverEks(eksNames: readonly string[], options: InitOptions): P
 }
 
 async function chooseBucket({ bucket }: InitOptions): Promise<string> {
-  return bucket ?? parseBucket(await needed('--bucket', bucketHelp));
+  return bucket ?? parseBucket(await promptForOption('--bucket', bucketHelp));
 }
 
 /** The file is written even if a discovered value is invalid, so that the error points to a line that the user can edit. */
@@ -124,14 +124,14 @@ interface Contexts {
   readonly current: string | null;
 }
 
-async function chosenContexts({ names, current }: Contexts): Promise<readonly string[]> {
+async function chooseContexts({ names, current }: Contexts): Promise<readonly string[]> {
   if (names.length === 1) return names;
-  const reply = await needed('--context', `Contexts, of ${names.join(', ')}`, current ?? undefined);
+  const reply = await promptForOption('--context', `Contexts, of ${names.join(', ')}`, current ?? undefined);
   return reply.split(/[\s,]+/).filter((name) => name !== '');
 }
 
-async function needed(option: string, words: string, otherwise?: string): Promise<string> {
-  const reply = await askLine(`${words}${otherwise === undefined ? '' : ` [${otherwise}]`}: `);
+async function promptForOption(option: string, words: string, otherwise?: string): Promise<string> {
+  const reply = await promptLine(`${words}${otherwise === undefined ? '' : ` [${otherwise}]`}: `);
   const answer = reply === '' ? otherwise : (reply ?? undefined);
   if (answer === undefined) throw new UsageError(`${option}: this cannot be found out; give it (${words}).`);
   return answer;

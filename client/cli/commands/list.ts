@@ -2,8 +2,8 @@ import { Command, InvalidArgumentError } from 'commander';
 import { parseWorkflowId } from '../../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ListedRecovery, ListFilter } from '../../recoveries/listed-recovery.ts';
+import { type RecoveryBackend, withHistory, withRecoveries } from '../backend.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
-import { type Reached, withHistory, withRecoveries } from '../reach.ts';
 import { printable } from '../render/format.ts';
 import { renderList } from '../render/list.ts';
 
@@ -21,7 +21,7 @@ export function listCommand(): Command {
     .option('-s, --scenario <slug>', 'of this scenario only')
     .option('--running', 'only those that are not over')
     .option('--history', 'also list older runs from their reports in the artefact bucket')
-    .option('-n, --limit <count>', 'at most so many', wholeNumber, 50)
+    .option('-n, --limit <count>', 'at most so many', parsePositiveInteger, 50)
     .addOption(outputOption())
     .action(async ({ output, history, ...filter }: ListOptions) => {
       const found = await (history === true
@@ -36,7 +36,7 @@ export function listCommand(): Command {
     });
 }
 
-async function warnOfDeferred({ listDeferred }: Reached, { cluster, scenario }: ListFilter): Promise<void> {
+async function warnOfDeferred({ listDeferred }: RecoveryBackend, { cluster, scenario }: ListFilter): Promise<void> {
   const pending = await listDeferred().catch((error: Error) => {
     // A server of an earlier release defers nothing.
     const unsupported = error instanceof RekindleError && error.code === 'route-unknown';
@@ -64,7 +64,7 @@ async function listHistory(filter: ListFilter): Promise<readonly ListedRecovery[
   return runs;
 }
 
-export function wholeNumber(text: string): number {
+export function parsePositiveInteger(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('expected a whole number from 1');
   return value;

@@ -2,15 +2,15 @@ import { writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
 import { loadSettings } from '../../../config/settings.ts';
 import { readinessExitCodes, worst } from '../../../workflows/services/readiness/contract.ts';
-import { namedClusters, ReadinessClient } from '../../readiness/readiness.ts';
+import { ReadinessClient, selectClusters } from '../../readiness/readiness.ts';
 import { readinessPage } from '../../reports/html/readiness-page.ts';
 import { withSession } from '../../session.ts';
 import {
   createCheckReporter,
   type OutputOptions,
   outputOption,
-  printAside,
   printJson,
+  printStderr,
   printText,
   styleOf,
   UsageError,
@@ -39,7 +39,7 @@ export function readinessCommand(): Command {
 async function show({ cluster, output, page }: ReadinessOptions): Promise<void> {
   const settings = loadSettings();
   const { inventory } = settings;
-  const names = namedClusters(inventory, cluster);
+  const names = selectClusters(inventory, cluster);
   await withSession(async ({ client, recoveries, history }) => {
     const looks = new ReadinessClient(client, inventory.temporal, recoveries, history);
     const clusters = await Promise.all(
@@ -51,7 +51,7 @@ async function show({ cluster, output, page }: ReadinessOptions): Promise<void> 
       await writeFile(page, readinessPage(found)).catch((error: Error) => {
         throw new UsageError(`--page: ${error.message}. Name a file that you may write.`);
       });
-      printAside(printable(`page written to ${page}`));
+      printStderr(printable(`page written to ${page}`));
     }
     if (output === 'json') printJson({ readiness, clusters: found });
     else {

@@ -9,11 +9,11 @@ import { listForIndex } from '../../reports/history-listing.ts';
 import { type IndexedRun, indexPage } from '../../reports/html/index-page.ts';
 import { generator } from '../../reports/html/page.ts';
 import { reportPage } from '../../reports/html/report-page.ts';
-import { printAside, printText, printWarning, UsageError } from '../output.ts';
-import { withHistory } from '../reach.ts';
+import { withHistory } from '../backend.ts';
+import { printStderr, printText, printWarning, UsageError } from '../output.ts';
 import { printable } from '../render/format.ts';
-import { wholeNumber } from './list.ts';
-import { outputBelowReport } from './report-output.ts';
+import { parsePositiveInteger } from './list.ts';
+import { getSubcommandOutput } from './report-output.ts';
 
 interface IndexOptions {
   readonly cluster: string;
@@ -29,14 +29,14 @@ export function reportIndexCommand(): Command {
     )
     .requiredOption('-c, --cluster <name>', 'whose recoveries')
     .option('-o, --output <folder>', 'where to write, and must be given; made if it is not there')
-    .option('-n, --limit <count>', 'at most so many', wholeNumber, 50)
+    .option('-n, --limit <count>', 'at most so many', parsePositiveInteger, 50)
     .action(async ({ cluster, limit }: IndexOptions, command: Command) => {
-      const output = outputBelowReport(command);
+      const output = getSubcommandOutput(command);
       if (output === undefined) throw new UsageError('--output is missing: name the folder to write to.');
       await withHistory(async (history) => {
         const index = join(output, 'index.html');
         await mkdir(output, { recursive: true });
-        await refuseForeign(index);
+        await refuseForeignIndex(index);
         const { runs: listed, more, problems } = await listForIndex(history, { cluster, limit });
         problems.forEach(printWarning);
         const runs = await withReports(history, listed, output);
@@ -66,7 +66,7 @@ async function withReports(
     return report;
   };
   const warnOfMissing = ({ workflowId }: ListedRecovery, { message }: Error) =>
-    printAside(printable(`rekindle: without the report of ${workflowId}: ${message}`));
+    printStderr(printable(`rekindle: without the report of ${workflowId}: ${message}`));
   for await (const { listed: recovery, report } of eachReport(listed, getReport, warnOfMissing)) {
     // The id comes from Temporal and becomes a file name.
     const page = report !== null && /^[0-9a-f-]{36}$/.test(recovery.runId) ? `${recovery.runId}.html` : null;
@@ -78,7 +78,7 @@ async function withReports(
 }
 
 /** Never overwrites an index.html that Rekindle did not write. */
-async function refuseForeign(file: string): Promise<void> {
+async function refuseForeignIndex(file: string): Promise<void> {
   const opened = await open(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
     throw new UsageError(`cannot write there: ${error.message}. Name a folder of your own.`);

@@ -10,18 +10,18 @@ export interface ReportOutput {
   readonly file: string | null;
 }
 
-export function eachOutput(given: string, before: readonly string[] = []): readonly string[] {
+export function collectOutput(given: string, before: readonly string[] = []): readonly string[] {
   return [...before, given];
 }
 
 /** `--output` of a subcommand of `report`. Commander assigns an option that both declare to the parent. */
-export function outputBelowReport(command: Command): string | undefined {
+export function getSubcommandOutput(command: Command): string | undefined {
   const { output } = command.optsWithGlobals<{ output?: string | readonly string[] }>();
   return typeof output === 'string' ? output : output?.at(-1);
 }
 
 /** A mistyped format must not become a file of that name. */
-export function reportOutput(given: readonly string[] = []): ReportOutput {
+export function parseReportOutput(given: readonly string[] = []): ReportOutput {
   const isFormat = (text: string): text is ReportFormat => (formats as readonly string[]).includes(text);
   const format = given.findLast(isFormat) ?? null;
   const file = given.findLast((text) => !isFormat(text)) ?? null;

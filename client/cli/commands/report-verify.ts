@@ -3,12 +3,12 @@ import { readEnvironment } from '../../../config/environment/environment.ts';
 import { readPem } from '../../../config/files/private-file.ts';
 import { readBytes, TextFileError } from '../../../config/files/text-file.ts';
 import { readKeyFile } from '../../../config/keys/key-file.ts';
-import { judgeReport, judgeStoredReport, type ReportVerdict } from '../../../config/keys/report-code.ts';
-import { checkReportBytes, judgeSignature } from '../../../config/keys/report-signature.ts';
+import { type ReportVerdict, verifyReportHmac, verifyStoredReportHmac } from '../../../config/keys/report-hmac.ts';
+import { checkReportBytes, verifyReportSignature } from '../../../config/keys/report-signature.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import { outputOption, printJson, printText, UsageError } from '../output.ts';
 import { printable } from '../render/format.ts';
-import { outputBelowReport } from './report-output.ts';
+import { getSubcommandOutput } from './report-output.ts';
 
 interface VerifyOptions {
   readonly mac?: string;
@@ -17,10 +17,10 @@ interface VerifyOptions {
 }
 
 const exits = { ours: 0, altered: 2, 'cannot-be-told': 3 } as const satisfies Record<ReportVerdict['verdict'], number>;
-const words = { ours: 'ours', altered: 'ALTERED', 'cannot-be-told': 'cannot be verified' } as const;
+const verdictLabels = { ours: 'ours', altered: 'ALTERED', 'cannot-be-told': 'cannot be verified' } as const;
 
 /** Far larger than any report. The file is read into memory. */
-const mostBytes = 64 * 1024 * 1024;
+const maxBytes = 64 * 1024 * 1024;
 
 export function reportVerifyCommand(): Command {
   return new Command('verify')
@@ -36,7 +36,7 @@ export function reportVerifyCommand(): Command {
     .option('--key <key>', 'key of the object in the bucket, such as reports/.../report.md')
     .addOption(outputOption())
     .action(async (file: string, { mac, key, publicKey }: VerifyOptions, command: Command) => {
-      const output = outputBelowReport(command) ?? 'text';
+      const output = getSubcommandOutput(command) ?? 'text';
       if (output !== 'text' && output !== 'json') {
         throw new UsageError(`--output: got ${JSON.stringify(output)}, allowed are text and json.`);
       }
@@ -48,30 +48,30 @@ export function reportVerifyCommand(): Command {
           '--public-key checks the signature in the report, --mac a code beside it. Give one of them.',
         );
       }
-      const result = checkReportBytes(bytesOf(file), (body) =>
+      const result = checkReportBytes(readReportBytes(file), (body) =>
         publicKey === undefined
-          ? byCode(body, mac, key)
-          : judgeSignature(readPem(publicKey).toString('utf8'), body.toString('utf8')),
+          ? verifyByHmac(body, mac, key)
+          : verifyReportSignature(readPem(publicKey).toString('utf8'), body.toString('utf8')),
       );
       if (output === 'json') printJson({ file, ...result });
-      else printText(printable(`${words[result.verdict]}: ${file}: ${result.because}`));
+      else printText(printable(`${verdictLabels[result.verdict]}: ${file}: ${result.because}`));
       process.exitCode = exits[result.verdict];
     });
 }
 
-function byCode(body: Buffer, mac: string | undefined, key: string | undefined): ReportVerdict {
+function verifyByHmac(body: Buffer, mac: string | undefined, key: string | undefined): ReportVerdict {
   // An auditor has the keys and no inventory.
   const environment = readEnvironment();
   const codecKeyFile = environment.codecKeyFile ?? loadSettings(environment).codecKeyFile;
   const ring = codecKeyFile === null ? null : readKeyFile(codecKeyFile);
   return mac === undefined || key === undefined
-    ? judgeReport(ring, body.toString('utf8'))
-    : judgeStoredReport(ring, key, mac, body);
+    ? verifyReportHmac(ring, body.toString('utf8'))
+    : verifyStoredReportHmac(ring, key, mac, body);
 }
 
-function bytesOf(file: string): Buffer {
+function readReportBytes(file: string): Buffer {
   try {
-    return readBytes(file, mostBytes);
+    return readBytes(file, maxBytes);
   } catch (cause) {
     if (!(cause instanceof TextFileError)) throw cause;
     throw new UsageError(`cannot read ${cause.message} Name a report.json that was copied from the bucket.`);

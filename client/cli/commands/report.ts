@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { Command, Option } from 'commander';
-import { shownJson } from '../../../lib/shown-text.ts';
+import { toDisplayJson } from '../../../lib/sanitize.ts';
 import type { HistorySource } from '../../recoveries/recovery-source.ts';
 import { reportPage } from '../../reports/html/report-page.ts';
-import { printAside, printText, printWarning } from '../output.ts';
-import { withHistory } from '../reach.ts';
+import { withHistory } from '../backend.ts';
+import { printStderr, printText, printWarning } from '../output.ts';
 import { printable } from '../render/format.ts';
 import { runOption, workflowArgument } from './follow-commands.ts';
 import { reportIndexCommand } from './report-index.ts';
-import { eachOutput, type ReportFormat, reportOutput } from './report-output.ts';
+import { collectOutput, parseReportOutput, type ReportFormat } from './report-output.ts';
 import { reportVerifyCommand } from './report-verify.ts';
 
 interface ReportOptions {
@@ -28,22 +28,22 @@ export function reportCommand(): Command {
     .option(
       '-o, --output <format or file>',
       'text, json or html; or a file to write, whose ending (.md, .json, .html) says the format unless it is given as well',
-      eachOutput,
+      collectOutput,
     )
     .action(async (workflowId: string, { output, run }: ReportOptions) => {
-      const { format, file } = reportOutput(output);
+      const { format, file } = parseReportOutput(output);
       await withHistory(async (history) => {
-        const text = await written(history, workflowId, format, run);
+        const text = await renderReportAs(history, workflowId, format, run);
         if (file === null) return printText(text);
         await writeFile(file, text.endsWith('\n') ? text : `${text}\n`);
-        printAside(printable(`report written to ${file}`));
+        printStderr(printable(`report written to ${file}`));
       });
     })
     .addCommand(reportVerifyCommand())
     .addCommand(reportIndexCommand());
 }
 
-async function written(
+async function renderReportAs(
   history: HistorySource,
   workflowId: string,
   format: ReportFormat,
@@ -53,5 +53,5 @@ async function written(
   const warnings: string[] = [];
   const report = await history.report(workflowId, run, (message) => warnings.push(message));
   warnings.forEach(printWarning);
-  return format === 'json' ? shownJson(report) : reportPage(report, warnings);
+  return format === 'json' ? toDisplayJson(report) : reportPage(report, warnings);
 }

@@ -11,15 +11,15 @@ import { readPayload } from '../../../temporal/codec/tolerant-client.ts';
 import type { Embedded } from '../../../worker/embedded/main.ts';
 import type { StartableScenario } from '../../../workflows/scenarios/index.ts';
 import { ClientError } from '../../recoveries/client-error.ts';
-import { type ListedRecovery, listedRecovery, visibilityQuery } from '../../recoveries/listed-recovery.ts';
+import { type ListedRecovery, toListedRecovery, visibilityQuery } from '../../recoveries/listed-recovery.ts';
 import { Steering } from '../../recoveries/steering.ts';
 import { openSession, type Session, withSession } from '../../session.ts';
-import { askPerson } from '../ask-person.ts';
-import { describeNextStep, exitCode, removeServiceCommands, screenOn, withRunCommands } from '../ended.ts';
-import { type Followed, follow } from '../follow.ts';
+import { type FollowOutcome, follow } from '../follow.ts';
 import { type RecoveryOptions, readRecovery, recoveryCommand } from '../options.ts';
-import { printAside, printJson, printText, UsageError } from '../output.ts';
-import { type Painter, painterFor } from '../painters.ts';
+import { createScreen, describeNextStep, exitCode, removeServiceCommands, withRunCommands } from '../outcome.ts';
+import { printJson, printStderr, printText, UsageError } from '../output.ts';
+import { createPainter, type Painter } from '../painters.ts';
+import { promptOperator } from '../prompt.ts';
 import { printable } from '../render/format.ts';
 import { renderResult } from '../render/progress.ts';
 
@@ -44,11 +44,11 @@ export function runCommand(): Command {
 async function run(slug: string, options: RecoveryOptions & UnfinishedOptions): Promise<void> {
   const configured = loadSettings();
   const { scenario, input } = readRecovery(slug, options, configured);
-  refuseHosts(configured, scenario.slug, input);
-  await refuseSecond(configured, scenario.workflowId(input));
+  refuseHostScenario(configured, scenario.slug, input);
+  await refuseIfRunningElsewhere(configured, scenario.workflowId(input));
   const { openEmbedded } = await import('../../../worker/embedded/main.ts');
-  printAside(limits);
-  const embedded = await openEmbedded(configured, printAside);
+  printStderr(limits);
+  const embedded = await openEmbedded(configured, printStderr);
   try {
     await withSession((session) => recover(session, embedded, scenario, input, options), embedded.settings);
   } catch (error) {
@@ -67,15 +67,17 @@ async function recover(
   options: RecoveryOptions & UnfinishedOptions,
 ): Promise<void> {
   const workflowId = scenario.workflowId(input);
-  const before = await begunBefore({ client, recoveries }, workflowId, { ...options, dryRun: input.dryRun });
+  const before = await findUnfinishedRun({ client, recoveries }, workflowId, { ...options, dryRun: input.dryRun });
   const { runId } = before ?? (await recoveries.start(scenario, input));
   const since = before?.startedAt.toISOString();
-  printAside(
+  printStderr(
     since === undefined ? `started ${workflowId}` : `${workflowId} goes on, begun ${since}, with its input of then`,
   );
   const interrupted = new AbortController();
   process.once('SIGINT', () => {
-    printAside('\nending once the running step has: a minute at most. Ctrl-C again ends at once, which harms nothing.');
+    printStderr(
+      '\nending once the running step has: a minute at most. Ctrl-C again ends at once, which harms nothing.',
+    );
     process.once('SIGINT', () => process.exit(interruptedCode));
   });
   await embedded.work();
@@ -86,8 +88,8 @@ async function recover(
     stop();
   });
   const json = options.output === 'json';
-  const screen = screenOn(json ? process.stderr : process.stdout);
-  const shown = painterFor({ ...screen, withCommands: false });
+  const screen = createScreen(json ? process.stderr : process.stdout);
+  const shown = createPainter({ ...screen, withCommands: false });
   const painter: Painter = {
     paint: (progress) => shown.paint(withRunCommands(progress)),
     trouble: (message) => shown.trouble(removeServiceCommands(message)),
@@ -96,7 +98,7 @@ async function recover(
   const steering = new Steering(recoveries);
   const actor = input.requestedBy ?? settings.environment.actor;
   const { signal } = interrupted;
-  let followed: Followed;
+  let followed: FollowOutcome;
   do {
     // No run id: a recovery with a long history continues as a new run.
     followed = await follow(recoveries, workflowId, painter, undefined, { untilPerson: true, signal });
@@ -104,13 +106,13 @@ async function recover(
     followed.kind === 'left' &&
     !signal.aborted &&
     followed.last !== null &&
-    (await askPerson(followed.last, steering, actor))
+    (await promptOperator(followed.last, steering, actor))
   );
   if (broken !== null) throw broken;
   if (followed.kind === 'left') {
     if (json) printJson({ workflowId, runId, result: null, left: signal.aborted ? 'interrupted' : 'person' });
     const policy = approvalFor(settings.inventory, input.cluster, scenario.slug);
-    printAside(
+    printStderr(
       signal.aborted
         ? `\n${workflowId} was interrupted\nnext: run the same command again to continue`
         : `\n${workflowId} waits for an operator\nnext: ${describeNextStep(followed.last?.standstill ?? null, policy)}`,
@@ -129,7 +131,7 @@ async function recover(
  * Throws UsageError for a scenario that needs host agents. They cannot reach the embedded Temporal, which listens on
  * loopback.
  */
-export function refuseHosts({ inventory }: Pick<Settings, 'inventory'>, slug: Slug, input: RecoveryInput): void {
+export function refuseHostScenario({ inventory }: Pick<Settings, 'inventory'>, slug: Slug, input: RecoveryInput): void {
   if (ownValue(inventory.clusters, input.cluster)?.kind !== 'self-managed') return;
   const { layers = ['control-plane'] } = input as { readonly layers?: readonly string[] };
   const controlPlane = slug === 'cluster-recovery' && layers.includes('control-plane');
@@ -141,7 +143,7 @@ export function refuseHosts({ inventory }: Pick<Settings, 'inventory'>, slug: Sl
 }
 
 /** Throws UsageError if the configured Temporal is running the same recovery, which the embedded one cannot detect. */
-async function refuseSecond(configured: Settings, workflowId: string): Promise<void> {
+async function refuseIfRunningElsewhere(configured: Settings, workflowId: string): Promise<void> {
   const session = await openSession(configured, 1_500).catch(() => null);
   if (session === null) return; // no Temporal service, which is the normal case for `run`
   try {
@@ -168,14 +170,14 @@ function unfinishedOption(): Option {
  * other unfinished recoveries, perhaps days later, so this throws UsageError unless `--unfinished` says what to do
  * with them.
  */
-export async function begunBefore(
+export async function findUnfinishedRun(
   { client, recoveries }: Pick<Session, 'client' | 'recoveries'>,
   workflowId: string,
   { unfinished, dryRun = false }: UnfinishedOptions & { readonly dryRun?: boolean | undefined },
 ): Promise<ListedRecovery | null> {
   const others: ListedRecovery[] = [];
   for (const info of await recoveries.listExecutions(visibilityQuery({ running: true }), Infinity)) {
-    if (info.workflowId !== workflowId && !info.parentExecution) others.push(listedRecovery(info));
+    if (info.workflowId !== workflowId && !info.parentExecution) others.push(toListedRecovery(info));
   }
   if (others.length > 0 && unfinished === undefined) {
     const named = others.map((one) => `  ${one.workflowId}, begun ${one.startedAt.toISOString()}`);

@@ -5,8 +5,8 @@ import { readEnvironment } from '../../../config/environment/environment.ts';
 import { inventoryDigest, loadInventory } from '../../../config/load.ts';
 import { fromMarkdown } from '../../reports/html/from-markdown.ts';
 import { page } from '../../reports/html/page.ts';
-import { makeRunbook } from '../../runbook/runbook.ts';
-import { createCheckReporter, printAside, printJson, printText, UsageError } from '../output.ts';
+import { renderRunbook } from '../../runbook/runbook.ts';
+import { createCheckReporter, printJson, printStderr, printText, UsageError } from '../output.ts';
 import { printable } from '../render/format.ts';
 
 interface RunbookOptions {
@@ -48,16 +48,16 @@ async function write({ cluster, output, live, store, o: format }: RunbookOptions
     live && Object.hasOwn(inventory.clusters, cluster)
       ? await (await workers()).fetchLivePlans(cluster, createCheckReporter(cluster))
       : null;
-  if (plans !== null && 'silence' in plans) printAside(printable(`no dry runs: ${plans.silence}`));
+  if (plans !== null && 'silence' in plans) printStderr(printable(`no dry runs: ${plans.silence}`));
   const now = Date.now();
-  const markdown = makeRunbook({ inventory, cluster, inventorySha256, now, plans });
+  const markdown = renderRunbook({ inventory, cluster, inventorySha256, now, plans });
   if (markdown === null) {
     const known = Object.keys(inventory.clusters).join(', ');
     throw new UsageError(`--cluster: got ${JSON.stringify(cluster)}, the inventory has ${known}.`);
   }
   const html = page(`Runbook: ${cluster}`, fromMarkdown(markdown));
   const save = (ending: string, text: string) =>
-    output === undefined ? null : saved(resolve(output), `runbook-${cluster}.${ending}`, text);
+    output === undefined ? null : writeAtomically(resolve(output), `runbook-${cluster}.${ending}`, text);
   const [file, htmlFile] = [save('md', markdown), save('html', html)];
   const stored = store ? await (await workers()).storeRunbook({ cluster, inventorySha256, markdown, html }) : null;
   if (store && stored?.state !== 'current') process.exitCode = 3;
@@ -79,7 +79,7 @@ async function write({ cluster, output, live, store, o: format }: RunbookOptions
 }
 
 /** Writes through a rename, so that a full disk never truncates an existing runbook. */
-function saved(folder: string, name: string, text: string): string {
+function writeAtomically(folder: string, name: string, text: string): string {
   const file = join(folder, name);
   const part = `${file}.${process.pid}.part`;
   try {

@@ -1,12 +1,12 @@
 import { Command, Option } from 'commander';
 import { formatScheduleWarning, listScheduleWarnings } from '../../../config/daylight-saving.ts';
-import type { KeptSchedule } from '../../schedules/kept-schedule.ts';
-import type { ShownSchedule, TriggerOverlap } from '../../schedules/schedules.ts';
-import { shownSchedules } from '../../schedules/schedules.ts';
-import { wantedSchedules } from '../../schedules/wanted.ts';
+import { listDesiredSchedules } from '../../schedules/desired-schedules.ts';
+import type { ScheduleStatus, TriggerOverlap } from '../../schedules/schedules.ts';
+import { listScheduleStatuses } from '../../schedules/schedules.ts';
+import type { StoredSchedule } from '../../schedules/stored-schedule.ts';
 import { withSession } from '../../session.ts';
+import { actorOf } from '../backend.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning, UsageError } from '../output.ts';
-import { actorOf } from '../reach.ts';
 import { columns, printable } from '../render/format.ts';
 
 interface ActOptions extends OutputOptions {
@@ -38,7 +38,7 @@ function applyCommand(): Command {
           throw new UsageError(`--cluster: got ${JSON.stringify(cluster)}, the inventory has ${known.join(', ')}.`);
         }
         const changes = await schedules.apply(
-          wantedSchedules(inventory, cluster),
+          listDesiredSchedules(inventory, cluster),
           cluster === undefined ? known : [cluster],
         );
         listScheduleWarnings(inventory)
@@ -58,7 +58,7 @@ function listCommand(): Command {
     .addOption(outputOption())
     .action(({ output }: OutputOptions) =>
       withSession(async ({ schedules, settings: { inventory } }) => {
-        const shown = await shownSchedules(inventory, schedules);
+        const shown = await listScheduleStatuses(inventory, schedules);
         shown.flatMap(({ warnings = [] }) => warnings.map(formatScheduleWarning)).forEach(printWarning);
         if (output === 'json') printJson(shown);
         else printText(renderSchedules(printable(shown)).join('\n'));
@@ -67,7 +67,7 @@ function listCommand(): Command {
 }
 
 function pauseCommand(): Command {
-  return acting('pause', 'start nothing until it is resumed').action((id: string, options: ActOptions) =>
+  return noteCommand('pause', 'start nothing until it is resumed').action((id: string, options: ActOptions) =>
     withSession(async ({ schedules }) => {
       await schedules.pause(id, noteOf(options));
       answer(id, options, 'paused');
@@ -76,7 +76,7 @@ function pauseCommand(): Command {
 }
 
 function resumeCommand(): Command {
-  return acting('resume', 'go on after a pause').action((id: string, options: ActOptions) =>
+  return noteCommand('resume', 'go on after a pause').action((id: string, options: ActOptions) =>
     withSession(async ({ schedules }) => {
       await schedules.resume(id, noteOf(options));
       answer(id, options, 'resumed');
@@ -104,7 +104,7 @@ function triggerCommand(): Command {
     );
 }
 
-function acting(name: string, summary: string): Command {
+function noteCommand(name: string, summary: string): Command {
   return new Command(name)
     .summary(summary)
     .argument('<schedule>', '`<scenario>/<cluster>`, as `rekindle schedules list` shows it')
@@ -122,7 +122,7 @@ function answer(id: string, { output }: OutputOptions, done: string): void {
   else printText(`${done} ${printable(id)}`);
 }
 
-export function renderSchedules(schedules: readonly ShownSchedule[]): string[] {
+export function renderSchedules(schedules: readonly ScheduleStatus[]): string[] {
   if (schedules.length === 0) return ['no schedules; write them into the inventory, then `rekindle schedules apply`'];
   return columns([
     ['schedule', 'when', 'state', 'next (UTC)', 'last (UTC)', 'missed', 'skipped'],
@@ -138,7 +138,7 @@ export function renderSchedules(schedules: readonly ShownSchedule[]): string[] {
   ]);
 }
 
-function stateOf(kept: KeptSchedule | null): string {
+function stateOf(kept: StoredSchedule | null): string {
   if (kept === null) return 'not applied';
   if (kept.unreadable !== undefined) return `unreadable (${kept.unreadable.cause})`;
   if (!kept.ours) return 'not ours';

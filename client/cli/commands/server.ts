@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { readServerEnvironment } from '../../../config/environment/server-environment.ts';
 import { withSession } from '../../session.ts';
-import { printAside, printText, UsageError } from '../output.ts';
+import { printStderr, printText, UsageError } from '../output.ts';
 
 interface ServerCommandOptions {
   readonly tlsCert?: string;
@@ -46,7 +46,7 @@ async function serve({
   const { startServer } = await import('../../../server/main.ts');
   await withSession(async (session) => {
     const server = await startServer(session, readServerEnvironment(), { tls, behindProxy });
-    printAside(`server at ${server.url}`);
+    printStderr(`server at ${server.url}`);
     await new Promise<void>((resolve) => {
       process.once('SIGTERM', () => resolve());
       process.once('SIGINT', () => resolve());

@@ -4,10 +4,10 @@ import { readRemoteServer } from '../../../config/environment/server-environment
 import { loadSettings } from '../../../config/settings.ts';
 import { scenarios } from '../../../workflows/scenarios/index.ts';
 import type { StartedRecovery } from '../../recoveries/listed-recovery.ts';
-import { followToEnd } from '../ended.ts';
+import { withRecoveries } from '../backend.ts';
 import { deadlineOf, type RecoveryOptions, readRecovery, recoveryCommand, timeoutOption } from '../options.ts';
-import { printAside, printJson, printText } from '../output.ts';
-import { withRecoveries } from '../reach.ts';
+import { followToEnd } from '../outcome.ts';
+import { printJson, printStderr, printText } from '../output.ts';
 
 interface StartOptions extends RecoveryOptions {
   readonly wait?: boolean;
@@ -35,7 +35,7 @@ async function start(slug: string, options: StartOptions): Promise<void> {
     const json = options.output === 'json';
     const started = await recoveries.start(scenario, input);
     const { workflowId, runId } = started;
-    const say = json ? printAside : printText;
+    const say = json ? printStderr : printText;
     say(`started ${workflowId} (run ${runId})`);
     if (environment.uiUrl !== null && settings !== null) {
       say(uiAddress(environment.uiUrl, settings.inventory.temporal.namespace, started));

@@ -1,12 +1,12 @@
 import { createInterface } from 'node:readline/promises';
 import { Argument, Command } from 'commander';
 import type { Decision, Progress } from '../../../contracts/recovery/progress.ts';
-import { shownLine } from '../../../lib/shown-text.ts';
+import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { terminationWarning } from '../../recoveries/terminate.ts';
 import { terminationReason } from '../../recoveries/termination-record.ts';
-import { askLine } from '../ask-person.ts';
-import { type OutputOptions, outputOption, printAside, printJson, printText, styleOf, UsageError } from '../output.ts';
-import { actorOf, withRecoveries } from '../reach.ts';
+import { actorOf, withRecoveries } from '../backend.ts';
+import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf, UsageError } from '../output.ts';
+import { promptLine } from '../prompt.ts';
 import { printable } from '../render/format.ts';
 import { renderPlan } from '../render/progress.ts';
 
@@ -22,7 +22,7 @@ export function approveCommand(): Command {
     .option('--reject', 'reject the plan: the recovery ends refused')
     .action((workflowId: string, options: SteerOptions & { plan?: string; reject?: boolean }) =>
       withRecoveries(async ({ recoveries, steering }) => {
-        const by = acted(options);
+        const by = readActor(options);
         const decision = options.reject === true ? 'reject' : 'approve';
         const progress = await recoveries.progress(workflowId);
         const planHash = options.plan ?? (await readPlan(progress, decision));
@@ -34,13 +34,13 @@ export function approveCommand(): Command {
 export function pauseCommand(): Command {
   return steeringCommand('pause', 'let the running step finish and hold the next one').action(
     (workflowId: string, options: SteerOptions) =>
-      withRecoveries(({ steering }) => answer(workflowId, options, steering.pause(workflowId, acted(options)))),
+      withRecoveries(({ steering }) => answer(workflowId, options, steering.pause(workflowId, readActor(options)))),
   );
 }
 
 export function resumeCommand(): Command {
   return steeringCommand('resume', 'go on after a pause').action((workflowId: string, options: SteerOptions) =>
-    withRecoveries(({ steering }) => answer(workflowId, options, steering.resume(workflowId, acted(options)))),
+    withRecoveries(({ steering }) => answer(workflowId, options, steering.resume(workflowId, readActor(options)))),
   );
 }
 
@@ -49,7 +49,7 @@ export function cancelCommand(): Command {
     .option('--through-temporal', 'ask Temporal at once, as is done by itself when no worker answers')
     .action((workflowId: string, options: SteerOptions & { throughTemporal?: boolean }) =>
       withRecoveries(async ({ steering }) => {
-        const by = acted(options);
+        const by = readActor(options);
         const asked = options.throughTemporal
           ? steering.cancelThroughTemporal(workflowId, by)
           : steering.cancel(workflowId, by);
@@ -76,13 +76,13 @@ export function terminateCommand(): Command {
       if (options.yes !== true) await confirmTermination(workflowId);
       const reply = await withRecoveries(({ steering }) => steering.terminate(workflowId, record));
       if (options.output === 'json') printJson({ workflowId, answer: reply });
-      else printText(reply.split('\n').map(shownLine).join('\n'));
+      else printText(reply.split('\n').map(sanitizeLine).join('\n'));
     });
 }
 
 async function confirmTermination(workflowId: string): Promise<void> {
-  printAside(terminationWarning);
-  const reply = await askLine(`\nTerminate ${shownLine(workflowId)}? [y/N] `);
+  printStderr(terminationWarning);
+  const reply = await promptLine(`\nTerminate ${sanitizeLine(workflowId)}? [y/N] `);
   if (!/^y(es)?$/i.test(reply ?? ''))
     throw new UsageError('not confirmed, so nothing was terminated. To confirm without a prompt, add --yes.');
 }
@@ -93,9 +93,9 @@ export function decideCommand(): Command {
     .option('--step <id>', 'the step that you decide about; default: the one that waits')
     .action((workflowId: string, decision: Decision, options: SteerOptions & { step?: string }) =>
       withRecoveries(async ({ recoveries, steering }) => {
-        const by = acted(options);
+        const by = readActor(options);
         const progress = await recoveries.progress(workflowId);
-        const stepId = options.step ?? parkedStep(progress);
+        const stepId = options.step ?? getBlockedStep(progress);
         await answer(workflowId, options, steering.decide(progress, { ...by, decision, stepId }));
       }),
     );
@@ -111,17 +111,17 @@ function steeringCommand(name: string, what: string): Command {
     .addOption(outputOption());
 }
 
-function acted({ actor, reason, comment = reason }: SteerOptions) {
+function readActor({ actor, reason, comment = reason }: SteerOptions) {
   return { actor: actorOf(actor), ...(comment === undefined ? {} : { comment }) };
 }
 
 async function answer(workflowId: string, { output }: OutputOptions, update: Promise<string>): Promise<void> {
   const reply = await update;
   if (output === 'json') printJson({ workflowId, answer: reply });
-  else printText(shownLine(reply));
+  else printText(sanitizeLine(reply));
 }
 
-function parkedStep({ operatorRequest, workflowId, standstill, phase }: Progress): string {
+function getBlockedStep({ operatorRequest, workflowId, standstill, phase }: Progress): string {
   if (operatorRequest !== null) return operatorRequest.stepId;
   throw new UsageError(`no step of ${workflowId} waits for a decision: it is ${standstill ?? phase}.`);
 }
@@ -131,7 +131,7 @@ async function readPlan({ plan, standstill, phase, workflowId }: Progress, decis
   if (plan === null || standstill !== 'awaiting-approval') {
     throw new UsageError(`${workflowId} awaits no approval: it is ${standstill ?? phase}.`);
   }
-  printAside(renderPlan(printable(plan), styleOf(process.stderr)).join('\n'));
+  printStderr(renderPlan(printable(plan), styleOf(process.stderr)).join('\n'));
   if (process.stdin.isTTY !== true) {
     throw new UsageError(
       `--plan: give the hash of the plan that you read: rekindle approve ${workflowId} --plan ${plan.hash}`,

@@ -6,17 +6,17 @@ import {
   type RestorePoint,
 } from '../../../workflows/shared/restore-points/contract.ts';
 import type { Style } from './format.ts';
-import { columns, minute } from './format.ts';
+import { columns, formatMinute } from './format.ts';
 
 /** `-o json` is not truncated. */
-const mostRows = 40;
-const mostExposed = 20;
+const maxRows = 40;
+const maxExposed = 20;
 
 /** Backup tools, unprotected PVCs, then the restore points, newest first. */
 export function renderBackups(found: ClusterBackups, style: Style): string[] {
   const { cluster, namespace, claim, velero, tools, points, pointsOmitted, unread } = found;
   const scope = [cluster, namespace, claim].filter((part) => part !== null).join('/');
-  const rows = points.slice(0, mostRows);
+  const rows = points.slice(0, maxRows);
   const more = points.length - rows.length + pointsOmitted;
   const unusable = rows.filter(({ because }) => because !== null);
   return [
@@ -40,7 +40,7 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
 
 function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style: Style): string[] {
   if (exposed.length === 0) return claims === 0 ? [] : ['', style.good('Every claim has a copy in another region.')];
-  const shown = exposed.slice(0, mostExposed);
+  const shown = exposed.slice(0, maxExposed);
   const more = exposed.length - shown.length + exposedOmitted;
   return [
     '',
@@ -54,7 +54,7 @@ function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style
 function rowOf(point: RestorePoint): string[] {
   const { kind, maker, claim, namespaces, name, takenAt, ageSeconds, sizeBytes, usable, because, provedAt } = point;
   return [
-    takenAt === null ? 'unknown' : minute(takenAt),
+    takenAt === null ? 'unknown' : formatMinute(takenAt),
     ageSeconds === null ? '' : duration(ageSeconds),
     maker === null ? pointKinds[kind] : `${pointKinds[kind]} (${snapshotMakers[maker]})`,
     claim ?? (namespaces.join(' ') || 'unknown'),
@@ -62,7 +62,7 @@ function rowOf(point: RestorePoint): string[] {
     placeOf(point),
     sizeBytes === null ? '' : size(sizeBytes),
     usable ? (because === null ? 'yes' : 'yes, but') : 'NO',
-    provedAt === null ? 'never' : minute(provedAt),
+    provedAt === null ? 'never' : formatMinute(provedAt),
   ];
 }
 

@@ -2,7 +2,7 @@
  * Renders command output for a terminal. This file has the shared styles, tables and escaping; the other files each
  * render one view.
  */
-import { shownLine, shownText } from '../../../lib/shown-text.ts';
+import { sanitizeLine, sanitizeText } from '../../../lib/sanitize.ts';
 
 /** `plain` is for pipes and NO_COLOR. */
 export interface Style {
@@ -40,7 +40,7 @@ export function columns(given: readonly (readonly string[])[]): string[] {
 }
 
 /** `2026-01-01 04:30` from an ISO 8601 time in UTC. */
-export function minute(at: string): string {
+export function formatMinute(at: string): string {
   return at.slice(0, 16).replace('T', ' ');
 }
 
@@ -49,11 +49,11 @@ export function minute(at: string): string {
  * plan. A top-level string keeps its line breaks; nested strings become one line each.
  */
 export function printable<T>(value: T): T {
-  return (typeof value === 'string' ? shownText(value) : cleaned(value)) as T;
+  return (typeof value === 'string' ? sanitizeText(value) : cleaned(value)) as T;
 }
 
 function cleaned(value: unknown): unknown {
-  if (typeof value === 'string') return shownLine(value);
+  if (typeof value === 'string') return sanitizeLine(value);
   if (Array.isArray(value)) return value.map(cleaned);
   if (value === null || typeof value !== 'object' || value instanceof Date) return value;
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, cleaned(inner)]));

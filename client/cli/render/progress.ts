@@ -31,7 +31,7 @@ export function renderProgress(progress: Progress, now: number, style: Style, wi
     ...(progress.steps.length > 0 ? ['', ...stepLines(progress.steps, now, style)] : []),
     ...evidenceLines(progress, style),
     ...listWaitsOutsideSteps(progress).map((line) => `waiting: ${line}`),
-    ...whatNext(progress, style, withCommands),
+    ...renderNextActions(progress, style, withCommands),
     ...(result === null ? [] : ['', ...renderResult(result, style)]),
   ];
 }
@@ -57,7 +57,7 @@ function stepLines(steps: readonly StepProgress[], now: number, style: Style): s
   const lines = columns(
     steps.map((step) => [` ${marks[step.state]} ${step.title}`, took(step, now), step.detail || step.target]),
   );
-  return lines.map((line, index) => emphasised(line, steps[index]?.state ?? 'pending', style));
+  return lines.map((line, index) => styleStepLine(line, steps[index]?.state ?? 'pending', style));
 }
 
 function took({ startedAt, endedAt, state }: StepProgress, now: number): string {
@@ -65,7 +65,7 @@ function took({ startedAt, endedAt, state }: StepProgress, now: number): string 
   return duration(((state === 'running' ? now : (endedAt ?? now)) - startedAt) / 1000);
 }
 
-function emphasised(line: string, state: StepState, style: Style): string {
+function styleStepLine(line: string, state: StepState, style: Style): string {
   if (state === 'pending') return style.dim(line);
   if (state === 'running') return style.bold(line);
   if (state === 'done') return style.good(line);
@@ -84,7 +84,7 @@ function evidenceLines({ evidence }: Progress, style: Style): string[] {
 }
 
 /** The cause of a stopped step, and the commands that an operator can type now. They need a Temporal service, so `run` omits them. */
-export function whatNext(progress: Progress, style: Style, withCommands = true): string[] {
+export function renderNextActions(progress: Progress, style: Style, withCommands = true): string[] {
   const { workflowId, standstill, plan, operatorRequest } = progress;
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const { title, code, message, next, allowed, stepId } = operatorRequest;
@@ -152,7 +152,7 @@ export function renderResult(result: RecoveryResult, style: Style): string[] {
 }
 
 /** Log lines for the changes between two progress snapshots. `before` is null at first. */
-export function changes(before: Progress | null, after: Progress, style: Style, withCommands = true): string[] {
+export function renderChanges(before: Progress | null, after: Progress, style: Style, withCommands = true): string[] {
   const noted = newEntries(before?.timeline ?? [], after.timeline).map(({ at, what, actor }) => ({
     at,
     line: actor === null ? what : `${actor}: ${what}`,
@@ -165,7 +165,7 @@ export function changes(before: Progress | null, after: Progress, style: Style, 
       line: `${title} (${target})${formatTotalRemaining(after)}`,
     }));
   const lines = [...noted, ...begun].sort((left, right) => left.at - right.at);
-  return [...lines.map(({ at, line }) => `${clock(at)} ${line}`), ...halted(before, after, style, withCommands)];
+  return [...lines.map(({ at, line }) => `${clock(at)} ${line}`), ...renderNewWait(before, after, style, withCommands)];
 }
 
 /** The timeline of a final report also has the entries of child recoveries, so it does not always extend the live one. */
@@ -184,7 +184,7 @@ export function heartbeat(progress: Progress, now: number, style: Style): string
 }
 
 /** The plan and next commands, printed once each time the recovery starts to wait for an operator. */
-function halted(before: Progress | null, after: Progress, style: Style, withCommands: boolean): string[] {
+function renderNewWait(before: Progress | null, after: Progress, style: Style, withCommands: boolean): string[] {
   const { standstill, plan, operatorRequest } = after;
   const same =
     before?.standstill === standstill &&
@@ -192,7 +192,7 @@ function halted(before: Progress | null, after: Progress, style: Style, withComm
     before?.operatorRequest?.since === operatorRequest?.since;
   if (standstill === null || same) return [];
   const asked = standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style)] : [];
-  return [...asked, ...whatNext(after, style, withCommands)];
+  return [...asked, ...renderNextActions(after, style, withCommands)];
 }
 
 function formatTotalRemaining({ etaSeconds }: Progress): string {

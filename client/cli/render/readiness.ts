@@ -2,17 +2,21 @@ import { duration } from '../../../lib/text.ts';
 import type { Finding } from '../../../worker/doctor/finding.ts';
 import type {
   ClusterReadiness,
-  JudgedTarget,
   Readiness,
   TargetKind,
+  TargetReadiness,
 } from '../../../workflows/services/readiness/contract.ts';
 import type { Style } from './format.ts';
-import { columns, minute } from './format.ts';
+import { columns, formatMinute } from './format.ts';
 
 /** `-o json` is not truncated. */
-const mostRows = 40;
+const maxRows = 40;
 
-const words: Readonly<Record<Readiness, string>> = { ready: 'ready', partly: 'partly ready', 'not-ready': 'NOT READY' };
+const readinessLabels: Readonly<Record<Readiness, string>> = {
+  ready: 'ready',
+  partly: 'partly ready',
+  'not-ready': 'NOT READY',
+};
 const plurals: Readonly<Record<TargetKind, string>> = { etcd: 'etcd', namespace: 'namespaces', claim: 'claims' };
 
 /** The verdict, each problem with its fix, then each target with its recovery source. */
@@ -20,10 +24,10 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
   const { cluster, madeAt, readiness, score, parts, excluded, reasons, reasonsOmitted, targets, targetsOmitted } =
     found;
   const paint = { ready: style.good, partly: style.warn, 'not-ready': style.bad };
-  const rows = targets.slice(0, mostRows);
+  const rows = targets.slice(0, maxRows);
   const more = targets.length - rows.length + targetsOmitted;
   return [
-    `${style.bold(cluster)}: ${paint[readiness](words[readiness])}, ${score} of 100 points, at ${minute(madeAt)} UTC`,
+    `${style.bold(cluster)}: ${paint[readiness](readinessLabels[readiness])}, ${score} of 100 points, at ${formatMinute(madeAt)} UTC`,
     ...columns(
       parts.map((part) => [
         `  ${plurals[part.kind]}`,
@@ -46,13 +50,13 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
   ];
 }
 
-function rowOf({ kind, name, readiness, source, ageSeconds, provedAt }: JudgedTarget): string[] {
+function rowOf({ kind, name, readiness, source, ageSeconds, provedAt }: TargetReadiness): string[] {
   return [
     name === '' ? kind : `${kind} ${name}`,
-    words[readiness],
+    readinessLabels[readiness],
     source ?? 'nothing',
     ageSeconds === null ? 'unknown' : duration(ageSeconds),
-    provedAt === null ? 'never' : minute(provedAt),
+    provedAt === null ? 'never' : formatMinute(provedAt),
   ];
 }
 

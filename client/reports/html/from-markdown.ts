@@ -7,21 +7,21 @@ import { table } from './page.ts';
  * markup is escaped, and only links within the page become links.
  */
 export function fromMarkdown(text: string): Html {
-  return html`${shownAll(Lexer.lex(text))}`;
+  return html`${renderTokens(Lexer.lex(text))}`;
 }
 
-function shownAll(tokens: readonly Token[]): Shown {
-  return tokens.map((token) => shown(token as MarkedToken));
+function renderTokens(tokens: readonly Token[]): Shown {
+  return tokens.map((token) => renderToken(token as MarkedToken));
 }
 
-function shown(token: MarkedToken): Shown {
+function renderToken(token: MarkedToken): Shown {
   switch (token.type) {
     case 'heading':
-      return html`<h${token.depth} id="${anchorOf(token.text)}">${shownAll(token.tokens)}</h${token.depth}>\n`;
+      return html`<h${token.depth} id="${anchorOf(token.text)}">${renderTokens(token.tokens)}</h${token.depth}>\n`;
     case 'paragraph':
-      return html`<p>${shownAll(token.tokens)}</p>\n`;
+      return html`<p>${renderTokens(token.tokens)}</p>\n`;
     case 'blockquote':
-      return html`<blockquote>${shownAll(token.tokens)}</blockquote>\n`;
+      return html`<blockquote>${renderTokens(token.tokens)}</blockquote>\n`;
     case 'code':
       return html`<pre>${lines(token.text)}</pre>\n`;
     case 'list':
@@ -30,29 +30,29 @@ function shown(token: MarkedToken): Shown {
       return table(
         '',
         token.header.map(({ text }) => text),
-        token.rows.map((row) => row.map(({ tokens }) => shownAll(tokens))),
+        token.rows.map((row) => row.map(({ tokens }) => renderTokens(tokens))),
       );
     case 'checkbox':
       return token.checked ? '☑ ' : '☐ ';
     case 'strong':
-      return html`<strong>${shownAll(token.tokens)}</strong>`;
+      return html`<strong>${renderTokens(token.tokens)}</strong>`;
     case 'em':
-      return html`<em>${shownAll(token.tokens)}</em>`;
+      return html`<em>${renderTokens(token.tokens)}</em>`;
     case 'codespan':
       return html`<code>${token.text}</code>`;
     case 'link':
-      return token.href.startsWith('#') ? html`<a href="${token.href}">${shownAll(token.tokens)}</a>` : token.raw;
+      return token.href.startsWith('#') ? html`<a href="${token.href}">${renderTokens(token.tokens)}</a>` : token.raw;
     case 'escape':
       return token.text;
     case 'text':
-      return token.tokens === undefined ? lines(token.raw) : shownAll(token.tokens);
+      return token.tokens === undefined ? lines(token.raw) : renderTokens(token.tokens);
     default:
       return lines(token.raw);
   }
 }
 
 function listOf({ ordered, start, items }: Tokens.List): Html {
-  const all = items.map(({ tokens }) => html`<li>${shownAll(tokens)}</li>\n`);
+  const all = items.map(({ tokens }) => html`<li>${renderTokens(tokens)}</li>\n`);
   return ordered ? html`<ol start="${start}">${all}</ol>\n` : html`<ul>${all}</ul>\n`;
 }
 

@@ -2,7 +2,7 @@
  * An escaping HTML template. The other files of this folder use it to render reports, indexes and readiness as
  * self-contained pages.
  */
-import { shownLine } from '../../../lib/shown-text.ts';
+import { sanitizeLine } from '../../../lib/sanitize.ts';
 
 /** Trusted markup. Parsed input can never be an instance, so external text is never treated as markup. */
 export class Html {
@@ -17,7 +17,7 @@ export type Shown = string | number | Html | readonly Shown[];
 
 /** Template tag that escapes each value for text and quoted attributes. Nothing else creates `Html`. */
 export function html(words: TemplateStringsArray, ...values: readonly Shown[]): Html {
-  return new Html(words.reduce((text, word, index) => text + escaped(values[index - 1] ?? '') + word));
+  return new Html(words.reduce((text, word, index) => text + escapeValue(values[index - 1] ?? '') + word));
 }
 
 /** Renders spans between backticks as code. */
@@ -36,8 +36,8 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-function escaped(value: Shown): string {
+function escapeValue(value: Shown): string {
   if (value instanceof Html) return value.text;
-  if (Array.isArray(value)) return value.map(escaped).join('');
-  return shownLine(String(value)).replaceAll(/[&<>"']/g, (found) => entities[found] ?? '');
+  if (Array.isArray(value)) return value.map(escapeValue).join('');
+  return sanitizeLine(String(value)).replaceAll(/[&<>"']/g, (found) => entities[found] ?? '');
 }

@@ -99,8 +99,8 @@ function runSection(runs: readonly IndexedRun[]): Html {
           badge(stateOf(listed)),
           utc(listed.startedAt.getTime()),
           listed.closedAt === null ? '–' : duration((listed.closedAt.getTime() - listed.startedAt.getTime()) / 1000),
-          time === undefined ? 'unknown' : judged(time.measured, time.verdict),
-          loss === undefined ? 'unknown' : judged(loss.measured, loss.verdict),
+          time === undefined ? 'unknown' : withVerdict(time.measured, time.verdict),
+          loss === undefined ? 'unknown' : withVerdict(loss.measured, loss.verdict),
           file === null
             ? 'not available'
             : html`<a href="${file}">Report<span class="unseen"> of ${name}, ${utc(listed.startedAt.getTime())}</span></a>`,
@@ -111,7 +111,7 @@ function runSection(runs: readonly IndexedRun[]): Html {
 }
 
 /** Shows only met and missed targets: a column full of "no target" would hide the missed ones. */
-function judged(measured: string, verdict: Badge): Shown {
+function withVerdict(measured: string, verdict: Badge): Shown {
   return verdict.tone === 'good' || verdict.tone === 'bad' ? html`${measured} ${badge(verdict)}` : measured;
 }
 

@@ -22,20 +22,26 @@ export function reportPage(report: Report, warnings: readonly string[] = []): st
     title,
     html`<h1>${title}</h1>
 ${warnings.map(warning)}<p>${badge(resultBadge(report.result?.status ?? null))}</p>
-<p class="lead">${story(report)}</p>
+<p class="lead">${summarize(report)}</p>
 ${[result(report), times(report), drillSection(report), timelineSection(report), evidence(report), decisions(report), planSection(report), postMortem(report), identity(report)]}`,
   );
 }
 
-function result({ result: ended, problems, undone, left }: Report): Html {
-  const next = ended !== null && 'next' in ended ? html`<p><strong>Next:</strong> ${withCode(ended.next)}</p>\n` : '';
-  const code = ended !== null && 'reason' in ended ? html`<p>Reason: ${withCode(ended.reason)}</p>\n` : '';
+function result({ result: describeResult, problems, undone, left }: Report): Html {
+  const next =
+    describeResult !== null && 'next' in describeResult
+      ? html`<p><strong>Next:</strong> ${withCode(describeResult.next)}</p>\n`
+      : '';
+  const code =
+    describeResult !== null && 'reason' in describeResult
+      ? html`<p>Reason: ${withCode(describeResult.reason)}</p>\n`
+      : '';
   const named = (title: string, items: readonly string[]) =>
     items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items.map(withCode))}`;
   return section(
     'result',
     'Result',
-    html`<p>${badge(resultBadge(ended?.status ?? null))}</p>
+    html`<p>${badge(resultBadge(describeResult?.status ?? null))}</p>
 ${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Undone', undone)}${named('Left as it is', left)}`,
   );
 }
@@ -117,10 +123,10 @@ function identity(report: Report): Html {
 }
 
 /** A one-paragraph summary of the recovery. */
-function story(report: Report): Html {
+function summarize(report: Report): Html {
   const { result, times, startedAt, endedAt } = report;
   const who = report.requestedBy ?? 'somebody unknown';
-  const because = report.reason === null ? '' : html` The reason given: ${told(report.reason)}`;
+  const because = report.reason === null ? '' : html` The reason given: ${renderSentence(report.reason)}`;
   const doing = report.dryRun ? `had ${report.slug} planned as a dry run` : `started ${report.slug}`;
   const cluster = `the cluster ${report.cluster}`;
   const what = report.target === '' ? cluster : `${report.target} on ${cluster}`;
@@ -133,31 +139,31 @@ function story(report: Report): Html {
   return html`On ${utc(startedAt)}, ${who} ${doing} for ${what}.${because} ${
     result === null
       ? 'There was no result when this report was made: it was still running, or it broke off.'
-      : html`After ${took} it ${ended(result)}`
+      : html`After ${took} it ${describeResult(result)}`
   }${lost}${checks(report)}`;
 }
 
-function ended(result: RecoveryResult): Html {
+function describeResult(result: RecoveryResult): Html {
   switch (result.status) {
     case 'recovered':
-      return html`was recovered: ${told(result.summary)}`;
+      return html`was recovered: ${renderSentence(result.summary)}`;
     case 'planned':
-      return html`had a plan, and nothing was changed: ${told(result.summary)}`;
+      return html`had a plan, and nothing was changed: ${renderSentence(result.summary)}`;
     case 'nothing-to-do':
-      return html`ended with nothing to do: ${told(result.message)}`;
+      return html`ended with nothing to do: ${renderSentence(result.message)}`;
     case 'refused':
-      return html`was refused: ${told(result.message)}`;
+      return html`was refused: ${renderSentence(result.message)}`;
     case 'partial':
       return html`was recovered in part, with ${plural(result.problems.length, 'problem')} left.`;
     case 'cancelled':
-      return html`was cancelled: ${told(result.reason)} Of its effects, ${result.undone.length} were undone and ${result.left.length} left.`;
+      return html`was cancelled: ${renderSentence(result.reason)} Of its effects, ${result.undone.length} were undone and ${result.left.length} left.`;
     default:
       return html`ended in a way that this version does not know.`;
   }
 }
 
 /** Formats each text separately, so that an unpaired backtick cannot reach into the next. */
-function told(text: string): Html {
+function renderSentence(text: string): Html {
   return withCode(sentence(text));
 }
 

@@ -53,21 +53,21 @@ export interface Bar {
 }
 
 /** The table next to the chart lists all rows. */
-const mostBars = 60;
+const maxBars = 60;
 /** Fits a 390 px screen at a 13 px font. */
 const longestLabel = 50;
 /** Minimum bar width as a fraction of the chart, so that an instant step stays visible. */
 const narrowest = 0.006;
 const rowHeight = 40;
 const axisHeight = 22;
-const mostMarks = 4;
+const maxTicks = 4;
 
 /**
  * A Gantt chart as SVG. Positions are percentages and the font size is fixed, so it scales to any width. Screen
  * readers see one image, so the caller must add a table with the same data.
  */
 export function gantt(title: string, bars: readonly Bar[]): Html {
-  const drawn = bars.slice(0, mostBars);
+  const drawn = bars.slice(0, maxBars);
   const from = Math.min(...drawn.map((bar) => bar.from));
   const span = Math.max(1000, Math.max(...drawn.map((bar) => bar.to)) - from);
   const height = drawn.length * rowHeight + axisHeight;
@@ -78,28 +78,28 @@ export function gantt(title: string, bars: readonly Bar[]): Html {
   return html`<svg role="img" aria-labelledby="gantt-title gantt-desc" height="${height}" xmlns="http://www.w3.org/2000/svg">
 <title id="gantt-title">${title}</title>
 <desc id="gantt-desc">${description}</desc>
-${marks(seconds).map((at) => {
+${listAxisTicks(seconds).map((at) => {
   const x = percent(at * 1000);
   return html`<line x1="${x}" x2="${x}" y1="0" y2="${height - axisHeight}" /><text class="tick" x="${x}" y="${height - 6}">${duration(at)}</text>\n`;
 })}${drawn.map((bar, row) => {
   const top = row * rowHeight;
   const width = percent(Math.max(bar.to - bar.from, span * narrowest));
-  return html`<text x="0" y="${top + 14}">${cut(`${duration((bar.to - bar.from) / 1000)}: ${bar.name}`)}</text><rect class="${bar.kind}" x="${percent(bar.from - from)}" y="${top + 20}" width="${width}" height="12" rx="2" />\n`;
+  return html`<text x="0" y="${top + 14}">${truncateLabel(`${duration((bar.to - bar.from) / 1000)}: ${bar.name}`)}</text><rect class="${bar.kind}" x="${percent(bar.from - from)}" y="${top + 20}" width="${width}" height="12" rx="2" />\n`;
 })}</svg>
 `;
 }
 
 /** Axis ticks in seconds from the start. The last tick leaves room for its label. */
-export function marks(seconds: number): number[] {
+export function listAxisTicks(seconds: number): number[] {
   const ticks = scaleUtc()
     .domain([0, seconds * 850])
-    .ticks(mostMarks - 1);
+    .ticks(maxTicks - 1);
   const whole = ticks.map((tick) => tick.getTime() / 1000).filter(Number.isInteger);
   // The count is only a hint to the scale.
-  return whole.filter((_at, index) => index % Math.ceil(whole.length / mostMarks) === 0);
+  return whole.filter((_at, index) => index % Math.ceil(whole.length / maxTicks) === 0);
 }
 
-function cut(label: string): string {
+function truncateLabel(label: string): string {
   const letters = [...label];
   return letters.length <= longestLabel ? label : `${letters.slice(0, longestLabel - 1).join('')}…`;
 }
@@ -111,7 +111,7 @@ export function timelineSection(report: Report): Html {
   return section(
     'timeline',
     'Timeline',
-    html`${bars.length === 0 ? '' : [gantt('What took how long', bars), inWords(bars)]}${stepsTable(report)}${
+    html`${bars.length === 0 ? '' : [gantt('What took how long', bars), barsTable(bars)]}${stepsTable(report)}${
       events.length === 0
         ? html`<p>Nothing was recorded.</p>`
         : table('Everything that was recorded', ['When', 'What', 'By'], events)
@@ -119,7 +119,7 @@ export function timelineSection(report: Report): Html {
   );
 }
 
-function inWords(bars: readonly Bar[]): Html {
+function barsTable(bars: readonly Bar[]): Html {
   return table(
     'The picture in words',
     ['What', 'Begun', 'Ended', 'Took'],

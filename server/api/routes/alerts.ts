@@ -1,19 +1,24 @@
 import type { z } from 'zod';
 import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { leftOut, type Notification, notificationSchema, signalsOf } from '../../alerts/alertmanager.ts';
+import {
+  fetchTruncatedAlerts,
+  type Notification,
+  notificationSchema,
+  toAlertSignals,
+} from '../../alerts/alertmanager.ts';
 import { summarizeDeferredStart } from '../../alerts/deferred-starts.ts';
+import { type AlertMatch, matchAlert } from '../../alerts/match-alert.ts';
 import type { Signal } from '../../alerts/signal.ts';
-import { awsEventSchema, signalOf } from '../../alerts/signal.ts';
-import { type Wish, wishOf } from '../../alerts/wanted-start.ts';
-import { type Caller, may, rolesOf } from '../../auth/caller.ts';
-import { deferredStarts, takenAlerts } from '../answers.ts';
+import { awsEventSchema, toAwsSignal } from '../../alerts/signal.ts';
+import { type Caller, formatRoles, hasRole } from '../../auth/caller.ts';
 import { type Api, type Call, type Operation, operation } from '../operation.ts';
+import { alertsResponse, deferredStarts } from '../response-schemas.ts';
 
 /** Maximum number of alerts named in an error. Alertmanager logs the response on one line. */
-const mostNamed = 10;
+const maxNamedAlerts = 10;
 
-type TakenAlert = z.infer<typeof takenAlerts>['alerts'][number];
+type ProcessedAlert = z.infer<typeof alertsResponse>['alerts'][number];
 
 /**
  * A webhook returns 2xx only after Temporal has stored every started or deferred recovery. Unusable alerts are
@@ -29,14 +34,14 @@ export const alerts: readonly Operation[] = [
     webhook: true,
     refusals: [422],
     body: notificationSchema,
-    answers: takenAlerts,
+    answers: alertsResponse,
     async handle(api, call) {
-      const came = await take(api, call, signalsOf(call.body));
-      const { left, trouble } = await leftOutOf(api, call.body);
-      const more = await take(api, call, left);
+      const came = await processSignals(api, call, toAlertSignals(call.body));
+      const { left, trouble } = await loadTruncatedAlerts(api, call.body);
+      const more = await processSignals(api, call, left);
       // A transient error takes precedence: after a 503 the sender resends the whole group.
       if (trouble?.code === 'unavailable') throw trouble;
-      refuseUnusable([...came.unusable, ...more.unusable]);
+      rejectUnusableAlerts([...came.unusable, ...more.unusable]);
       if (trouble !== null) throw trouble;
       return { body: { alerts: [...came.taken, ...more.taken] } };
     },
@@ -50,10 +55,10 @@ export const alerts: readonly Operation[] = [
     webhook: true,
     refusals: [422],
     body: awsEventSchema,
-    answers: takenAlerts,
+    answers: alertsResponse,
     async handle(api, call) {
-      const { taken, unusable } = await take(api, call, [signalOf(call.body)]);
-      refuseUnusable(unusable);
+      const { taken, unusable } = await processSignals(api, call, [toAwsSignal(call.body)]);
+      rejectUnusableAlerts(unusable);
       return { body: { alerts: taken } };
     },
   }),
@@ -66,7 +71,7 @@ export const alerts: readonly Operation[] = [
     answers: deferredStarts,
     async handle({ deferredStarts: store }, { caller }) {
       const visible = (await store.list()).filter(({ record }) =>
-        may(caller, 'viewer', subjectOf(record?.workflowId ?? '', 'own')),
+        hasRole(caller, 'viewer', subjectOf(record?.workflowId ?? '', 'own')),
       );
       const listed = visible.map((one) => ({ ...summarizeDeferredStart(one), problem: store.resolve(one).problem }));
       return { body: { deferredStarts: listed } };
@@ -75,7 +80,7 @@ export const alerts: readonly Operation[] = [
 ];
 
 /** Fetches the alerts that the receiver's `max_alerts` truncated, or returns why that failed. */
-async function leftOutOf(
+async function loadTruncatedAlerts(
   { inventory, metrics }: Api,
   notification: Notification,
 ): Promise<{ readonly left: readonly Signal[]; readonly trouble: RekindleError | null }> {
@@ -93,30 +98,30 @@ async function leftOutOf(
     return { left: [], trouble: new RekindleError('alerts-truncated', message) };
   }
   try {
-    return { left: await leftOut(alertmanager, notification), trouble: null };
+    return { left: await fetchTruncatedAlerts(alertmanager, notification), trouble: null };
   } catch (error) {
     if (error instanceof RekindleError) return { left: [], trouble: error };
     throw error;
   }
 }
 
-async function take(
+async function processSignals(
   api: Api,
   { caller, started }: Pick<Call<unknown, unknown>, 'caller' | 'started'>,
   signals: readonly Signal[],
-): Promise<{ readonly taken: readonly TakenAlert[]; readonly unusable: readonly string[] }> {
+): Promise<{ readonly taken: readonly ProcessedAlert[]; readonly unusable: readonly string[] }> {
   const { alertRules, alertStarts, inventory, metrics } = api;
   const clusters = Object.keys(inventory.clusters);
   const wishes = signals.map((signal) => ({
     signal,
-    wish: allowed(wishOf(signal, alertRules, clusters, caller.actor), caller),
+    wish: authorizeMatch(matchAlert(signal, alertRules, clusters, caller.actor), caller),
   }));
   const wanted = wishes.flatMap(({ wish }) => (wish.kind === 'start' ? [wish.start] : []));
   const results = await alertStarts.bring(wanted, started);
   await alertStarts.note(
     wishes.flatMap(({ wish }) => (wish.kind === 'resolved' && wish.note !== null ? [wish.note] : [])),
   );
-  const taken: TakenAlert[] = [];
+  const taken: ProcessedAlert[] = [];
   const unusable: string[] = [];
   for (const { signal, wish } of wishes) {
     const { fingerprint, source, ignored } = signal;
@@ -143,21 +148,21 @@ async function take(
 }
 
 /** An alert can only start what its sender could start directly. */
-function allowed(wish: Wish, caller: Caller): Wish {
+function authorizeMatch(wish: AlertMatch, caller: Caller): AlertMatch {
   const workflowId =
     wish.kind === 'start' ? wish.start.workflowId : wish.kind === 'resolved' ? wish.note?.workflowId : null;
-  if (!workflowId || may(caller, 'operator', subjectOf(workflowId, 'all'))) return wish;
+  if (!workflowId || hasRole(caller, 'operator', subjectOf(workflowId, 'all'))) return wish;
   if (wish.kind !== 'start') return { kind: 'resolved', note: null };
   return {
     kind: 'unusable',
     rule: wish.start.rule,
-    why: `${caller.actor} is only ${rolesOf(caller)}, and it would start ${workflowId}`,
+    why: `${caller.actor} is only ${formatRoles(caller)}, and it would start ${workflowId}`,
   };
 }
 
-function refuseUnusable(unusable: readonly string[]): void {
+function rejectUnusableAlerts(unusable: readonly string[]): void {
   if (unusable.length === 0) return;
-  const more = unusable.length > mostNamed ? `; and ${unusable.length - mostNamed} more` : '';
-  const named = unusable.slice(0, mostNamed).join('; ');
+  const more = unusable.length > maxNamedAlerts ? `; and ${unusable.length - maxNamedAlerts} more` : '';
+  const named = unusable.slice(0, maxNamedAlerts).join('; ');
   throw new RekindleError('alerts-unusable', `${unusable.length} matched a rule and cannot be used: ${named}${more}`);
 }

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { label, subdomain } from '../../../contracts/name-schemas.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { visibleClusters } from '../../auth/authorize.ts';
-import { answeredClusters } from '../answered-clusters.ts';
-import { backups as answers } from '../answers.ts';
+import { listVisibleClusters } from '../../auth/authorize.ts';
+import { collectClusterResults } from '../cluster-results.ts';
 import { type Operation, operation } from '../operation.ts';
+import { backups as answers } from '../response-schemas.ts';
 
 /** Maximum age of a cached scan. */
-const freshMs = 10 * 60 * 1000;
-const againSeconds = 5;
+const cacheTtlMs = 10 * 60 * 1000;
+const retryAfterSeconds = 5;
 
 const query = z.strictObject({
   cluster: label('the name of a cluster').optional().describe('Of this cluster only; default: all of the inventory.'),
@@ -31,12 +31,12 @@ export const backups: Operation = operation({
     if (claim !== null && namespace === null) {
       throw new RekindleError('invalid-input', 'claim: name its namespace as well');
     }
-    const names = visibleClusters(caller, api.inventory, cluster);
-    const asked = { maxAgeMs: freshMs, deadline: Date.now() };
-    const { clusters, pending } = await answeredClusters(names, (name) =>
+    const names = listVisibleClusters(caller, api.inventory, cluster);
+    const asked = { maxAgeMs: cacheTtlMs, deadline: Date.now() };
+    const { clusters, pending } = await collectClusterResults(names, (name) =>
       api.backups.ask({ cluster: name, namespace, claim }, asked),
     );
     if (pending.length === 0) return { body: { clusters, pending } };
-    return { status: 202, headers: { 'retry-after': String(againSeconds) }, body: { clusters, pending } };
+    return { status: 202, headers: { 'retry-after': String(retryAfterSeconds) }, body: { clusters, pending } };
   },
 });

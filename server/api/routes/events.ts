@@ -4,15 +4,15 @@ import { z } from 'zod';
 import { ClientError } from '../../../client/recoveries/client-error.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type Operation, operation } from '../operation.ts';
-import type { Look, Looks } from '../progress-cache.ts';
+import type { ProgressCache, ProgressSnapshot } from '../progress-cache.ts';
 
-const intervalMs = 1_000;
+const pollIntervalMs = 1_000;
 /** Keep-alive interval. Proxies close a connection that is idle for a minute. */
-const silenceMs = 15_000;
+const keepAliveMs = 15_000;
 /** Maximum duration of a stream. The client then reconnects with `Last-Event-ID` and is authenticated again. */
-const longestMs = 15 * 60_000;
+const maxStreamMs = 15 * 60_000;
 /** Each stream holds a connection and its buffers. */
-const mostStreams = 5_000;
+const maxStreams = 5_000;
 
 export const events: readonly Operation[] = [
   operation({
@@ -31,12 +31,12 @@ export const events: readonly Operation[] = [
     answers: { 'text/event-stream': z.unknown().describe('`data` of each event is JSON.') },
     async handle({ looks, closing, metrics }, { workflowId, headers }) {
       const { 'last-event-id': last } = headers;
-      const position = positionOf(typeof last === 'string' ? last : undefined);
-      const first = eventsAfter({ position, state: '' }, await looks.at(workflowId));
+      const position = parseLastEventId(typeof last === 'string' ? last : undefined);
+      const first = buildEventsAfter({ position, state: '' }, await looks.at(workflowId));
       // Tells a browser not to reconnect.
       if (first.ended && first.text === '') return { body: '', status: 204 };
-      if (metrics.streams >= mostStreams) {
-        throw new RekindleError('too-many-calls', `${mostStreams} follow recoveries already`, {
+      if (metrics.streams >= maxStreams) {
+        throw new RekindleError('too-many-calls', `${maxStreams} follow recoveries already`, {
           details: { waitSeconds: 30 },
         });
       }
@@ -49,33 +49,37 @@ export const events: readonly Operation[] = [
 ];
 
 async function* follow(
-  looks: Looks,
+  looks: ProgressCache,
   workflowId: string,
   position: Position | null,
   closing: AbortSignal,
 ): AsyncGenerator<string> {
-  yield `retry: ${2 * intervalMs}\n\n`;
-  const until = Date.now() + longestMs;
-  let last: Pick<Sent, 'position' | 'state'> = { position, state: '' };
+  yield `retry: ${2 * pollIntervalMs}\n\n`;
+  const until = Date.now() + maxStreamMs;
+  let last: Pick<EventBatch, 'position' | 'state'> = { position, state: '' };
   let spokeAt = Date.now();
   while (!closing.aborted && Date.now() < until) {
-    const sent = await next(looks, workflowId, last);
+    const sent = await readNextEvents(looks, workflowId, last);
     if (sent === null) return;
-    const text = sent.text === '' && Date.now() - spokeAt > silenceMs ? ': still there\n\n' : sent.text;
+    const text = sent.text === '' && Date.now() - spokeAt > keepAliveMs ? ': still there\n\n' : sent.text;
     if (text !== '') {
       yield text;
       spokeAt = Date.now();
     }
     if (sent.ended) return;
     last = sent;
-    await pause(intervalMs, undefined, { signal: closing }).catch(() => {});
+    await pause(pollIntervalMs, undefined, { signal: closing }).catch(() => {});
   }
 }
 
 /** Returns null if Temporal is unavailable. The client reconnects. */
-async function next(looks: Looks, workflowId: string, last: Pick<Sent, 'position' | 'state'>): Promise<Sent | null> {
+async function readNextEvents(
+  looks: ProgressCache,
+  workflowId: string,
+  last: Pick<EventBatch, 'position' | 'state'>,
+): Promise<EventBatch | null> {
   try {
-    return eventsAfter(last, await looks.at(workflowId));
+    return buildEventsAfter(last, await looks.at(workflowId));
   } catch (error) {
     if (error instanceof ClientError) return null;
     throw error;
@@ -89,7 +93,7 @@ export interface Position {
 }
 
 /** The next server-sent events, and the client's position after them. */
-export interface Sent {
+export interface EventBatch {
   readonly text: string;
   readonly position: Position | null;
   /** The last state sent, to detect changes. */
@@ -98,7 +102,7 @@ export interface Sent {
 }
 
 /** Parses `Last-Event-ID`. Returns null if it is absent or malformed. */
-export function positionOf(lastEventId: string | undefined): Position | null {
+export function parseLastEventId(lastEventId: string | undefined): Position | null {
   const [, recoveryId, sent] = /^([\w-]{1,100}):(\d{1,6}|end)$/.exec(lastEventId ?? '') ?? [];
   if (recoveryId === undefined || sent === undefined) return null;
   return { recoveryId, sent: sent === 'end' ? 'end' : Number(sent) };
@@ -108,11 +112,11 @@ export function positionOf(lastEventId: string | undefined): Position | null {
  * Builds the events that a client has not received: new timeline entries, the state if it changed, then the end. A
  * client that followed an earlier recovery of the same target receives the whole timeline.
  */
-export function eventsAfter(before: Pick<Sent, 'position' | 'state'>, look: Look): Sent {
+export function buildEventsAfter(before: Pick<EventBatch, 'position' | 'state'>, look: ProgressSnapshot): EventBatch {
   const { progress, status, trouble, unreadableRunId } = look;
   if (unreadableRunId !== undefined && status !== 'running') {
     const sent = before.position?.recoveryId === unreadableRunId && before.position.sent === 'end';
-    const text = sent ? '' : event('end', `${unreadableRunId}:end`, { status, result: null, error: trouble });
+    const text = sent ? '' : formatEvent('end', `${unreadableRunId}:end`, { status, result: null, error: trouble });
     return { ...before, position: { recoveryId: unreadableRunId, sent: 'end' }, text, ended: true };
   }
   if (progress === null) {
@@ -121,7 +125,7 @@ export function eventsAfter(before: Pick<Sent, 'position' | 'state'>, look: Look
       ...before,
       state,
       ended: false,
-      text: state === before.state ? '' : event('trouble', null, { status, detail: trouble }),
+      text: state === before.state ? '' : formatEvent('trouble', null, { status, detail: trouble }),
     };
   }
   const { recoveryId, timeline } = progress;
@@ -129,19 +133,21 @@ export function eventsAfter(before: Pick<Sent, 'position' | 'state'>, look: Look
   if (same === 'end') return { ...before, text: '', ended: true };
   const parts = timeline
     .slice(same)
-    .map((entry, index) => event('timeline', `${recoveryId}:${same + index + 1}`, entry));
+    .map((entry, index) => formatEvent('timeline', `${recoveryId}:${same + index + 1}`, entry));
   const sent = Math.max(same, timeline.length);
   const { phase, standstill, steps, operatorRequest, result, plan, waits } = progress;
   const now = { status, phase, standstill, planHash: plan?.hash ?? null, steps, operatorRequest, waits };
   const state = JSON.stringify(now);
   if (state !== before.state)
-    parts.push(event('progress', `${recoveryId}:${sent}`, { ...now, etaSeconds: progress.etaSeconds }));
+    parts.push(formatEvent('progress', `${recoveryId}:${sent}`, { ...now, etaSeconds: progress.etaSeconds }));
   const ended = status !== 'running';
   if (ended)
-    parts.push(event('end', `${recoveryId}:end`, { status, result, ...(trouble !== null && { error: trouble }) }));
+    parts.push(
+      formatEvent('end', `${recoveryId}:end`, { status, result, ...(trouble !== null && { error: trouble }) }),
+    );
   return { text: parts.join(''), position: { recoveryId, sent: ended ? 'end' : sent }, state, ended };
 }
 
-function event(name: string, id: string | null, data: unknown): string {
+function formatEvent(name: string, id: string | null, data: unknown): string {
   return `event: ${name}\n${id === null ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`;
 }

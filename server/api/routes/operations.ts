@@ -1,23 +1,23 @@
 import { z } from 'zod';
 import packageFile from '../../../package.json' with { type: 'json' };
-import { openApi } from '../openapi.ts';
+import { buildOpenApi } from '../openapi.ts';
 import { type Operation, operation } from '../operation.ts';
 import { alerts } from './alerts.ts';
 import { backups } from './backups.ts';
 import { events } from './events.ts';
 import { readiness } from './readiness.ts';
-import { reading } from './reading.ts';
-import { starting } from './starting.ts';
-import { steering } from './steering.ts';
+import { readOperations } from './reading.ts';
+import { startOperations } from './starting.ts';
+import { controlOperations } from './steering.ts';
 
 /** All authenticated operations. */
 export const operations: readonly Operation[] = [
-  ...starting,
-  ...reading,
+  ...startOperations,
+  ...readOperations,
   readiness,
   backups,
   ...events,
-  ...steering,
+  ...controlOperations,
   ...alerts,
   operation({
     id: 'metrics',
@@ -45,5 +45,5 @@ export const operations: readonly Operation[] = [
 
 /** Published as `config/rekindle.openapi.json`. */
 export function description(): Record<string, unknown> {
-  return openApi(operations, packageFile.version);
+  return buildOpenApi(operations, packageFile.version);
 }

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { label } from '../../../contracts/name-schemas.ts';
 import { worst } from '../../../workflows/services/readiness/contract.ts';
-import { visibleClusters } from '../../auth/authorize.ts';
-import { answeredClusters } from '../answered-clusters.ts';
-import { readiness as answers } from '../answers.ts';
+import { listVisibleClusters } from '../../auth/authorize.ts';
+import { collectClusterResults } from '../cluster-results.ts';
 import { type Operation, operation } from '../operation.ts';
+import { readiness as answers } from '../response-schemas.ts';
 
 /** Maximum age of a cached result, so that a viewer cannot keep a cluster busy with checks. */
-const freshMs = 60 * 60 * 1000;
-const againSeconds = 15;
+const cacheTtlMs = 60 * 60 * 1000;
+const retryAfterSeconds = 15;
 
 const query = z.strictObject({
   cluster: label('the name of a cluster').optional().describe('Of this cluster only; default: all of the inventory.'),
@@ -26,13 +26,13 @@ export const readiness: Operation = operation({
   query,
   answers,
   async handle(api, { caller, query: { cluster } }) {
-    const names = visibleClusters(caller, api.inventory, cluster);
-    const asked = { maxAgeMs: freshMs, deadline: Date.now() };
-    const { clusters, pending } = await answeredClusters(names, (name) => api.readiness.ask(name, asked));
+    const names = listVisibleClusters(caller, api.inventory, cluster);
+    const asked = { maxAgeMs: cacheTtlMs, deadline: Date.now() };
+    const { clusters, pending } = await collectClusterResults(names, (name) => api.readiness.ask(name, asked));
     if (pending.length === 0) {
       return { body: { readiness: worst(clusters.map((one) => one.readiness)), clusters, pending } };
     }
-    const headers = { 'retry-after': String(againSeconds) };
+    const headers = { 'retry-after': String(retryAfterSeconds) };
     return { status: 202, headers, body: { readiness: null, clusters, pending } };
   },
 });

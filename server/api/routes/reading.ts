@@ -3,20 +3,20 @@ import { failureOf } from '../../../client/recoveries/failure-of.ts';
 import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
 import { warningHeader } from '../../../client/remote/server-client.ts';
 import { reportPage } from '../../../client/reports/html/report-page.ts';
-import { makeRunbook } from '../../../client/runbook/runbook.ts';
-import { shownSchedules } from '../../../client/schedules/schedules.ts';
+import { renderRunbook } from '../../../client/runbook/runbook.ts';
+import { listScheduleStatuses } from '../../../client/schedules/schedules.ts';
 import { slugs } from '../../../contracts/catalogue.ts';
 import { label, uuid } from '../../../contracts/name-schemas.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { visibleClusters } from '../../auth/authorize.ts';
-import { isBound, may } from '../../auth/caller.ts';
-import { listed, plan, progress, report, runbook, schedules } from '../answers.ts';
+import { listVisibleClusters } from '../../auth/authorize.ts';
+import { hasRole, isScoped } from '../../auth/caller.ts';
 import { type Operation, operation } from '../operation.ts';
+import { plan, progress, recoveryListResponse, report, runbook, schedules } from '../response-schemas.ts';
 
 /** Maximum paging depth. Older runs need a narrower filter. */
-const longestList = 10_000;
+const maxCursor = 10_000;
 
-const whole = (least: number, most: number) =>
+const integerParameter = (least: number, most: number) =>
   z
     .string()
     .regex(/^\d{1,5}$/, `a whole number from ${least} to ${most}`)
@@ -31,8 +31,8 @@ const filter = z.strictObject({
     .enum(['true', 'false'])
     .optional()
     .describe('Also list older runs from their reports in the artefact bucket.'),
-  limit: whole(1, 200).optional().describe('So many on a page; default 50.'),
-  cursor: whole(0, longestList).optional().describe('`next` of the page before.'),
+  limit: integerParameter(1, 200).optional().describe('So many on a page; default 50.'),
+  cursor: integerParameter(0, maxCursor).optional().describe('`next` of the page before.'),
 });
 
 const oneRun = z.strictObject({
@@ -44,7 +44,7 @@ const oneCluster = z.strictObject({
 });
 
 /** The report has inline styles and loads nothing else. */
-const withoutScripts = {
+const reportSecurityHeaders = {
   'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'",
 };
 
@@ -52,7 +52,7 @@ function warningHeaders(warnings: readonly string[]): Record<string, string> {
   return warnings.length === 0 ? {} : { [warningHeader]: encodeURIComponent(warnings.join(' ')) };
 }
 
-export const reading: readonly Operation[] = [
+export const readOperations: readonly Operation[] = [
   operation({
     id: 'listRecoveries',
     method: 'GET',
@@ -60,13 +60,13 @@ export const reading: readonly Operation[] = [
     summary: 'Recoveries: running ones first, then the last that ended',
     role: 'viewer',
     query: filter,
-    answers: listed,
+    answers: recoveryListResponse,
     async handle(api, { caller, query: { cluster, scenario, running, history, limit = 50, cursor = 0 } }) {
       const wanted = {
         ...(cluster !== undefined && { cluster }),
         ...(scenario !== undefined && { scenario }),
         running: running === 'true',
-        ...(isBound(caller) && { within: caller.grants }),
+        ...(isScoped(caller) && { within: caller.grants }),
       };
       const end = cursor + limit;
       if (history === 'true') {
@@ -118,7 +118,7 @@ export const reading: readonly Operation[] = [
     refusals: [406],
     answers: { 'application/json': report, 'text/markdown': z.string(), 'text/html': z.string() },
     async handle({ history }, { workflowId, query: { run }, headers }) {
-      const type = mediaTypeOf(headers.accept, ['application/json', 'text/markdown', 'text/html']);
+      const type = negotiateMediaType(headers.accept, ['application/json', 'text/markdown', 'text/html']);
       const warnings: string[] = [];
       const warn = (message: string): void => void warnings.push(message);
       if (type === 'text/markdown') {
@@ -127,7 +127,7 @@ export const reading: readonly Operation[] = [
       }
       const body = await history.report(workflowId, run, warn);
       if (type === 'application/json') return { body, headers: warningHeaders(warnings) };
-      return { body: reportPage(body, warnings), type: 'text/html; charset=utf-8', headers: withoutScripts };
+      return { body: reportPage(body, warnings), type: 'text/html; charset=utf-8', headers: reportSecurityHeaders };
     },
   }),
   operation({
@@ -138,8 +138,8 @@ export const reading: readonly Operation[] = [
     role: 'viewer',
     answers: schedules,
     async handle({ inventory, schedules: kept }, { caller }) {
-      const all = await shownSchedules(inventory, kept);
-      return { body: all.filter(({ id }) => may(caller, 'viewer', subjectOf(id, 'own'))) };
+      const all = await listScheduleStatuses(inventory, kept);
+      return { body: all.filter(({ id }) => hasRole(caller, 'viewer', subjectOf(id, 'own'))) };
     },
   }),
   operation({
@@ -152,11 +152,11 @@ export const reading: readonly Operation[] = [
     refusals: [406],
     answers: { 'text/markdown': z.string(), 'application/json': runbook },
     async handle({ inventory, inventorySha256 }, { caller, query: { cluster }, headers }) {
-      const type = mediaTypeOf(headers.accept, ['text/markdown', 'application/json']);
-      const clusters = visibleClusters(caller, inventory, cluster);
+      const type = negotiateMediaType(headers.accept, ['text/markdown', 'application/json']);
+      const clusters = listVisibleClusters(caller, inventory, cluster);
       const now = Date.now();
       const markdown = clusters
-        .map((name) => makeRunbook({ inventory, cluster: name, inventorySha256, now }) ?? '')
+        .map((name) => renderRunbook({ inventory, cluster: name, inventorySha256, now }) ?? '')
         .join('\n');
       if (type === 'text/markdown') return { body: markdown, type: 'text/markdown; charset=utf-8' };
       return { body: { clusters, madeAt: new Date(now).toISOString(), inventorySha256, markdown } };
@@ -165,24 +165,27 @@ export const reading: readonly Operation[] = [
 ];
 
 /** Picks the offered type that `Accept` prefers, or the first on a tie. Throws `format-unavailable`. */
-function mediaTypeOf<Type extends string>(accept: string | undefined, offered: readonly [Type, ...Type[]]): Type {
+function negotiateMediaType<Type extends string>(
+  accept: string | undefined,
+  offered: readonly [Type, ...Type[]],
+): Type {
   if (accept === undefined || accept.trim() === '') return offered[0];
-  const wishes = accept.slice(0, 1_000).split(',').map(wish);
+  const wishes = accept.slice(0, 1_000).split(',').map(parseMediaRange);
   let best: { type: Type; weight: number } | null = null;
   for (const type of offered) {
-    const weight = weightOf(type, wishes);
+    const weight = getMediaWeight(type, wishes);
     if (weight > (best?.weight ?? 0)) best = { type, weight };
   }
   if (best !== null) return best.type;
   throw new RekindleError('format-unavailable', `there is ${offered.join(' and ')}, and \`accept\` allows neither`);
 }
 
-interface Wish {
+interface MediaRange {
   readonly range: string;
   readonly weight: number;
 }
 
-function wish(text: string): Wish {
+function parseMediaRange(text: string): MediaRange {
   const [range = '', ...parameters] = text.split(';').map((part) => part.trim().toLowerCase());
   const quality = parameters.find((parameter) => parameter.startsWith('q='));
   const weight = quality === undefined ? 1 : Number(quality.slice(2));
@@ -190,7 +193,7 @@ function wish(text: string): Wish {
 }
 
 /** The most specific matching range decides. */
-function weightOf(type: string, wishes: readonly Wish[]): number {
+function getMediaWeight(type: string, wishes: readonly MediaRange[]): number {
   const ranges = [type, `${type.split('/')[0]}/*`, '*/*'];
   for (const range of ranges) {
     const found = wishes.find((one) => one.range === range);

@@ -3,17 +3,17 @@ import { checkInput } from '../../../config/check-input.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../../workflows/scenarios/index.ts';
-import { demand } from '../../auth/authorize.ts';
+import { requireRole } from '../../auth/authorize.ts';
 import type { Caller } from '../../auth/caller.ts';
-import { startedRecovery } from '../answers.ts';
 import { type Operation, operation } from '../operation.ts';
+import { startedRecovery } from '../response-schemas.ts';
 
 const keyDescription =
   'A value of your own for this request, such as a UUID. Repeated with the same body it starts nothing and gives the first answer again; ' +
   'with another body it is refused.';
 
 /** One route per scenario. */
-export const starting: readonly Operation[] = scenarios.map((scenario) =>
+export const startOperations: readonly Operation[] = scenarios.map((scenario) =>
   operation({
     id: `start-${scenario.slug}`,
     method: 'POST',
@@ -26,9 +26,9 @@ export const starting: readonly Operation[] = scenarios.map((scenario) =>
     refusals: [409, 422],
     answers: startedRecovery,
     async handle({ starts, inventory }, { caller, body, headers }) {
-      const key = keyOf(headers['idempotency-key']);
-      const input = inputOf(scenario, body as RecoveryInput, caller, Object.keys(inventory.clusters));
-      demand(caller, 'operator', subjectOfInput(scenario.slug, input), `start-${scenario.slug}`);
+      const key = parseIdempotencyKey(headers['idempotency-key']);
+      const input = buildStartInput(scenario, body as RecoveryInput, caller, Object.keys(inventory.clusters));
+      requireRole(caller, 'operator', subjectOfInput(scenario.slug, input), `start-${scenario.slug}`);
       const { repeated, ...started } = await starts.start(`${caller.issuer} ${caller.actor}`, key, scenario, input);
       return {
         body: started,
@@ -42,7 +42,7 @@ export const starting: readonly Operation[] = scenarios.map((scenario) =>
   }),
 );
 
-function keyOf(header: string | string[] | undefined): string {
+function parseIdempotencyKey(header: string | string[] | undefined): string {
   if (typeof header === 'string' && /^[\x21-\x7e]{1,255}$/.test(header)) return header;
   throw new RekindleError(
     'request-key-missing',
@@ -51,29 +51,29 @@ function keyOf(header: string | string[] | undefined): string {
 }
 
 /** Sets the caller as the requester, and checks that the inventory has the named clusters. */
-function inputOf(
+function buildStartInput(
   { slug, schema }: StartableScenario,
   given: RecoveryInput,
   { actor, account }: Caller,
   clusters: readonly string[],
 ): RecoveryInput {
   if (given.requestedBy !== undefined && given.requestedBy !== actor) {
-    throw invalid(
+    throw createInputError(
       slug,
       `requestedBy: got ${JSON.stringify(given.requestedBy)}, but it is ${actor} who calls. Remove the field.`,
     );
   }
   for (const field of ['requestProof', 'requesterAccount'] as const) {
-    if (given[field] !== undefined) throw invalid(slug, `${field}: the server sets this field. Remove it.`);
+    if (given[field] !== undefined) throw createInputError(slug, `${field}: the server sets this field. Remove it.`);
   }
   const unknown = unknownClusters({ ...given }, clusters);
   if (unknown.length > 0) throw new RekindleError('unknown-cluster', unknown.join(' '));
   const requesterAccount = account && { issuer: account.issuer, subject: account.subject };
   const checked = checkInput(schema, { ...given, requestedBy: actor, ...(requesterAccount && { requesterAccount }) });
-  if (!checked.ok) throw invalid(slug, checked.message);
+  if (!checked.ok) throw createInputError(slug, checked.message);
   return checked.input as unknown as RecoveryInput;
 }
 
-function invalid(slug: string, message: string): RekindleError {
+function createInputError(slug: string, message: string): RekindleError {
   return new RekindleError('invalid-input', `the input of ${slug} is not valid; nothing was started: ${message}`);
 }

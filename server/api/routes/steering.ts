@@ -4,24 +4,24 @@ import { line, paragraphs, sha256 } from '../../../contracts/name-schemas.ts';
 import type { Acted } from '../../../contracts/recovery/messages.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Caller, Role } from '../../auth/caller.ts';
-import { answered } from '../answers.ts';
 import { type Api, type Operation, operation } from '../operation.ts';
+import { controlResponse } from '../response-schemas.ts';
 
 const comment = paragraphs(2_000).optional().describe('Kept in the report.');
 const planHash = sha256.describe('Hash of the plan that was read; another one is rejected.');
 
-const onlyComment = z.strictObject({ comment });
-const aboutPlan = z.strictObject({ planHash, comment });
-const aboutStep = z.strictObject({
+const commentBody = z.strictObject({ comment });
+const approvalBody = z.strictObject({ planHash, comment });
+const decisionBody = z.strictObject({
   decision: z.enum(['retry', 'skip', 'abort']),
   stepId: line(800).optional().describe('The step that it is about; default: the one that waits.'),
   comment,
 });
 
-type Words = z.infer<typeof onlyComment>;
+type CommentBody = z.infer<typeof commentBody>;
 
 /** The actor is always the authenticated caller, never a value from the body. */
-function acted({ actor, account }: Caller, words: Words): Acted {
+function attributeToCaller({ actor, account }: Caller, words: CommentBody): Acted {
   return {
     actor,
     ...(account !== undefined && { account }),
@@ -29,12 +29,12 @@ function acted({ actor, account }: Caller, words: Words): Acted {
   };
 }
 
-function steer<Body extends Words>(
+function defineControlOperation<Body extends CommentBody>(
   verb: string,
   role: Role,
   summary: string,
   body: z.ZodType<Body>,
-  send: (api: Api, workflowId: string, acted: Acted, body: Body) => Promise<string>,
+  send: (api: Api, workflowId: string, attributeToCaller: Acted, body: Body) => Promise<string>,
 ): Operation {
   return operation({
     id: `${verb}Recovery`,
@@ -43,34 +43,50 @@ function steer<Body extends Words>(
     summary,
     role,
     body,
-    answers: answered,
+    answers: controlResponse,
     handle: async (api, { caller, workflowId, body: given }) => ({
-      body: { workflowId, answer: await send(api, workflowId, acted(caller, given), given) },
+      body: { workflowId, answer: await send(api, workflowId, attributeToCaller(caller, given), given) },
     }),
   });
 }
 
-const answerPlan =
+const sendApproval =
   (decision: 'approve' | 'reject') =>
-  async (api: Api, workflowId: string, by: Acted, { planHash: hash }: z.infer<typeof aboutPlan>) =>
+  async (api: Api, workflowId: string, by: Acted, { planHash: hash }: z.infer<typeof approvalBody>) =>
     api.steering.approve(await api.recoveries.progress(workflowId), { ...by, planHash: hash, decision });
 
 /** These use the same client as the CLI, so a request that the same actor repeats takes effect once. */
-export const steering: readonly Operation[] = [
-  steer('approve', 'approver', 'Approve the plan', aboutPlan, answerPlan('approve')),
-  steer('reject', 'approver', 'Reject the plan: the recovery ends refused', aboutPlan, answerPlan('reject')),
-  steer('pause', 'operator', 'Let the running step finish and hold the next one', onlyComment, (api, id, by) =>
-    api.steering.pause(id, by),
+export const controlOperations: readonly Operation[] = [
+  defineControlOperation('approve', 'approver', 'Approve the plan', approvalBody, sendApproval('approve')),
+  defineControlOperation(
+    'reject',
+    'approver',
+    'Reject the plan: the recovery ends refused',
+    approvalBody,
+    sendApproval('reject'),
   ),
-  steer('resume', 'operator', 'Go on after a pause', onlyComment, (api, id, by) => api.steering.resume(id, by)),
-  steer('cancel', 'operator', 'Undo what may be undone and end in a declared state', onlyComment, (api, id, by) =>
-    api.steering.cancel(id, by),
+  defineControlOperation(
+    'pause',
+    'operator',
+    'Let the running step finish and hold the next one',
+    commentBody,
+    (api, id, by) => api.steering.pause(id, by),
   ),
-  steer(
+  defineControlOperation('resume', 'operator', 'Go on after a pause', commentBody, (api, id, by) =>
+    api.steering.resume(id, by),
+  ),
+  defineControlOperation(
+    'cancel',
+    'operator',
+    'Undo what may be undone and end in a declared state',
+    commentBody,
+    (api, id, by) => api.steering.cancel(id, by),
+  ),
+  defineControlOperation(
     'decide',
     'operator',
     'Decide about a step that ran out of retries',
-    aboutStep,
+    decisionBody,
     async (api, workflowId, by, { decision, stepId }) => {
       const progress = await api.recoveries.progress(workflowId);
       const step = stepId ?? progress.operatorRequest?.stepId;
@@ -91,9 +107,9 @@ export const steering: readonly Operation[] = [
     body: z.strictObject({
       reason: terminationReason.describe('Recorded in the history of the run, with the caller.'),
     }),
-    answers: answered,
-    handle: async ({ steering }, { caller: { actor }, workflowId, body: { reason } }) => ({
-      body: { workflowId, answer: await steering.terminate(workflowId, { actor, reason }) },
+    answers: controlResponse,
+    handle: async ({ steering: controlOperations }, { caller: { actor }, workflowId, body: { reason } }) => ({
+      body: { workflowId, answer: await controlOperations.terminate(workflowId, { actor, reason }) },
     }),
   }),
 ];

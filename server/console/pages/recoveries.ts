@@ -2,24 +2,24 @@ import type { ListedRecovery } from '../../../client/recoveries/listed-recovery.
 import { type Html, html } from '../../../client/reports/html/html.ts';
 import { type Badge, badge, table, warning } from '../../../client/reports/html/page.ts';
 import { resultBadge, unverifiedBadge, utc } from '../../../client/reports/html/words.ts';
-import { addressOf } from '../frame.ts';
+import { recoveryPath } from '../frame.ts';
 
-const waits: Readonly<Record<string, Badge>> = {
+const waitBadges: Readonly<Record<string, Badge>> = {
   'awaiting-approval': { mark: '!', word: 'Waits for an approval', tone: 'warn' },
   'needs-operator': { mark: '!', word: 'Waits for a decision', tone: 'warn' },
   'awaiting-scope': { mark: '–', word: 'Waits for another recovery', tone: 'plain' },
   paused: { mark: '!', word: 'Paused', tone: 'warn' },
 };
 
-export function standingBadge(waitingFor: string | null, phase: string | null): Badge {
-  if (waitingFor !== null && Object.hasOwn(waits, waitingFor)) return waits[waitingFor] as Badge;
+export function runningBadge(waitingFor: string | null, phase: string | null): Badge {
+  if (waitingFor !== null && Object.hasOwn(waitBadges, waitingFor)) return waitBadges[waitingFor] as Badge;
   return { mark: '–', word: waitingFor ?? phase ?? 'beginning', tone: 'plain' };
 }
 
 function stateCell({ workflowId, status, waitingFor, phase, result, unreadable, unverified }: ListedRecovery): Html {
   if (unverified !== undefined) return badge(unverifiedBadge(result));
   const ended: Badge = status === 'completed' ? resultBadge(result) : { mark: '✗', word: status, tone: 'bad' };
-  if (unreadable === undefined) return badge(status === 'running' ? standingBadge(waitingFor, phase) : ended);
+  if (unreadable === undefined) return badge(status === 'running' ? runningBadge(waitingFor, phase) : ended);
   const flag = badge({ mark: '✗', word: `Unreadable (${unreadable.cause})`, tone: 'bad' });
   return html`${status === 'running' ? '' : badge(ended)} ${flag} <code>${workflowId}</code>`;
 }
@@ -29,10 +29,10 @@ export function recoveriesPage(recoveries: readonly ListedRecovery[], problems: 
   const running = recoveries.filter(({ status }) => status === 'running');
   const ended = recoveries.filter(({ status }) => status !== 'running');
   const waiting = (one: ListedRecovery) =>
-    one.unreadable !== undefined || standingBadge(one.waitingFor, one.phase).tone === 'warn' ? 0 : 1;
+    one.unreadable !== undefined || runningBadge(one.waitingFor, one.phase).tone === 'warn' ? 0 : 1;
   const rows = (some: readonly ListedRecovery[]) =>
     some.map((one) => [
-      html`<a href="${addressOf(one.workflowId)}">${one.scenario}: ${one.target || one.cluster}</a>`,
+      html`<a href="${recoveryPath(one.workflowId)}">${one.scenario}: ${one.target || one.cluster}</a>`,
       one.cluster,
       stateCell(one),
       utc(one.startedAt.toISOString()),

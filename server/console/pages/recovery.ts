@@ -10,14 +10,14 @@ import type { OperatorRequest } from '../../../contracts/recovery/progress.ts';
 import { listWaitsOutsideSteps, type Progress } from '../../../contracts/recovery/progress.ts';
 import { detailOf } from '../../../contracts/recovery/result.ts';
 import type { Caller } from '../../auth/caller.ts';
-import { may, type Role, rolesOf } from '../../auth/caller.ts';
-import { addressOf, hidden } from '../frame.ts';
-import { standingBadge } from './recoveries.ts';
+import { formatRoles, hasRole, type Role } from '../../auth/caller.ts';
+import { hiddenFields, recoveryPath } from '../frame.ts';
+import { runningBadge } from './recoveries.ts';
 
 /** Number of timeline entries shown, to suit a phone screen. */
-const latest = 15;
+const maxTimelineEntries = 15;
 
-export interface ShownRecovery {
+export interface RecoveryView {
   readonly progress: Progress;
   /** Temporal's workflow status. */
   readonly status: string;
@@ -31,22 +31,22 @@ export interface ShownRecovery {
   readonly uiAddress: string | null;
 }
 
-export function recoveryPage({ progress, status, trouble, caller, csrf, after, uiAddress }: ShownRecovery): Html {
+export function recoveryPage({ progress, status, trouble, caller, csrf, after, uiAddress }: RecoveryView): Html {
   const { slug, cluster, target, workflowId, phase, standstill, plan, operatorRequest } = progress;
   const over = status !== 'running';
   // Everything that affects the buttons. The script reloads the page when it changes.
   const state = [over, standstill, plan?.hash.slice(0, 12), operatorRequest?.since, phase === 'reporting'].join(' ');
-  const address = addressOf(workflowId);
+  const address = recoveryPath(workflowId);
   return html`<h1>${slug}: ${target || cluster}</h1>
-${over ? '' : question(progress, caller, csrf)}${after}
+${over ? '' : pendingActionForm(progress, caller, csrf)}${after}
 <div id="live" data-state="${state}" data-over="${over ? 'yes' : 'no'}">
-${(progress.warnings ?? []).map(warning)}${standing(progress, status, trouble)}${waits(progress)}${steps(progress)}${evidence(progress)}${timeline(progress)}</div>
-${over || phase === 'reporting' ? '' : steering(progress, caller, csrf)}
+${(progress.warnings ?? []).map(warning)}${statusLine(progress, status, trouble)}${waits(progress)}${steps(progress)}${evidence(progress)}${timeline(progress)}</div>
+${over || phase === 'reporting' ? '' : controlForm(progress, caller, csrf)}
 <p><a href="${address}/report">Report</a>${uiAddress === null ? '' : html` · <a href="${uiAddress}" rel="noreferrer">Temporal</a>`}</p>
 <p class="quiet"><code>${workflowId}</code></p>`;
 }
 
-function standing(progress: Progress, status: string, trouble: string | null): Html {
+function statusLine(progress: Progress, status: string, trouble: string | null): Html {
   const { result, standstill, phase, elapsedSeconds, etaSeconds, lateSeconds = 0, cluster } = progress;
   if (trouble !== null)
     return html`<p>${badge({ mark: '✗', word: 'Broke off', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
@@ -55,7 +55,7 @@ function standing(progress: Progress, status: string, trouble: string | null): H
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
   const eta = etaSeconds === null ? '' : `, about ${duration(etaSeconds)} to go`;
   const late = lateSeconds > 0 ? `; the running step is ${duration(lateSeconds)} over its plan` : '';
-  return html`<p>${badge(standingBadge(standstill, phase))} on ${cluster}, after ${duration(elapsedSeconds)}${eta}${late}</p>\n`;
+  return html`<p>${badge(runningBadge(standstill, phase))} on ${cluster}, after ${duration(elapsedSeconds)}${eta}${late}</p>\n`;
 }
 
 function waits(progress: Progress): Shown {
@@ -90,7 +90,7 @@ function evidence({ evidence: all }: Progress): Shown {
 
 function timeline({ timeline: all }: Progress): Shown {
   if (all.length === 0) return '';
-  const items = all.slice(-latest).map(({ at, what, actor, actorProof }) => {
+  const items = all.slice(-maxTimelineEntries).map(({ at, what, actor, actorProof }) => {
     const who = actor === null ? '' : html`<strong>${actorWithProof(actor, actorProof)}</strong>: `;
     return html`${utc(at).slice(11, 19)} ${who}${withCode(what)}`;
   });
@@ -100,18 +100,18 @@ function timeline({ timeline: all }: Progress): Shown {
 const comment = html`<label>Comment, kept in the report
 <textarea name="comment" rows="2" maxlength="2000"></textarea></label>`;
 
-const words: Readonly<Record<string, string>> = {
+const decisionLabels: Readonly<Record<string, string>> = {
   retry: 'Try again',
   skip: 'Skip the step',
   abort: 'Abort the recovery',
 };
 
 /** The pending approval or decision with its buttons, if there is one. */
-function question(progress: Progress, caller: Caller, csrf: string): Shown {
+function pendingActionForm(progress: Progress, caller: Caller, csrf: string): Shown {
   const { standstill, plan, operatorRequest, workflowId } = progress;
-  const reaches = (role: Role) => may(caller, role, subjectOf(workflowId, 'all'));
+  const reaches = (role: Role) => hasRole(caller, role, subjectOf(workflowId, 'all'));
   const form = (fields: Readonly<Record<string, string>>, buttons: Shown) =>
-    html`<form class="act" method="post" action="${addressOf(workflowId)}/act">${hidden({ csrf, ...fields })}
+    html`<form class="act" method="post" action="${recoveryPath(workflowId)}/act">${hiddenFields({ csrf, ...fields })}
 ${comment}
 ${buttons}
 </form>`;
@@ -120,37 +120,37 @@ ${buttons}
 <button class="danger" name="verb" value="reject">Reject</button>`;
     const answer = reaches('approver')
       ? form({ planHash: plan.hash }, buttons)
-      : html`<p>You are ${rolesOf(caller)}. Ask somebody who may approve.</p>`;
-    return asked('Approve this plan?', html`${consequences(plan)}${answer}`);
+      : html`<p>You are ${formatRoles(caller)}. Ask somebody who may approve.</p>`;
+    return promptSection('Approve this plan?', html`${planImpact(plan)}${answer}`);
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const buttons = operatorRequest.allowed.map(
       (decision) =>
-        html`<button class="${decision === 'abort' ? 'danger' : 'main'}" name="decision" value="${decision}">${words[decision] ?? decision}</button>\n`,
+        html`<button class="${decision === 'abort' ? 'danger' : 'main'}" name="decision" value="${decision}">${decisionLabels[decision] ?? decision}</button>\n`,
     );
     const answer = reaches('operator')
       ? form({ verb: 'decide', stepId: operatorRequest.stepId }, buttons)
-      : html`<p>You are ${rolesOf(caller)}. Ask an operator.</p>`;
-    return asked('A step stopped: what now?', html`${stopped(operatorRequest)}${answer}`);
+      : html`<p>You are ${formatRoles(caller)}. Ask an operator.</p>`;
+    return promptSection('A step stopped: what now?', html`${failedStepDetails(operatorRequest)}${answer}`);
   }
   return '';
 }
 
 /** The pause, resume and cancel buttons. */
-function steering({ standstill, workflowId }: Progress, caller: Caller, csrf: string): Shown {
-  if (!may(caller, 'operator', subjectOf(workflowId, 'all'))) return '';
+function controlForm({ standstill, workflowId }: Progress, caller: Caller, csrf: string): Shown {
+  if (!hasRole(caller, 'operator', subjectOf(workflowId, 'all'))) return '';
   const hold =
     standstill === 'paused'
       ? html`<button class="main" name="verb" value="resume">Go on</button>`
       : html`<button name="verb" value="pause">Pause</button>`;
-  return html`<form class="act" method="post" action="${addressOf(workflowId)}/act">${hidden({ csrf })}
+  return html`<form class="act" method="post" action="${recoveryPath(workflowId)}/act">${hiddenFields({ csrf })}
 ${comment}
 ${hold}
 <button class="danger" name="verb" value="cancel">Cancel and undo</button>
 </form>`;
 }
 
-function asked(title: string, content: Html): Html {
+function promptSection(title: string, content: Html): Html {
   return html`<section class="ask" aria-labelledby="ask">
 <h2 id="ask">${title}</h2>
 ${content}
@@ -159,7 +159,7 @@ ${content}
 }
 
 /** Summarises a plan for the approver, with data loss and deletions first. */
-export function consequences({ summary, steps, recoveryPoint, warnings, preconditions, ...plan }: Plan): Html {
+export function planImpact({ summary, steps, recoveryPoint, warnings, preconditions, ...plan }: Plan): Html {
   const destroyed = steps
     .filter(({ effect }) => effect === 'delete')
     .map(({ title, target }) => html`${title}: ${withCode(target)}`);
@@ -179,7 +179,7 @@ ${(recoveryPoint.losses ?? []).length === 0 ? '' : list((recoveryPoint.losses ??
 ${destroyed.length === 0 ? html`<p>Nothing.</p>` : list(destroyed)}${named('No way back after', noReturn)}${named('Warnings', [...warnings, ...unmet].map(withCode))}`;
 }
 
-function stopped({ title, code, message, next }: OperatorRequest): Html {
+function failedStepDetails({ title, code, message, next }: OperatorRequest): Html {
   return html`<p class="lead">${title}</p>
 <p><code>${code}</code> ${withCode(message)}</p>
 <p><strong>Next:</strong> ${withCode(next)}</p>`;

@@ -1,7 +1,7 @@
 import { type Html, html, type Shown } from '../../../client/reports/html/html.ts';
 import { list } from '../../../client/reports/html/page.ts';
 import type { Field } from '../fields.ts';
-import { hidden } from '../frame.ts';
+import { hiddenFields } from '../frame.ts';
 
 export function startPage(scenarios: readonly { readonly slug: string; readonly summary: string }[]): Html {
   return html`<h1>Start a recovery</h1>
@@ -20,7 +20,7 @@ export function formPage(
   const options = fields.filter((field) => !field.required);
   return html`<h1>${slug}</h1>
 <p class="lead">${summary}</p>
-<form class="fields" method="post" action="/start/${slug}">${hidden({ csrf, key })}
+<form class="fields" method="post" action="/start/${slug}">${hiddenFields({ csrf, key })}
 ${required.map(control)}${options.length === 0 ? '' : html`<details><summary>Options</summary>\n${options.map(control)}</details>`}
 <button class="main">Show the plan</button>
 <p class="quiet">A dry run: nothing is changed.</p>
@@ -51,11 +51,11 @@ ${input}</label>
 }
 
 /** The form that starts the real recovery after a dry run. `kept` is the input, encrypted for this session. */
-export function nowForReal(slug: string, { csrf, key, kept }: { csrf: string; key: string; kept: string }): Html {
+export function confirmStartForm(slug: string, { csrf, key, kept }: { csrf: string; key: string; kept: string }): Html {
   return html`<section class="ask" aria-labelledby="ask">
 <h2 id="ask">Start it now?</h2>
 <p>If the cluster is no longer as this plan found it, somebody is asked again.</p>
-<form class="act" method="post" action="/start/${slug}">${hidden({ csrf, key, kept })}
+<form class="act" method="post" action="/start/${slug}">${hiddenFields({ csrf, key, kept })}
 <button class="main">Start the recovery</button>
 </form>
 </section>

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
+import { listDesiredSchedules } from '../../../client/schedules/desired-schedules.ts';
 import { Schedules } from '../../../client/schedules/schedules.ts';
-import { wantedSchedules } from '../../../client/schedules/wanted.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { failureConverterPath } from '../../../temporal/data-converter.ts';
@@ -33,7 +33,7 @@ async function createSchedule(memo: Record<string, unknown>) {
     };
     return parseInventory(JSON.stringify(inventory), 'rekindle.yaml');
   };
-  const [wanted] = wantedSchedules(inventoryWith('0 0 1 7 *'));
+  const [wanted] = listDesiredSchedules(inventoryWith('0 0 1 7 *'));
   if (wanted === undefined) throw new Error('the inventory has no schedule');
   const handle = await client.schedule.create({ ...wanted.options, memo });
   onTestFinished(() => handle.delete());
@@ -41,7 +41,7 @@ async function createSchedule(memo: Record<string, unknown>) {
   await waitFor('the schedule is listed', async () => (await schedules.list()).some(({ id }) => id === wanted.id), {
     timeoutMs: 60_000,
   });
-  return { name, handle, schedules, changed: wantedSchedules(inventoryWith('0 0 2 7 *')) };
+  return { name, handle, schedules, changed: listDesiredSchedules(inventoryWith('0 0 2 7 *')) };
 }
 
 describe.each(releases)('release %s', (release) => {

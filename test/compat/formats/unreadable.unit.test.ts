@@ -4,7 +4,7 @@ import type { Client } from '@temporalio/client';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findBaseline } from '../../../activities/databases/activities.ts';
 import type { CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
-import { findEarlier } from '../../../activities/drills/earlier-drills.ts';
+import { listEarlierDrills } from '../../../activities/drills/earlier-drills.ts';
 import { dropPreparedData, prepareData, swapData } from '../../../activities/etcd/agent/data/restore-data.ts';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { checkpointLifeMs } from '../../../activities/storage/checkpoints/activities.ts';
@@ -18,16 +18,16 @@ import type { FormatName } from '../../../errors/formats.ts';
 import { EncryptionCodec } from '../../../temporal/codec/encryption-codec.ts';
 import { findUndecodable, readPayload } from '../../../temporal/codec/tolerant-client.ts';
 import { classifyFailure } from '../../../temporal/run-checks.ts';
-import { lookAtLostRuns } from '../../../worker/doctor/check-runs.ts';
-import { checkStoredBackups } from '../../../worker/doctor/look-at-bucket.ts';
+import { checkLostRuns } from '../../../worker/doctor/check-runs.ts';
+import { checkStoredBackups } from '../../../worker/doctor/check-storage.ts';
 import { toApplicationFailure } from '../../../worker/interceptors/failure.ts';
 import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
 import type { ScenarioContext } from '../../../workflows/engine/scenario.ts';
 import { assess as assessConfig } from '../../../workflows/scenarios/config-backup/assess.ts';
 import { assess as assessEtcd } from '../../../workflows/scenarios/etcd-restore/assess.ts';
-import { orWithout } from '../../../workflows/scenarios/volume-rebind/sources/assess.ts';
+import { readOptional } from '../../../workflows/scenarios/volume-rebind/sources/assess.ts';
 import { volumeRebind } from '../../../workflows/scenarios/volume-rebind/workflow.ts';
-import { judge as judgeReadiness } from '../../../workflows/services/readiness/judge.ts';
+import { evaluateReadiness as judgeReadiness } from '../../../workflows/services/readiness/evaluate.ts';
 import { checkRecovered } from '../../../workflows/shared/database-checks/check-recovered.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
@@ -119,7 +119,7 @@ describe('a checkpoint', () => {
     ['{"version":3}', 'upgrade Rekindle'],
   ])('with the content %s is named by `doctor`', async (body, cause) => {
     const s3 = bucketWith([{ ...latest, body, storedAt: new Date().toISOString() }]);
-    const checks = lookAtLostRuns(doctorSettings(), s3.regions, false);
+    const checks = checkLostRuns(doctorSettings(), s3.regions, false);
     expect((await Promise.all(checks)).flat()).toMatchObject([
       { state: 'fail', found: expect.stringMatching(`${latest.key}.*${cause}`) },
     ]);
@@ -282,7 +282,7 @@ describe('saved definitions in a newer format', () => {
   it('refuse the recovery when there is no other save', async () => {
     const ask = () =>
       read(later).catch((error: unknown) => Promise.reject(toApplicationFailure(error, 'readDefinitions', false)));
-    await expect(orWithout('saved definitions', ask, { found: null }, [])).rejects.toMatchObject({
+    await expect(readOptional('saved definitions', ask, { found: null }, [])).rejects.toMatchObject({
       type: 'format-unsupported',
     });
   });
@@ -320,7 +320,7 @@ it.each([
 it('a drill names an earlier report in a newer format, and compares with the others', async () => {
   const [first, second] = load('report').filter(({ key }) => /recovery-drill.*\.json$/.test(key)) as [Fixture, Fixture];
   const store = { regions: bucketWith([first, newerJson(second, 2)]).regions, keys: () => keys };
-  expect(await findEarlier(store, { ...place, source: 'prod', cluster: 'dr' }, signal)).toMatchObject({
+  expect(await listEarlierDrills(store, { ...place, source: 'prod', cluster: 'dr' }, signal)).toMatchObject({
     drills: [{ recoveryId: JSON.parse(first.body).recoveryId, status: 'recovered' }],
     skipped: [newer],
   });

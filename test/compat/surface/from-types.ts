@@ -7,10 +7,10 @@ import type { Node } from 'typescript/unstable/ast';
 import * as is from 'typescript/unstable/ast/is';
 import { API, type Project, SignatureKind, SymbolFlags, type Type, TypeFlags } from 'typescript/unstable/sync';
 import { printJson } from '../../../client/cli/output.ts';
-import { shownJson } from '../../../lib/shown-text.ts';
+import { toDisplayJson } from '../../../lib/sanitize.ts';
 import { mergeSurfaces, type Schema, type Surface } from './surface.ts';
 
-const jsonPrinters = [printJson.name, shownJson.name];
+const jsonPrinters = [printJson.name, toDisplayJson.name];
 
 /** `library` is the source file of `rekindle/client`. */
 export function extractFromTypes(root: string, library: string): Surface {

@@ -19,16 +19,16 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createDatabaseActivities } from '../../../activities/databases/activities.ts';
-import { AnswerLines } from '../../../activities/databases/answer-lines.ts';
 import type { Baseline, CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
 import { engines } from '../../../activities/databases/run-in-pod.ts';
+import { ScriptOutput } from '../../../activities/databases/script-output.ts';
 import { consistencyCheckSchema } from '../../../config/schema/consistency.ts';
 import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.ts';
 import { dataDirectory, killServer, stopServer } from '../../../sandbox/controllers/postgres/postgres-server.ts';
 import { Acceptance } from '../../../sandbox/controllers/postgres/wire.ts';
 import { serverKinds } from '../../../sandbox/controllers/servers/server-kinds.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
-import { type JudgeOptions, judge } from '../../../workflows/shared/database-checks/judge.ts';
+import { type EvaluationOptions, evaluateCheck } from '../../../workflows/shared/database-checks/evaluate.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { realPace } from '../../adapters/test-pace.ts';
@@ -39,7 +39,7 @@ type Variables = Readonly<Record<string, string>>;
 const run = promisify(execFile);
 const root = mkdtempSync(join(tmpdir(), 'rekindle-scripts-'));
 const password = 'sandbox-only';
-const restored: JudgeOptions = { restored: true, purpose: 'recovery' };
+const restored: EvaluationOptions = { restored: true, purpose: 'recovery' };
 chmodSync(root, 0o755);
 
 afterAll(async () => {
@@ -97,18 +97,18 @@ async function check(kind: Kind, env: Variables, options: object = {}, limitSeco
     checks: [{ ...about, figures }],
   });
   return {
-    ...judge(located, answer, null),
+    ...evaluateCheck(located, answer, null),
     answer,
     attempts: new Set(cluster.execs.map(({ command }) => command[4])).size,
-    against: (before: CheckAnswer | null, how?: JudgeOptions) =>
-      judge(located, answer, before && baselineOf(before), how),
+    against: (before: CheckAnswer | null, how?: EvaluationOptions) =>
+      evaluateCheck(located, answer, before && baselineOf(before), how),
   };
 }
 
 /** The findings of a script whose time budget is already spent. */
 async function outOfTime(engine: keyof typeof engines, env: Variables, database: string) {
   const { stdout } = await run('sh', ['-c', engines[engine].script, 'check', database, '', '0'], { env });
-  return engines[engine].judge(new AnswerLines(stdout)).findings.find(({ question }) => question === 'tables');
+  return engines[engine].judge(new ScriptOutput(stdout)).findings.find(({ question }) => question === 'tables');
 }
 
 const saying = (outcome: string, detail: RegExp) => ({ outcome, detail: expect.stringMatching(detail) });
@@ -398,7 +398,7 @@ describe('MongoDB', { tags: ['matrix'] }, () => {
     await run('mongosh', ['--quiet', '--norc', '--port', env.MONGODB_PORT_NUMBER ?? '', '--eval', insert], { env });
     expect(await check('mongodb', env)).toMatchObject(saying('proved', /read 5000 documents in 1 collections/));
     const { stdout } = await run('sh', ['-c', engines.mongodb.script, 'check', '0'], { env });
-    expect(engines.mongodb.judge(new AnswerLines(stdout)).findings).toContainEqual(
+    expect(engines.mongodb.judge(new ScriptOutput(stdout)).findings).toContainEqual(
       expect.objectContaining(saying('unknown', /shop\.orders was not read \(time budget/)),
     );
   });

@@ -9,7 +9,7 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployServer } from '../../../sandbox/seed/servers.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import { judge } from '../../../workflows/shared/database-checks/judge.ts';
+import { evaluateCheck } from '../../../workflows/shared/database-checks/evaluate.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -74,7 +74,7 @@ async function answerOf(name: string, limitSeconds = 60): Promise<CheckAnswer & 
   if (check === undefined) throw new Error(`no check ${name}`);
   round += 1;
   const answer = await runCheck({ cluster: 'prod', recoveryId: `${namespace}-${round}`, check, limitSeconds });
-  return { ...answer, outcome: judge(check, answer, null).outcome };
+  return { ...answer, outcome: evaluateCheck(check, answer, null).outcome };
 }
 
 describe('checks on real parts', () => {

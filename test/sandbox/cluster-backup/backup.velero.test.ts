@@ -1,7 +1,7 @@
 import type { KubernetesObject, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kastenKinds } from '../../../activities/kasten/kinds.ts';
-import { standingOf } from '../../../activities/velero/api/translate.ts';
+import { classifyPhase } from '../../../activities/velero/api/translate.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
@@ -72,7 +72,7 @@ it('every phase that this Velero gives a Backup or a Restore is known as an end,
     const definition = items.find(({ metadata }: KubernetesObject) => metadata?.name === name);
     const { phase } = definition.spec.versions[0].schema.openAPIV3Schema.properties.status.properties;
     expect(phase.enum).toContain('PartiallyFailed');
-    expect(phase.enum.filter((one: string) => standingOf(one) === 'unknown')).toEqual([]);
+    expect(phase.enum.filter((one: string) => classifyPhase(one) === 'unknown')).toEqual([]);
   }
 });
 

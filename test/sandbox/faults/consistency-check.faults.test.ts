@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { withWaits } from '../../../client/recoveries/waited-for.ts';
+import { withWaits } from '../../../client/recoveries/pending-waits.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { fault as notReady } from '../../../sandbox/faults/databases/db-not-ready.ts';
 import { fault as execDrops } from '../../../sandbox/faults/databases/exec-drops.ts';

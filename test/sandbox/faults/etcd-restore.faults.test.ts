@@ -25,7 +25,7 @@ import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { clusterAddresses } from '../../../worker/aws-systems.ts';
 import * as backup from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import * as restore from '../../../workflows/scenarios/etcd-restore/contract.ts';
-import { judgeKubelets } from '../../../workflows/scenarios/etcd-restore/judge-restored.ts';
+import { evaluateKubelets } from '../../../workflows/scenarios/etcd-restore/evaluate-checks.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { dropOldData, etcdWrites } from '../../worlds/etcd/control-plane.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
@@ -213,7 +213,7 @@ it('a Ready node whose kubelet ignores new pods fails the kubelet check by name'
   await expect
     .poll(() => probeKubelets(port, input, realPace))
     .toMatchObject({ responded: nodes.length - 1, silent: { names: [node] } });
-  expect(judgeKubelets(await probeKubelets(port, input, realPace))).toMatchObject({
+  expect(evaluateKubelets(await probeKubelets(port, input, realPace))).toMatchObject({
     outcome: 'disproved',
     next: expect.stringContaining(`\`systemctl restart kubelet\` on ${node}`),
   });

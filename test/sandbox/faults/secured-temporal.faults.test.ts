@@ -14,7 +14,7 @@ import { makeAuthority, makeLeaf } from '../../../sandbox/cluster/certificates.t
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { startServerOnPostgres } from '../../../sandbox/temporal/server-on-postgres.ts';
 import { connect } from '../../../worker/connect.ts';
-import { lookAtTemporal } from '../../../worker/doctor/look-at-temporal.ts';
+import { checkTemporalService } from '../../../worker/doctor/check-temporal.ts';
 import type { Logger } from '../../../worker/logger.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { databaseWorld, inputOf, lose, workflowIdOf } from '../../worlds/claim-world.ts';
@@ -109,7 +109,7 @@ it.each([
 it('the doctor and a worker name the key that is refused, not an outage', async () => {
   const forged = environmentWith('forged', { tls, apiKeyFile: file('forged-key') });
   const settings = loadSettings(readEnvironment({ ...sandbox.env, ...forged }));
-  expect(await lookAtTemporal(settings)).toMatchObject([
+  expect(await checkTemporalService(settings)).toMatchObject([
     { state: 'fail', mend: expect.stringContaining('apiKeyFile') },
   ]);
   const stop = new AbortController();

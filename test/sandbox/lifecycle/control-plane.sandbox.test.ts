@@ -15,7 +15,7 @@ import { rightsGroups } from '../../../sandbox/cluster/worker-rights.ts';
 import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { neededRights } from '../../../worker/doctor/look-at-cluster.ts';
+import { listRequiredPermissions } from '../../../worker/doctor/check-cluster.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const namespace = 'control-plane-test';
@@ -75,7 +75,7 @@ test('every kind of Kubernetes that lies in a namespace can be restored over, bu
   const own = kinds.filter(
     ({ apiVersion, namespaced }) => namespaced && /^v1$|^[a-z]+\/|^[a-z.]+\.k8s\.io\//.test(apiVersion),
   );
-  const existing = neededRights().find(({ name }) => name === 'namespace-restore-existing');
+  const existing = listRequiredPermissions().find(({ name }) => name === 'namespace-restore-existing');
   const granted = new Set(existing?.rights.map(({ group, resource }) => `${group}/${resource}`));
   const missing = own
     .map(({ apiVersion, plural }) => `${apiVersion.includes('/') ? apiVersion.split('/')[0] : ''}/${plural}`)

@@ -5,7 +5,7 @@ import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import type { BulkWrites, KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import { applyObjects } from '../../../activities/restore/apply/apply-objects.ts';
-import { takeBackCreated } from '../../../activities/restore/apply/take-back.ts';
+import { takeBackCreated } from '../../../activities/restore/apply/rollback.ts';
 import type { RestoreDependencies } from '../../../activities/restore/archive/dependencies.ts';
 import type { AppliedChunk, ApplyInput, PlannedObject } from '../../../activities/restore/core/contract.ts';
 import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';

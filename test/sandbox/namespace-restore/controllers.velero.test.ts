@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Kind, kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
 import { listReadyBackends } from '../../../activities/restore/plan/service-endpoints.ts';
-import { getRunState } from '../../../activities/restore/transform/left-alone.ts';
+import { getRunState } from '../../../activities/restore/transform/skipped-objects.ts';
 import { openDefinition } from '../../../sandbox/cluster/open-definition.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { defineKinds, removeKindsAndRestartVelero } from '../../worlds/restores/defined-kinds.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, it } from 'vitest';
-import { serviceCommand } from '../../../client/cli/ended.ts';
+import { serviceCommand } from '../../../client/cli/outcome.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { repositoryRoot } from '../../unit/architecture/source-file.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeRunbook } from '../../../client/runbook/runbook.ts';
+import { renderRunbook } from '../../../client/runbook/runbook.ts';
 import { loadInventory } from '../../../config/load.ts';
 import { binariesDirectory, linkParts } from '../../../sandbox/parts/binaries-directory.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
@@ -27,7 +27,7 @@ beforeAll(async () => {
   prod = await openCluster(sandbox.context);
   await linkParts(sandbox.context, ['kubectl', 'aws', 'jq']);
   const inventory = loadInventory(sandbox.inventoryPath);
-  runbook = makeRunbook({ inventory, cluster: 'prod', inventorySha256: '', now: 0 }) ?? '';
+  runbook = renderRunbook({ inventory, cluster: 'prod', inventorySha256: '', now: 0 }) ?? '';
   ground = await openRecoveryGround(sandbox, 'by-hand');
   database = await deployDatabase(prod, { namespace, rows: 50 });
 });

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { V1Deployment, V1PersistentVolume, V1PersistentVolumeClaim, V1StatefulSet } from '@kubernetes/client-node';
 import { afterAll, beforeAll } from 'vitest';
-import { holdAnnotation } from '../../../activities/kubernetes/api/marks.ts';
+import { holdAnnotation } from '../../../activities/kubernetes/api/annotations.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';

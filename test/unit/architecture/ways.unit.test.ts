@@ -65,5 +65,5 @@ describe.each(ways)('$symptom', ({ files, call }) => {
 });
 
 it('a way that breaks off would be found', () => {
-  expect(leads('workflows/shared/volumes/make-volume.ts', 'activities/aws/autoscaling/client.ts')).toBe(false);
+  expect(leads('workflows/shared/volumes/create-volume.ts', 'activities/aws/autoscaling/client.ts')).toBe(false);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { childEnvironment, loadAgentSettings, placesOf } from '../../../config/agent.ts';
+import { childEnvironment, getAgentBuckets, loadAgentSettings } from '../../../config/agent.ts';
 import { parseInventory } from '../../../config/load.ts';
 
 let folder: string;
@@ -65,18 +65,18 @@ describe('where an agent keeps and finds snapshots', () => {
   );
 
   it('is said by the inventory of its host: its own bucket to write, those of all clusters to read', () => {
-    expect(placesOf(inventory, 'dr')).toMatchObject({
+    expect(getAgentBuckets(inventory, 'dr')).toMatchObject({
       region: 'us-east-1',
       artefactBucket: 'bbb',
       kmsDemanded: true,
       ownSnapshotBucket: 'dr-etcd',
       snapshotBuckets: ['dr-etcd', 'prod-etcd'],
     });
-    expect(placesOf(inventory, 'bare')).toMatchObject({ ownSnapshotBucket: null, kmsDemanded: false });
+    expect(getAgentBuckets(inventory, 'bare')).toMatchObject({ ownSnapshotBucket: null, kmsDemanded: false });
   });
 
   it.each(['other', 'constructor'])('is not known for a cluster that it does not name: %s', (name) => {
-    expect(() => placesOf(inventory, name)).toThrow(`has no cluster ${name}`);
+    expect(() => getAgentBuckets(inventory, name)).toThrow(`has no cluster ${name}`);
   });
 });
 

@@ -1,6 +1,6 @@
 import { GetObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { expect, it } from 'vitest';
-import { demandOwners } from '../../../activities/aws/s3/client.ts';
+import { requireBucketOwners } from '../../../activities/aws/s3/client.ts';
 import { bucketOwners } from '../../../config/aws-access.ts';
 import { parseInventory } from '../../../config/load.ts';
 
@@ -13,7 +13,7 @@ const { clusters } = parseInventory(
 /** The header of the request that would be sent. */
 async function ownerAsked(Bucket: string): Promise<string | undefined> {
   const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
-  const client = demandOwners(new S3Client({ region: 'us-east-1', credentials }), bucketOwners({ clusters }));
+  const client = requireBucketOwners(new S3Client({ region: 'us-east-1', credentials }), bucketOwners({ clusters }));
   let asked: string | undefined;
   client.middlewareStack.add(
     () => async (args) => {

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { fittingSentences } from '../../../config/config-error.ts';
+import { limitSentences } from '../../../config/config-error.ts';
 
 const sentence = 'x'.repeat(1_199);
 
 describe('the sentences of a message', () => {
   it('are all there as long as a person can read them at once', () => {
-    expect(fittingSentences([])).toEqual([]);
-    expect(fittingSentences([sentence, sentence, sentence])).toEqual([sentence, sentence, sentence]);
+    expect(limitSentences([])).toEqual([]);
+    expect(limitSentences([sentence, sentence, sentence])).toEqual([sentence, sentence, sentence]);
   });
 
   it('are the first that fit, and how many are left out', () => {
-    const shown = fittingSentences([sentence, sentence, sentence, 'a', 'b']);
+    const shown = limitSentences([sentence, sentence, sentence, 'a', 'b']);
     expect(shown).toHaveLength(4);
     expect(shown.slice(0, 3)).toEqual([sentence, sentence, sentence]);
     expect(shown[3]).toContain('2 more');
@@ -18,8 +18,8 @@ describe('the sentences of a message', () => {
 
   it('are never none, however long the first is', () => {
     const long = 'x'.repeat(10_000);
-    expect(fittingSentences([long])).toEqual([long]);
-    expect(fittingSentences([long, 'a'])[0]).toBe(long);
-    expect(fittingSentences([long, 'a'])).toHaveLength(2);
+    expect(limitSentences([long])).toEqual([long]);
+    expect(limitSentences([long, 'a'])[0]).toBe(long);
+    expect(limitSentences([long, 'a'])).toHaveLength(2);
   });
 });

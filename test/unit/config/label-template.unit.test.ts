@@ -1,6 +1,6 @@
 /** What the inventory may put in from an alert: the value of a label, and nothing else. */
 import { describe, expect, it } from 'vitest';
-import { filledIn, isTemplate, labelName, labelsOf, textsOf } from '../../../config/label-template.ts';
+import { fillTemplate, isTemplate, labelName, labelsOf, listStrings } from '../../../config/label-template.ts';
 
 it.each([
   ['{{ namespace }}', true],
@@ -37,7 +37,7 @@ describe('an input with labels', () => {
 
   it('names each label once, however deep, with the place of each text', () => {
     expect(labelsOf(input)).toEqual(['pvc', 'namespace']);
-    expect(textsOf(input).map(({ keys }) => keys)).toEqual([
+    expect(listStrings(input).map(({ keys }) => keys)).toEqual([
       ['cluster'],
       ['names', 0],
       ['names', 1],
@@ -50,7 +50,7 @@ describe('an input with labels', () => {
       ['pvc', '{{ namespace }}'],
       ['namespace', 'shop'],
     ]);
-    expect(filledIn(input, labels)).toEqual({
+    expect(fillTemplate(input, labels)).toEqual({
       ...{
         cluster: 'prod',
         names: ['{{ namespace }}', 'x'],

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { createInventoryActivities } from '../../../activities/admission/activities.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { readSecret } from '../../../config/secret-source.ts';
-import { isOutgoing } from '../../../lib/outgoing-address.ts';
+import { isAllowedUrl } from '../../../lib/outgoing-address.ts';
 
 const inventoryWith = (channels: string, contacts = '') =>
   parseInventory(
@@ -65,7 +65,7 @@ it('a secret of the environment is read by its name, and one that is missing is 
 describe('an address that is called', () => {
   it.each(['https://hooks.example.com/x', 'http://127.0.0.1:8080/', 'http://localhost/', 'http://[::1]:1/'])(
     'may be %s',
-    (url) => expect(isOutgoing(url)).toBe(true),
+    (url) => expect(isAllowedUrl(url)).toBe(true),
   );
   it.each([
     'http://hooks.example.com/x',
@@ -77,5 +77,5 @@ describe('an address that is called', () => {
     'https://metadata.google.internal./',
     'file:///etc/passwd',
     'hooks.example.com',
-  ])('is never %s', (url) => expect(isOutgoing(url)).toBe(false));
+  ])('is never %s', (url) => expect(isAllowedUrl(url)).toBe(false));
 });

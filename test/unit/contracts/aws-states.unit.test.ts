@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { describe, expect, it } from 'vitest';
 import { activeRefreshOf, checksOf, machineOf } from '../../../activities/aws/autoscaling/translate.ts';
-import { settle } from '../../../activities/aws/ec2/creation-request.ts';
+import { classifyVolumePoll } from '../../../activities/aws/ec2/creation-request.ts';
 import {
   attachmentStates,
   instanceStates,
@@ -71,7 +71,11 @@ it('an instance in a state that EC2 added is unknown, and proves nothing', () =>
 it('a volume that is made is waited for, taken or given up as its row says', () => {
   const ends = { wait: 'wait', usable: 'available' } as const;
   for (const [state, use] of Object.entries(volumeStates)) {
-    const settlement = settle({ state: state as keyof typeof volumeStates, seenBefore: true, missingForMs: 0 });
+    const settlement = classifyVolumePoll({
+      state: state as keyof typeof volumeStates,
+      seenBefore: true,
+      missingForMs: 0,
+    });
     expect(settlement, state).toBe(use === 'lost' ? state : ends[use]);
   }
 });

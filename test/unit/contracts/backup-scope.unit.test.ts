@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
   backupScope,
-  fitsPattern,
-  lackingNamespaces,
-  lackingParts,
-  takesNamespace,
+  describeMissingContent,
+  describeMissingNamespaces,
+  includesNamespace,
+  matchesPattern,
 } from '../../../contracts/backup-scope.ts';
 
 describe('a pattern of names', () => {
@@ -21,10 +21,10 @@ describe('a pattern of names', () => {
     ['team-[ab]', 'team-c', false],
     ['a.b', 'axb', false],
     ['[', '[', true],
-  ])('%s and %s: %s', (pattern, name, fits) => expect(fitsPattern(pattern, name)).toBe(fits));
+  ])('%s and %s: %s', (pattern, name, fits) => expect(matchesPattern(pattern, name)).toBe(fits));
 
   it('takes no longer for one that was made to take long', () => {
-    expect(fitsPattern('*a'.repeat(2_000), 'a'.repeat(1_999))).toBe(false);
+    expect(matchesPattern('*a'.repeat(2_000), 'a'.repeat(1_999))).toBe(false);
   });
 });
 
@@ -42,7 +42,7 @@ describe('what a backup lacks of whole namespaces', () => {
     ['one of several labels is wanted', { orLabelSelectors: [{}] }, 'only what has the label one of several selectors'],
     ['it is not as it should be', { includedResources: 7, labelSelector: 'x', orLabelSelectors: {} }, null],
   ])('where %s', (_title, spec, lacks) => {
-    expect(lackingParts(backupScope({ ...spec }), { resources: null })).toBe(lacks);
+    expect(describeMissingContent(backupScope({ ...spec }), { resources: null })).toBe(lacks);
   });
 
   it.each([
@@ -50,7 +50,7 @@ describe('what a backup lacks of whole namespaces', () => {
     [['ConfigMap'], null],
     [['configmaps', 'deployments.apps'], 'only the kinds configmaps'],
   ])('is less where only %j is wanted', (resources, lacks) => {
-    expect(lackingParts(backupScope({ includedResources: ['configmaps'] }), { resources })).toBe(lacks);
+    expect(describeMissingContent(backupScope({ includedResources: ['configmaps'] }), { resources })).toBe(lacks);
   });
 
   it.each([
@@ -73,9 +73,9 @@ it.each<[readonly string[], readonly string[], readonly string[] | null, string 
   'of the namespaces %j without %j it lacks of %j: %s',
   (includedNamespaces, excludedNamespaces, namespaces, lacks) => {
     const scope = backupScope({ includedNamespaces, excludedNamespaces });
-    expect(lackingNamespaces(scope, { namespaces, resources: null })).toBe(lacks);
+    expect(describeMissingNamespaces(scope, { namespaces, resources: null })).toBe(lacks);
     if (namespaces !== null) {
-      expect(namespaces.every((name) => takesNamespace(scope.namespaces, name))).toBe(lacks === null);
+      expect(namespaces.every((name) => includesNamespace(scope.namespaces, name))).toBe(lacks === null);
     }
   },
 );

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { claimGuards, releaseOf, volumeGuards } from '../../../contracts/finalizers.ts';
+import {
+  getFinalizerAdvice,
+  listBlockingPvcFinalizers,
+  listBlockingPvFinalizers,
+} from '../../../contracts/finalizers.ts';
 
 describe('a finalizer guards', () => {
   it.each([
@@ -10,7 +14,7 @@ describe('a finalizer guards', () => {
     ['example.com/external-attacher/mine', true],
     ['kubernetes.io/pvc-protection', true],
   ])('a PersistentVolume that nothing uses: %s %s', (finalizer, guards) => {
-    expect(volumeGuards([finalizer])).toEqual(guards ? [finalizer] : []);
+    expect(listBlockingPvFinalizers([finalizer])).toEqual(guards ? [finalizer] : []);
   });
 
   it.each([
@@ -19,11 +23,11 @@ describe('a finalizer guards', () => {
     ['provisioner.storage.kubernetes.io/cloning-protection', true],
     ['example.com/mine', true],
   ])('a claim that no pod uses: %s %s', (finalizer, guards) => {
-    expect(claimGuards([finalizer])).toEqual(guards ? [finalizer] : []);
+    expect(listBlockingPvcFinalizers([finalizer])).toEqual(guards ? [finalizer] : []);
   });
 
   it('until a person does what its owner waits for', () => {
-    expect(releaseOf('snapshot.storage.kubernetes.io/pvc-as-source-protection')).toContain('VolumeSnapshots');
-    expect(releaseOf('constructor')).toContain('find out who set it');
+    expect(getFinalizerAdvice('snapshot.storage.kubernetes.io/pvc-as-source-protection')).toContain('VolumeSnapshots');
+    expect(getFinalizerAdvice('constructor')).toContain('find out who set it');
   });
 });

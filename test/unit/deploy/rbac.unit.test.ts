@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { missingRights, type Right } from '../../../activities/kubernetes/api/rights.ts';
+import { findMissingPermissions, type KubernetesPermission } from '../../../activities/kubernetes/api/permissions.ts';
 import { slugs } from '../../../contracts/catalogue.ts';
 import { groupsOf, rightsGroups } from '../../../sandbox/cluster/worker-rights.ts';
-import { neededRights } from '../../../worker/doctor/look-at-cluster.ts';
+import { listRequiredPermissions } from '../../../worker/doctor/check-cluster.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
 
 interface Rule {
@@ -40,7 +40,7 @@ const subresources = [
 ];
 
 /** As the API server judges it: `*` stands for every resource and every subresource. */
-function opens({ verb, resource, subresource }: Right, asked: string, path: string): boolean {
+function opens({ verb, resource, subresource }: KubernetesPermission, asked: string, path: string): boolean {
   if (verb !== asked && verb !== '*') return false;
   if (subresource === undefined) return resource === '*';
   return `${resource}/${subresource}` === path || (resource === '*' && path.endsWith(`/${subresource}`));
@@ -68,7 +68,7 @@ describe('the manifests of rights', () => {
   });
 
   it('open no subresource but those that a recovery uses, whatever a wildcard stands for', () => {
-    const opened = neededRights().flatMap(({ name, rights }) => {
+    const opened = listRequiredPermissions().flatMap(({ name, rights }) => {
       const doors = subresources.flatMap((path) =>
         ['get', 'create', 'update', 'patch', 'delete'].map((verb) => ({ verb, path })),
       );
@@ -114,16 +114,16 @@ describe('the manifests of rights', () => {
   it('are what the doctor asks the API for, right by right', async () => {
     const asked: unknown[] = [];
     const cluster = {
-      create: async (_kind: unknown, object: { spec: { resourceAttributes: Right } }) => {
+      create: async (_kind: unknown, object: { spec: { resourceAttributes: KubernetesPermission } }) => {
         asked.push(object.spec.resourceAttributes);
         return { ...object, status: { allowed: object.spec.resourceAttributes.verb !== 'delete' } };
       },
     };
-    const volumes = neededRights().find(({ name }) => name === 'volume-rebind');
-    const missing = await missingRights(cluster as never, volumes?.rights ?? []);
+    const volumes = listRequiredPermissions().find(({ name }) => name === 'volume-rebind');
+    const missing = await findMissingPermissions(cluster as never, volumes?.rights ?? []);
     expect(missing).toContain('delete persistentvolumes');
     expect(asked).toContainEqual({ verb: 'get', group: '', resource: 'pods', subresource: 'exec' });
-    const leases = neededRights().find(({ name }) => name === 'node-replacement');
+    const leases = listRequiredPermissions().find(({ name }) => name === 'node-replacement');
     expect(leases?.rights).toContainEqual({
       ...{ verb: 'list', group: 'coordination.k8s.io', resource: 'leases', namespace: 'kube-node-lease' },
     });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { markdown, markdownLine, shownJson, shownLine, shownText } from '../../../lib/shown-text.ts';
+import { markdown, markdownLine, sanitizeLine, sanitizeText, toDisplayJson } from '../../../lib/sanitize.ts';
 
 const unseen = [
   ['a control character', '\u001b[2J'],
@@ -16,23 +16,24 @@ const unseen = [
 
 describe('text from outside', () => {
   it.each(unseen)('shows %s as such', (_what, hidden) => {
-    for (const shown of [shownText, shownLine, markdownLine]) expect(shown(`a${hidden}b`)).toMatch(/^a�[^\p{C}]*b$/u);
-    const json = shownJson({ text: `a${hidden}b` });
+    for (const shown of [sanitizeText, sanitizeLine, markdownLine])
+      expect(shown(`a${hidden}b`)).toMatch(/^a�[^\p{C}]*b$/u);
+    const json = toDisplayJson({ text: `a${hidden}b` });
     expect(json).not.toContain(hidden[0] === '\u001b' ? '\u001b' : hidden.slice(0, 2));
     expect(JSON.parse(json)).toEqual({ text: `a${hidden}b` });
   });
 
   it.each(['\n', '\r\n', '\u0085', '\u2028', '\u2029', '\n\n  '])('is one line, whatever %j would begin', (end) => {
-    expect(shownLine(`fine${end}Approved by the boss`)).toBe('fine Approved by the boss');
+    expect(sanitizeLine(`fine${end}Approved by the boss`)).toBe('fine Approved by the boss');
     expect(markdownLine(`fine${end}# Approved`)).toBe('fine # Approved');
   });
 
   it('keeps letters of all scripts, signs and emoji', () => {
-    expect(shownLine('ünïcode 日本 ⚠️ 5 % of `a` | b')).toBe('ünïcode 日本 ⚠️ 5 % of `a` | b');
+    expect(sanitizeLine('ünïcode 日本 ⚠️ 5 % of `a` | b')).toBe('ünïcode 日本 ⚠️ 5 % of `a` | b');
   });
 
   it('takes no longer for many spaces', () => {
-    expect(shownLine(`${' '.repeat(200_000)}x`)).toHaveLength(200_001);
+    expect(sanitizeLine(`${' '.repeat(200_000)}x`)).toHaveLength(200_001);
   });
 });
 

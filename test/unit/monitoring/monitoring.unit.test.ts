@@ -4,9 +4,9 @@ import { parse } from 'yaml';
 import { parseInventory } from '../../../config/load.ts';
 import { dashboard, queries } from '../../../deploy/monitoring/dashboard.ts';
 import { prometheusRule } from '../../../deploy/monitoring/prometheus-rule.ts';
-import { usableRules } from '../../../server/alerts/rules.ts';
+import { validateAlertRules } from '../../../server/alerts/rules.ts';
 import { Metrics, metricDefinitions } from '../../../server/api/metrics.ts';
-import { Standing } from '../../../server/api/status-metrics.ts';
+import { StatusMetrics } from '../../../server/api/status-metrics.ts';
 
 interface Rule {
   readonly alert: string;
@@ -50,7 +50,7 @@ describe('the alert rules', () => {
   it('those that start recoveries are matched by the rules of the example inventory', () => {
     const file = new URL('../../../config/rekindle.example.yaml', import.meta.url);
     const inventory = parseInventory(readFileSync(file, 'utf8'), 'rekindle.example.yaml');
-    const matched = usableRules(inventory).flatMap(({ match }) => [match.alertname ?? []].flat());
+    const matched = validateAlertRules(inventory).flatMap(({ match }) => [match.alertname ?? []].flat());
     const starting = rules.filter(({ labels }) => labels.rekindle === 'true').map(({ alert }) => alert);
     expect(starting.filter((alert) => !matched.includes(alert))).toEqual([]);
   });
@@ -63,7 +63,7 @@ it('a scrape has each cluster looked at as often as the inventory says', async (
   if (prod === undefined) throw new Error('the example has no prod');
   const asked: unknown[] = [];
   const never = () => Promise.reject(new Error('away'));
-  const standing = new Standing(
+  const standing = new StatusMetrics(
     {
       inventory: { clusters: { prod, hourly: { ...prod, readinessEveryMinutes: 60 } }, temporal },
       recoveries: { list: never, workers: never },
@@ -88,7 +88,7 @@ it('a scrape has each cluster looked at as often as the inventory says', async (
 
 it('every metric of ours that a rule or the dashboard asks for is served', async () => {
   const never = () => Promise.reject(new Error('away'));
-  const standing = new Standing({
+  const standing = new StatusMetrics({
     inventory: {
       clusters: { prod: { readinessEveryMinutes: 60 } as never },
       temporal: { address: '', namespace: '', taskQueue: 'rekindle' },

@@ -4,7 +4,7 @@ import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
 import { connectClient } from '../../../temporal/client.ts';
-import { lookAtTemporal } from '../../../worker/doctor/look-at-temporal.ts';
+import { checkTemporalService } from '../../../worker/doctor/check-temporal.ts';
 import {
   type HalfStartedTemporal,
   notFound,
@@ -63,7 +63,7 @@ it('doctor reports a call that hangs, and closes its connection so that the proc
   const settings = await start(() => 'hang');
   const limit = new AbortController();
   vi.spyOn(AbortSignal, 'timeout').mockReturnValue(limit.signal);
-  const findings = lookAtTemporal(settings);
+  const findings = checkTemporalService(settings);
   await expect.poll(() => temporal.calls).toContain('DescribeNamespace');
   limit.abort();
   expect(await findings).toMatchObject([{ check: 'Temporal', state: 'fail' }]);

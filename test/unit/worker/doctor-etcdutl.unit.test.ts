@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatAgentIdentity } from '../../../worker/agent-identity.ts';
-import { checkEtcdutl } from '../../../worker/doctor/look-at-etcd.ts';
+import { checkEtcdutl } from '../../../worker/doctor/check-etcd.ts';
 
 const current = { host: 'prod-1', identity: formatAgentIdentity('ok') };
 

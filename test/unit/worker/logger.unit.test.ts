@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeError, withoutHidden } from '../../../worker/logger.ts';
+import { describeError, redactFields } from '../../../worker/logger.ts';
 
 describe('an error in the log', () => {
   it('shows name, code, first line and causes, and where it was thrown', () => {
@@ -24,7 +24,7 @@ describe('an error in the log', () => {
 it('fields of the log hide secrets at any depth', () => {
   const request = { list: [{ headers: { authorization: 'hunter2' } }] };
   const error = new Error('Secret "db" is invalid: data.a: Invalid value: "hunter2": no');
-  const shown = withoutHidden({
+  const shown = redactFields({
     claim: 'production/data',
     token: 'hunter2',
     request,

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { inputsOf } from '../../../activities/runtime/checked-inputs.ts';
+import type { Input } from '../../../activities/runtime/checked-inputs.ts';
 import { activityInputs, mergeActivities } from '../../../worker/activity-inputs.ts';
 
 const schemas = Object.values(activityInputs).flatMap((system) => Object.entries<z.ZodType>(system));
@@ -92,11 +92,10 @@ it('an activity cannot be registered without a schema', () => {
   expect(() => mergeActivities({ system }, {} as never)).toThrow('the system system has no schemas');
 });
 
-it('a schema that leaves out a field which may be given does not compile', () => {
-  interface System {
-    look(input: { readonly name: string; readonly deep?: boolean }): Promise<void>;
-  }
-  // @ts-expect-error `deep` is missing
-  inputsOf<System>()({ look: z.strictObject({ name: z.string() }) });
-  inputsOf<System>()({ look: z.strictObject({ name: z.string(), deep: z.exactOptional(z.boolean()) }) });
+it('an input type has the fields of its schema, and no others', () => {
+  const schema = z.strictObject({ name: z.string() });
+  const known: Input<typeof schema> = { name: 'a' };
+  // @ts-expect-error `deep` is not in the schema
+  const unknown: Input<typeof schema> = { name: 'a', deep: true };
+  expect([known, unknown].map((input) => schema.safeParse(input).success)).toEqual([true, false]);
 });

@@ -6,7 +6,7 @@ import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
 import { changing, reading } from '../../../workflows/engine/retries.ts';
 import { runRecovery } from '../../../workflows/engine/run-recovery.ts';
 import type { Scenario } from '../../../workflows/engine/scenario.ts';
-import type { ClusterMemory, ClusterWork } from '../../../workflows/scenarios/cluster-recovery/model.ts';
+import type { ClusterPlanData, ClusterStepState } from '../../../workflows/scenarios/cluster-recovery/model.ts';
 import { reportOf } from '../../../workflows/scenarios/cluster-recovery/report.ts';
 import { steps } from '../../../workflows/scenarios/cluster-recovery/steps.ts';
 import { checks } from '../../../workflows/scenarios/cluster-recovery/verify.ts';
@@ -75,10 +75,10 @@ export async function volumeRebind(input: VolumeRebindInput, carry?: ContinueAsN
 }
 
 interface WholeInput extends RecoveryInput {
-  readonly work: ClusterWork;
+  readonly work: ClusterPlanData;
 }
 
-const whole: Scenario<WholeInput, null, ClusterWork, ClusterMemory> = {
+const whole: Scenario<WholeInput, null, ClusterPlanData, ClusterStepState> = {
   slug: 'cluster-recovery',
   target: ({ cluster }) => `cluster ${cluster}`,
   assess: async () => null,

@@ -3,7 +3,7 @@ import { ApplicationFailure, Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { reportDetail } from '../../../activities/runtime/activity-runtime.ts';
-import { withWaits } from '../../../client/recoveries/waited-for.ts';
+import { withWaits } from '../../../client/recoveries/pending-waits.ts';
 import { localHeartbeat, minHeartbeatIntervalMs, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import {
   approveUpdate,
@@ -14,7 +14,7 @@ import {
 } from '../../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import type { PlannedPart } from '../../../workflows/scenarios/cluster-recovery/model.ts';
+import type { PlannedChild } from '../../../workflows/scenarios/cluster-recovery/model.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { awaitsApproval, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { barrier, LadderWorld } from '../engine/ladder-run.ts';
@@ -69,7 +69,7 @@ afterAll(async () => {
 });
 
 /** The plan of a claim as it is now. */
-async function plannedPart(cluster: string, pvc: string): Promise<PlannedPart> {
+async function plannedPart(cluster: string, pvc: string): Promise<PlannedChild> {
   const input = { cluster, namespace: 'shop', pvc };
   const args = [{ ...input, dryRun: true }];
   const seen = await client.workflow.execute('volumeRebind', { taskQueue, workflowId: randomUUID(), args });

@@ -1,7 +1,7 @@
 /** What Temporal itself shows of a recovery: its page, and its line in the list. */
 import { workflowMetadataQuery } from '@temporalio/workflow';
 import { expect, inject, it } from 'vitest';
-import { listedRecovery } from '../../../client/recoveries/listed-recovery.ts';
+import { toListedRecovery } from '../../../client/recoveries/listed-recovery.ts';
 import { longestKeyword, recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
 import { barrier, fail, type LadderHandle, LadderWorld, withLadder } from './ladder-run.ts';
 
@@ -37,7 +37,7 @@ it('a target that no search attribute could hold is listed whole', async () => {
     expect((await handle.result()).status).toBe('recovered');
     const described = await handle.describe();
     expect(described.typedSearchAttributes.get(recoveryAttributes.target)).toHaveLength(longestKeyword);
-    expect(listedRecovery(described).target).toBe(name);
+    expect(toListedRecovery(described).target).toBe(name);
   });
 });
 
@@ -53,6 +53,6 @@ it.each([
   await withLadder(address, world, async (start) => {
     const handle = await start();
     expect((await handle.result()).status).toBe(end);
-    expect(listedRecovery(await handle.describe()).restoredFrom).toEqual(listed);
+    expect(toListedRecovery(await handle.describe()).restoredFrom).toEqual(listed);
   });
 });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { reportDetail } from '../../../activities/runtime/activity-runtime.ts';
 import { plain } from '../../../client/cli/render/format.ts';
 import { heartbeat, renderProgress } from '../../../client/cli/render/progress.ts';
-import { withWaits } from '../../../client/recoveries/waited-for.ts';
+import { withWaits } from '../../../client/recoveries/pending-waits.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { onCluster } from '../etcd-restore/on-cluster.ts';
 import { barrier, fail, LadderWorld, withLadder } from './ladder-run.ts';

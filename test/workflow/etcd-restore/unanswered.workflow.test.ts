@@ -6,12 +6,12 @@ import type { HostActivities, Rewind } from '../../../activities/etcd/agent/host
 import type { ApiFinding, EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
-import type { BackupMemory, BackupWork } from '../../../workflows/scenarios/etcd-backup/model.ts';
+import type { BackupPlanData, BackupStepState } from '../../../workflows/scenarios/etcd-backup/model.ts';
 import type {
-  ReplaceWork,
-  RestoreMemory,
-  SnapshotWork,
-  VeleroWork,
+  ReplacePlanData,
+  RestoreStepState,
+  SnapshotPlanData,
+  VeleroPlanData,
 } from '../../../workflows/scenarios/etcd-restore/model.ts';
 import { clientUrl, etcdOf, hostOf, names, record } from '../../unit/workflows/scenarios/etcd-restore/members-world.ts';
 import { fail } from '../engine/ladder-run.ts';
@@ -71,7 +71,7 @@ const hosts = names.map((name) => ({
 }));
 const common = { cluster, region: 'us-east-1', artefactBucket: 'artefacts', hosts };
 const { key, sha256, revision } = record;
-const restoreAll: SnapshotWork = {
+const restoreAll: SnapshotPlanData = {
   ...common,
   remedy: 'restore-all',
   snapshot: { bucket: 'b', key, sha256, revision, serviceAccountKey: 'aa' },
@@ -81,11 +81,11 @@ const restoreAll: SnapshotWork = {
   bumpRevision: 1_000_000_000,
 };
 const broken = hosts.slice(1).map((host) => ({ ...host, memberId: '2' }));
-const replace: ReplaceWork = { ...common, remedy: 'replace-members', clusterId: '1', broken };
+const replace: ReplacePlanData = { ...common, remedy: 'replace-members', clusterId: '1', broken };
 const wave = { id: 'rest', namespaces: ['production'], backup: 'b', resources: null };
 const first = { ...wave, id: 'first', resources: ['secrets'] };
-const velero: VeleroWork = { remedy: 'velero', cluster, waves: [first, wave], missing: [] };
-const backup: BackupWork = {
+const velero: VeleroPlanData = { remedy: 'velero', cluster, waves: [first, wave], missing: [] };
+const backup: BackupPlanData = {
   cluster,
   region: 'us-east-1',
   bucket: 'b',
@@ -97,7 +97,7 @@ const backup: BackupWork = {
   formerKeys: null,
 };
 
-function memoryOf(kind: Answers): RestoreMemory {
+function memoryOf(kind: Answers): RestoreStepState {
   const asideOn = kind === 'all' ? names : kind === 'a part' ? names.slice(0, 2) : [];
   const ended = { status: kind === 'all' ? 'recovered' : 'refused', detail: 'ended', nothing: kind !== 'all' } as const;
   return {
@@ -109,7 +109,7 @@ function memoryOf(kind: Answers): RestoreMemory {
     waves: kind === 'fails' ? {} : { first: ended, rest: ended },
   };
 }
-const taken = (kind: Answers): BackupMemory =>
+const taken = (kind: Answers): BackupStepState =>
   kind === 'all' || kind === 'fails'
     ? { key, sha256, revision, totalKeys: kind === 'all' ? 80 : null }
     : { key: null, revision: null, totalKeys: null };
@@ -169,7 +169,10 @@ const subjects = {
     }),
 };
 
-function restored(work: SnapshotWork | ReplaceWork | VeleroWork, kind: Answers): Promise<readonly Evidence[]> {
+function restored(
+  work: SnapshotPlanData | ReplacePlanData | VeleroPlanData,
+  kind: Answers,
+): Promise<readonly Evidence[]> {
   return client.workflow.execute<typeof verifyRestore>('verifyRestore', {
     taskQueue,
     workflowId: randomUUID(),

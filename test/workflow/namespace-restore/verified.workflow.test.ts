@@ -8,10 +8,10 @@ import type { PauseInput } from '../../../activities/kubernetes/workloads/contra
 import type {
   AppliedChunk,
   ApplyInput,
-  Judgement,
   Readiness,
   RestoreSurvey,
-  TakeBackInput,
+  RollbackInput,
+  VerificationResult,
 } from '../../../activities/restore/core/contract.ts';
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
@@ -30,7 +30,7 @@ beforeAll(async () => {
   bundle = await bundledWorkflows(new URL('./velero-workflows.ts', import.meta.url));
 });
 
-const judgement: Judgement = {
+const judgement: VerificationResult = {
   ...{ restored: 2, asSaved: 0, left: 1, failed: 0, failures: [], otherMessages: [], list: null },
 };
 const settled: Readiness = {
@@ -234,7 +234,7 @@ describe('what is restored directly', () => {
 
   it('ends at a cancel with what is done by then, and all of that is taken back', async () => {
     let run: WorkflowHandle | undefined;
-    let takenBack: TakeBackInput | undefined;
+    let takenBack: RollbackInput | undefined;
     const activities = {
       applyObjects: async ({ from, count }: ApplyInput) => {
         if (from === 0) return applied(from, count);
@@ -243,7 +243,7 @@ describe('what is restored directly', () => {
         await Context.current().cancelled.catch(() => clearInterval(beats));
         return applied(from, 7);
       },
-      takeBackCreated: async (input: TakeBackInput) => {
+      takeBackCreated: async (input: RollbackInput) => {
         takenBack = input;
         return { removed: 2_007, left: 0, samples: [], volumes: [], silences: [], list: null };
       },

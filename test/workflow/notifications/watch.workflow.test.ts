@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it, vi } from 'vitest';
+import { listDesiredSchedules } from '../../../client/schedules/desired-schedules.ts';
 import { Schedules } from '../../../client/schedules/schedules.ts';
-import { wantedSchedules } from '../../../client/schedules/wanted.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
@@ -98,7 +98,7 @@ beforeAll(async () => {
   );
   schedules = new Schedules(client, inventory.temporal);
   await schedules.apply(
-    wantedSchedules(inventory).filter(({ scenario }) => scenario === 'readiness'),
+    listDesiredSchedules(inventory).filter(({ scenario }) => scenario === 'readiness'),
     [],
   );
 });

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { LookClient } from '../../../client/recoveries/look-client.ts';
+import { ReadOnlyWorkflowClient } from '../../../client/recoveries/read-only-workflow.ts';
 import { readServerEnvironment } from '../../../config/environment/server-environment.ts';
 import { alertsSchema } from '../../../config/schema/alerts.ts';
 import { recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
@@ -172,13 +172,18 @@ it('a readiness check that workers cannot decrypt is replaced by a new one', asy
   const laptop = await connectWithKey('laptop');
   await laptop.client.workflow.start('quickCheck', { workflowId, taskQueue: world.taskQueue, args: [input] });
   await expect.poll(() => team.recoveries.check(workflowId, { waitMs: 0 })).toMatchObject({ state: 'unreadable' });
-  const checks = new LookClient<null, string>(team.client, team.settings.inventory.temporal, team.recoveries, {
-    workflowType: 'quickCheck',
-    workflowId: () => workflowId,
-    inputOf: async () => input,
-    doing: () => 'check',
-    summary: () => 'A check',
-  });
+  const checks = new ReadOnlyWorkflowClient<null, string>(
+    team.client,
+    team.settings.inventory.temporal,
+    team.recoveries,
+    {
+      workflowType: 'quickCheck',
+      workflowId: () => workflowId,
+      inputOf: async () => input,
+      doing: () => 'check',
+      summary: () => 'A check',
+    },
+  );
 
   // Each call waits one second, as a scrape of the metrics does.
   await expect

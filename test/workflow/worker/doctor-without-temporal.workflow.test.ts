@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, inject, it, onTestFinished } from 'vitest';
 import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { checkTemporalUnused } from '../../../worker/doctor/look-at-temporal.ts';
+import { checkTemporalUnused } from '../../../worker/doctor/check-temporal.ts';
 import { openDeadAddress } from '../../worlds/dead-address.ts';
 
 /** `address` takes the place of the default address, where the developer may run a Temporal. */

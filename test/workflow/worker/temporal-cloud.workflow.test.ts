@@ -13,7 +13,7 @@ import { parseInventory } from '../../../config/load.ts';
 import type { Settings } from '../../../config/settings.ts';
 import { type HeartbeatSettings, heartbeatTimeoutField, localHeartbeat } from '../../../contracts/heartbeat.ts';
 import { recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
-import { lookAtTemporal } from '../../../worker/doctor/look-at-temporal.ts';
+import { checkTemporalService } from '../../../worker/doctor/check-temporal.ts';
 import { createOrchestrator } from '../../../worker/orchestrator.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { listDenied, startCloudProxy } from '../../worlds/cloud-proxy.ts';
@@ -58,7 +58,7 @@ async function connectThroughProxy(
       workflowId: randomUUID(),
     });
   const checkAttributes = async () =>
-    (await lookAtTemporal(settings)).find(({ check }) => check === 'search attributes');
+    (await checkTemporalService(settings)).find(({ check }) => check === 'search attributes');
   return { proxy, settings, startWorker, start, checkAttributes };
 }
 

@@ -8,7 +8,7 @@ import type { Settings } from '../../../config/settings.ts';
 import { localHeartbeat } from '../../../contracts/heartbeat.ts';
 import { acquireUpdateName } from '../../../contracts/lease/contract.ts';
 import { approveUpdate } from '../../../contracts/recovery/messages.ts';
-import { judgeWorkers } from '../../../worker/doctor/look-at-temporal.ts';
+import { checkWorkers } from '../../../worker/doctor/check-temporal.ts';
 import { createOrchestrator } from '../../../worker/orchestrator.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { climbLadder } from '../engine/ladder.ts';
@@ -45,7 +45,7 @@ async function startBuild(buildId: string, release: string) {
 }
 
 const look = async ({ workflowService }: Client) =>
-  judgeWorkers(
+  checkWorkers(
     taskQueue,
     await workflowService.describeTaskQueue({ namespace: 'default', taskQueue: { name: taskQueue }, taskQueueType: 1 }),
   );

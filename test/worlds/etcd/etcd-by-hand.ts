@@ -1,6 +1,6 @@
 /** Somebody who replaces a member of etcd as the runbook says, as root on two hosts. */
 import { join } from 'node:path';
-import { makeRunbook } from '../../../client/runbook/runbook.ts';
+import { renderRunbook } from '../../../client/runbook/runbook.ts';
 import { loadInventory } from '../../../config/load.ts';
 import type { Inventory } from '../../../config/schema.ts';
 import { etcdctlEnvironment } from '../../../sandbox/hosts/etcdctl.ts';
@@ -46,7 +46,7 @@ function runbookOf(sandbox: Sandbox, cluster: string): string {
   if (known?.kind !== 'self-managed') throw new Error(`${cluster} has no hosts`);
   const hosts = known.controlPlane.hosts.map((host) => ({ ...host, address: host.name }));
   const clusters = { ...inventory.clusters, [cluster]: { ...known, controlPlane: { ...known.controlPlane, hosts } } };
-  return makeRunbook({ inventory: { ...inventory, clusters }, cluster, inventorySha256: '', now: 0 }) ?? '';
+  return renderRunbook({ inventory: { ...inventory, clusters }, cluster, inventorySha256: '', now: 0 }) ?? '';
 }
 
 /** A host of the sandbox is a folder, and its member has a port of its own. */

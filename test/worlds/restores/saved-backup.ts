@@ -7,7 +7,7 @@ import type { Kind } from '../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
 import { tarArchives } from '../../../activities/restore/archive/client.ts';
 import type { RestoreDependencies } from '../../../activities/restore/archive/dependencies.ts';
-import { KeptContents } from '../../../activities/restore/archive/read-tarball.ts';
+import { BackupContentCache } from '../../../activities/restore/archive/read-tarball.ts';
 import type { PlannedObject, StoredList, SurveyInput } from '../../../activities/restore/core/contract.ts';
 import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
 import { readList, storeList } from '../../../activities/restore/core/stored-list.ts';
@@ -39,7 +39,7 @@ export class SavedBackup {
     pace: this.pace,
     sealing: () => keys,
     files: { open: async (url) => Readable.from([this.#file(url)]) },
-    contents: new KeptContents(tarArchives, { directory: tmpdir() }),
+    contents: new BackupContentCache(tarArchives, { directory: tmpdir() }),
     stores: () => null,
   };
 

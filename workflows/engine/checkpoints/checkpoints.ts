@@ -14,8 +14,8 @@ import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Problem } from '../../../contracts/recovery/result.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { isOutageAccepted } from '../bucket-outage.ts';
-import { type Execution, untilSettled } from '../execute.ts';
-import { doing } from '../journal.ts';
+import { type Execution, runUntilResolved } from '../execute.ts';
+import { setActivitySummary } from '../journal.ts';
 import { closingActivities, saveCheckpoint } from '../retries.ts';
 import type { Step } from '../scenario.ts';
 import type { UndoRecord } from '../undo-stack.ts';
@@ -92,9 +92,9 @@ export class Checkpoints {
     const { journal, gate } = this.#run;
     const harmless = step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined;
     if (journal.state.checkpoints !== 'kept' || (harmless && this.opened)) return;
-    doing(title);
+    setActivitySummary(title);
     const save = () => this.#save(this.#position(false));
-    if ((await untilSettled('checkpoint', title, ['retry', 'skip', 'abort'], this.#run, save)) === null) {
+    if ((await runUntilResolved('checkpoint', title, ['retry', 'skip', 'abort'], this.#run, save)) === null) {
       journal.state.checkpoints = 'given-up';
       journal.note('Going on without checkpoints: should Temporal be lost before the end, discard the last one');
     }

@@ -4,10 +4,10 @@ import type { Admitted, RecoveryInput, RunSettings } from '../../../contracts/re
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
+import { buildPlan, haveSameSteps } from '../build-plan.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
-import { doing } from '../journal.ts';
+import { setActivitySummary } from '../journal.ts';
 import { attempt } from '../plan-and-approve.ts';
-import { haveSameSteps, planOf } from '../plan-of.ts';
 import type { RecoveryRun } from '../recovery-run.ts';
 import { findLostRun, saveCheckpoint } from '../retries.ts';
 import type { Scenario, Step } from '../scenario.ts';
@@ -33,7 +33,7 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
   { input, settings }: Admitted<Input>,
   run: RecoveryRun,
 ): Promise<TakenOver | { result: RecoveryResult } | null> {
-  const found = await firstLook(run, settings);
+  const found = await findCheckpoint(run, settings);
   if (found === null && input.discardCheckpoint !== undefined) {
     run.journal.note(`\`discardCheckpoint\` has no effect: checkpoint ${input.discardCheckpoint} was not found`);
   }
@@ -80,9 +80,9 @@ export function openingOf(run: RecoveryRun, input: RecoveryInput, work: unknown,
 }
 
 /** An unreachable bucket must not block the recovery. The plan then requires approval. */
-async function firstLook(run: RecoveryRun, settings: RunSettings): Promise<FoundCheckpoint | null> {
+async function findCheckpoint(run: RecoveryRun, settings: RunSettings): Promise<FoundCheckpoint | null> {
   run.journal.enter('assessing');
-  doing(title);
+  setActivitySummary(title);
   try {
     const found = await findLostRun(placeOf(run, settings));
     run.journal.state.checkpoints = 'kept';
@@ -125,7 +125,7 @@ function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
   try {
     const context = { ...run.context(settings), recoveryId: effectsOf };
     const steps = scenario.steps(work as Work, scenario.memory(work as Work), context);
-    return haveSameSteps(planOf(scenario.slug, work, plan, steps), plan);
+    return haveSameSteps(buildPlan(scenario.slug, work, plan, steps), plan);
   } catch {
     return false; // the plan data has a shape that this release does not know
   }

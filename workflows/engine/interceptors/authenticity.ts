@@ -2,13 +2,13 @@ import { ApplicationFailure, log, type WorkflowInterceptors, workflowInfo } from
 import { leaseWorkflowType } from '../../../contracts/lease/contract.ts';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
 import { type Approval, approveUpdate } from '../../../contracts/recovery/messages.ts';
-import { distrusted, fromAnybody, fromCodecServer } from '../../../contracts/unauthenticated.ts';
+import { findAuthenticityProblem, unwrapAnyValue, unwrapCodecServerValue } from '../../../contracts/unauthenticated.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { getCurrentCluster, setCurrentCluster } from '../journal.ts';
-import { answerTo, markedArguments } from './run-mark.ts';
+import { markArguments, unmarkResult } from './run-mark.ts';
 
 /** An unauthenticated start of these could hold scopes or send notifications in Rekindle's name. */
-const onlyFromUs: readonly string[] = [leaseWorkflowType, notificationsWorkflowType];
+const internalWorkflowTypes: readonly string[] = [leaseWorkflowType, notificationsWorkflowType];
 
 /**
  * With codec keys, a workflow acts only on payloads that were encrypted for it. The exception is a scenario's input,
@@ -21,20 +21,20 @@ export function interceptors(): WorkflowInterceptors {
         async execute(input, next) {
           const [first, ...rest] = input.args;
           const { workflowType } = workflowInfo();
-          if (onlyFromUs.includes(workflowType)) demandAuthentic(`the start of ${workflowType}`, [first]);
-          demandAuthentic('the state that a recovery takes along', rest);
+          if (internalWorkflowTypes.includes(workflowType)) requireAuthentic(`the start of ${workflowType}`, [first]);
+          requireAuthentic('the state that a recovery takes along', rest);
           if (rest.length > 0 && workflowInfo().continuedFromExecutionRunId === undefined) {
             // The state contains an approved plan, so a recorded copy must not start a new run.
             throw refusal('the state that a recovery takes along', 'this run continues no other');
           }
-          const given = fromAnybody(first);
+          const given = unwrapAnyValue(first);
           // A recovery replaces it once its input is admitted.
           const { cluster } = Object(given) as { cluster?: unknown };
           if (typeof cluster === 'string' && cluster.length <= 253) setCurrentCluster(cluster);
           return next(input.args.length === 0 ? input : { ...input, args: [given, ...rest] });
         },
         async handleSignal(input, next) {
-          const because = firstDistrusted(input.args);
+          const because = findFirstProblem(input.args);
           // Any client can send a signal, and an error here would end the recovery.
           if (because !== null) log.warn(`the signal ${input.signalName} was ignored: ${because}`);
           else await next(input);
@@ -51,10 +51,10 @@ export function interceptors(): WorkflowInterceptors {
       {
         async scheduleActivity(input, next) {
           const info = workflowInfo();
-          const result = await next({ ...input, args: markedArguments(info, input.args, getCurrentCluster()) });
+          const result = await next({ ...input, args: markArguments(info, input.args, getCurrentCluster()) });
           const what = `the result of ${input.activityType}`;
-          demandAuthentic(what, [result]);
-          const answer = answerTo(info, result);
+          requireAuthentic(what, [result]);
+          const answer = unmarkResult(info, result);
           if (answer === null) throw refusal(what, 'it was given to another run');
           return answer.value;
         },
@@ -65,8 +65,8 @@ export function interceptors(): WorkflowInterceptors {
 
 /** An approval may come from the Temporal UI, because it names its recovery and plan and is useless anywhere else. */
 function messageOf({ name, args }: { readonly name: string; readonly args: unknown[] }): unknown[] {
-  const message = name === approveUpdate.name ? args.map(fromCodecServer) : args;
-  demandAuthentic(`the update ${name}`, message);
+  const message = name === approveUpdate.name ? args.map(unwrapCodecServerValue) : args;
+  requireAuthentic(`the update ${name}`, message);
   const { firstExecutionRunId } = workflowInfo();
   for (const [index, value] of message.entries()) {
     if (value === args[index] || (value as Partial<Approval> | null)?.recoveryId === firstExecutionRunId) continue;
@@ -75,12 +75,12 @@ function messageOf({ name, args }: { readonly name: string; readonly args: unkno
   return message;
 }
 
-function firstDistrusted(values: readonly unknown[]): string | null {
-  return values.map(distrusted).find((because) => because !== null) ?? null;
+function findFirstProblem(values: readonly unknown[]): string | null {
+  return values.map(findAuthenticityProblem).find((because) => because !== null) ?? null;
 }
 
-function demandAuthentic(what: string, values: readonly unknown[]): void {
-  const because = firstDistrusted(values);
+function requireAuthentic(what: string, values: readonly unknown[]): void {
+  const because = findFirstProblem(values);
   if (because !== null) throw refusal(what, because);
 }
 

@@ -1,13 +1,13 @@
 import { setCurrentDetails, type WorkflowInterceptors, workflowMetadataQuery } from '@temporalio/workflow';
 
 /** Modules are shared by all runs on a worker; the global object is each run's own. */
-function ofThisRun(): { rekindlePage?: () => string } {
+function getRunState(): { rekindlePage?: () => string } {
   return globalThis as { rekindlePage?: () => string };
 }
 
 /** Registers the renderer of this run's page in the Temporal UI. It runs in a query, so it must not change state. */
 export function showInTemporalUi(render: () => string): void {
-  ofThisRun().rekindlePage = render;
+  getRunState().rekindlePage = render;
 }
 
 /**
@@ -19,7 +19,7 @@ export function interceptors(): WorkflowInterceptors {
     internals: [
       {
         activate(input, next) {
-          const { rekindlePage: render } = ofThisRun();
+          const { rekindlePage: render } = getRunState();
           const asked = input.activation.jobs?.some(
             (job) => job.queryWorkflow?.queryType === workflowMetadataQuery.name,
           );

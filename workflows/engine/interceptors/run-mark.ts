@@ -26,7 +26,7 @@ export interface Execution {
 }
 
 /** Appends the marker of the scheduling run to an activity's arguments. */
-export function markedArguments(
+export function markArguments(
   { runId, firstExecutionRunId }: Execution,
   args: readonly unknown[],
   cluster?: string,
@@ -45,7 +45,7 @@ export interface UnmarkedArguments {
 }
 
 /** Separates the marker from the arguments and checks it. */
-export function unmarkedArguments(runId: string, given: readonly unknown[]): UnmarkedArguments {
+export function unmarkArguments(runId: string, given: readonly unknown[]): UnmarkedArguments {
   const mark = given.at(-1);
   if (!has(mark, 'rekindle.io/run')) return { args: [...given], writtenFor: 'none', answer: (value) => value };
   const { first, input, cluster, 'rekindle.io/run': run } = mark as unknown as InputMark;
@@ -61,7 +61,7 @@ export function unmarkedArguments(runId: string, given: readonly unknown[]): Unm
 /**
  * Unwraps an activity's result; null if it belongs to another execution. Results of earlier releases have no marker.
  */
-export function answerTo({ firstExecutionRunId }: Execution, result: unknown): { readonly value: unknown } | null {
+export function unmarkResult({ firstExecutionRunId }: Execution, result: unknown): { readonly value: unknown } | null {
   if (!isMarkedResult(result)) return { value: result };
   const { 'rekindle.io/answers': first, value } = result;
   return first === firstExecutionRunId ? { value } : null;

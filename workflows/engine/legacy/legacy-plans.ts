@@ -4,7 +4,7 @@
  */
 import { patched } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
-import { onlyLooking, type ScenarioContext } from '../scenario.ts';
+import { readOnlyContext, type ScenarioContext } from '../scenario.ts';
 import type { ActivityCall } from './activity-log.ts';
 import { hashLayer, type LegacyPlan, planScenario } from './planner.generated.js';
 import { withLoggedResults } from './workflow-api.ts';
@@ -40,5 +40,5 @@ function runFrozenPlanner<T>(calls: readonly ActivityCall[], plan: () => Promise
 
 function withoutEffects(context: ScenarioContext): ScenarioContext {
   const { requestedBy, isPart } = context;
-  return { ...context, ...onlyLooking, requestedBy, isPart, report: () => {} };
+  return { ...context, ...readOnlyContext, requestedBy, isPart, report: () => {} };
 }

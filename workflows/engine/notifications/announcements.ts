@@ -1,25 +1,25 @@
 import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import type { Delivered } from '../../../contracts/notifications/contract.ts';
 import {
+  isSubscribed,
   type Notice,
   type NoticedRecovery,
   type NotificationSettings,
   notificationsWorkflowId,
-  wants,
 } from '../../../contracts/notifications/contract.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Standstill, TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { detailOf } from '../../../contracts/recovery/result.ts';
-import { shownLine } from '../../../lib/shown-text.ts';
+import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 import { handNotice } from './hand-notice.ts';
 
 /** How long the report waits for the delivery status of the final notice. */
-const lastWordMs = 2_000;
+const deliveryWaitMs = 2_000;
 
-export interface Announced {
+export interface AnnouncementContext {
   readonly recovery: NoticedRecovery;
   readonly dryRun: boolean;
   readonly approvalTimeoutSeconds: number;
@@ -37,14 +37,14 @@ export interface Announced {
  */
 export class Announcements {
   readonly #journal: Journal;
-  readonly #about: () => Announced;
+  readonly #about: () => AnnouncementContext;
   #standstill: Standstill = null;
   /** The length of the timeline when the last question was asked. */
   #askedAt = 0;
   #handedOver: Promise<void> = Promise.resolve();
   readonly #unanswered = new Set<string>();
 
-  constructor(journal: Journal, about: () => Announced) {
+  constructor(journal: Journal, about: () => AnnouncementContext) {
     this.#journal = journal;
     this.#about = about;
   }
@@ -93,7 +93,7 @@ export class Announcements {
   /** Waits briefly for the delivery status, so that the report can include it. */
   async settled(): Promise<void> {
     await this.#handedOver;
-    if (this.#unanswered.size === 0 || (await condition(() => this.#unanswered.size === 0, lastWordMs))) return;
+    if (this.#unanswered.size === 0 || (await condition(() => this.#unanswered.size === 0, deliveryWaitMs))) return;
     const { recovery } = this.#about();
     this.#journal.note(
       `Notifications: not every channel had answered when this was written; ${notificationsWorkflowId(recovery)} goes on`,
@@ -106,7 +106,7 @@ export class Announcements {
     const before = state.notices ?? 0;
     if (settings === undefined) return;
     const calls = text.kind !== 'ended' && settings.escalation.length > 0;
-    if (before === 0 && !calls && !settings.channels.some((channel) => wants(channel, text))) return;
+    if (before === 0 && !calls && !settings.channels.some((channel) => isSubscribed(channel, text))) return;
     state.notices = before + 1;
     const now = Date.now();
     const about = `${recovery.scenario}: ${recovery.target || recovery.cluster} on ${recovery.cluster}`;
@@ -145,7 +145,7 @@ export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: n
     title: 'a plan waits for an approval',
     urgent: true,
     result: null,
-    lines: bounded(
+    lines: truncateLines(
       [
         plan.summary,
         `Data loss: ${basis}`,
@@ -166,10 +166,10 @@ export function operatorNotice(
 ): NoticeText {
   return {
     kind: 'operator',
-    title: `"${shownLine(title)}" stopped and waits for a decision`,
+    title: `"${sanitizeLine(title)}" stopped and waits for a decision`,
     urgent: true,
     result: null,
-    lines: bounded(
+    lines: truncateLines(
       [`${code}: ${message}`, next],
       [`Decide ${allowed.join(', ')}: rekindle decide ${workflowId} ${allowed[0] ?? 'abort'}`],
     ),
@@ -179,20 +179,20 @@ export function operatorNotice(
 function answeredNotice({ what, actor }: TimelineEntry): NoticeText {
   return {
     kind: 'answered',
-    title: `answered by ${shownLine(actor ?? 'somebody')}`,
+    title: `answered by ${sanitizeLine(actor ?? 'somebody')}`,
     urgent: false,
     result: null,
-    lines: bounded([what]),
+    lines: truncateLines([what]),
   };
 }
 
 /** `failure` is the cause if the recovery ended without a result. */
 export function endNotice(result: RecoveryResult | null, failure: string | null): NoticeText {
-  const text = { kind: 'ended', urgent: needsSomebody(result), result: result?.status ?? null } as const;
-  if (result === null) return { ...text, title: 'broke off', lines: bounded([failure ?? 'no reason is known']) };
+  const text = { kind: 'ended', urgent: needsOperator(result), result: result?.status ?? null } as const;
+  if (result === null) return { ...text, title: 'broke off', lines: truncateLines([failure ?? 'no reason is known']) };
   const left = result.status === 'cancelled' ? result.left.map((line) => `Left: ${line}`) : [];
   const next = 'next' in result ? [result.next] : [];
-  return { ...text, title: words[result.status], lines: bounded([detailOf(result), ...next, ...left]) };
+  return { ...text, title: words[result.status], lines: truncateLines([detailOf(result), ...next, ...left]) };
 }
 
 const words: Readonly<Record<RecoveryResult['status'], string>> = {
@@ -205,7 +205,7 @@ const words: Readonly<Record<RecoveryResult['status'], string>> = {
 };
 
 /** Whether the outage may persist without an operator having accepted that. */
-function needsSomebody(result: RecoveryResult | null): boolean {
+function needsOperator(result: RecoveryResult | null): boolean {
   switch (result?.status) {
     case 'recovered':
     case 'planned':
@@ -221,12 +221,12 @@ function needsSomebody(result: RecoveryResult | null): boolean {
 }
 
 /** Truncates the lines. `last` is always kept. */
-function bounded(lines: readonly string[], last: readonly string[] = []): string[] {
+function truncateLines(lines: readonly string[], last: readonly string[] = []): string[] {
   const kept = lines.slice(0, mostLines - last.length);
   const more = lines.length - kept.length;
   if (more > 0) kept.splice(-1, 1, `and ${more + 1} more`);
   return [...kept, ...last].map((text) => {
-    const line = shownLine(text);
+    const line = sanitizeLine(text);
     return line.length > longestLine ? `${line.slice(0, longestLine - 1)}…` : line;
   });
 }

@@ -1,7 +1,7 @@
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
 import { getReportTitle } from '../../../contracts/recovery/report-view.ts';
-import { markdown, markdownLine } from '../../../lib/shown-text.ts';
+import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { resultLine, table } from './markdown.ts';
 
 /** The number of steps shown, and how many of them precede the current one. */

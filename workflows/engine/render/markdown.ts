@@ -1,6 +1,6 @@
 import { sentence } from '../../../contracts/recovery/report-view.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { markdown, markdownLine } from '../../../lib/shown-text.ts';
+import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 
 /** The lines of a Markdown table. Cells are escaped, so they cannot end the row or inject Markdown. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string[] {

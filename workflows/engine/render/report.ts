@@ -4,7 +4,7 @@ import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { getReportTitle } from '../../../contracts/recovery/report-view.ts';
-import { markdown, markdownLine } from '../../../lib/shown-text.ts';
+import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { resultLine, table } from './markdown.ts';
 
 /** The report as Markdown, ending in a prefilled post-mortem template. */

@@ -8,19 +8,19 @@
 import { CancellationScope, getExternalWorkflowHandle, patched, workflowInfo } from '@temporalio/workflow';
 import type { Approval, OperatorDecision, SingleUse } from '../../../contracts/recovery/messages.ts';
 import { answerSignal, type PartAnswer, type Question, questionSignal } from '../../../contracts/recovery/questions.ts';
+import type { ChildAnswer, ChildQuestions } from '../child-questions.ts';
 import type { Journal } from '../journal.ts';
-import type { ForPart, Parts } from '../parts.ts';
-import type { Acting } from './acting.ts';
+import type { ActorAuthenticator } from './authenticate-actor.ts';
 import type { Gate } from './gate.ts';
 
 export class Answers {
   readonly #gate: Gate;
-  readonly #parts: Parts;
+  readonly #parts: ChildQuestions;
   readonly #journal: Journal;
-  readonly #acting: Acting;
+  readonly #acting: ActorAuthenticator;
   #told = '';
 
-  constructor(gate: Gate, parts: Parts, journal: Journal, acting: Acting) {
+  constructor(gate: Gate, parts: ChildQuestions, journal: Journal, acting: ActorAuthenticator) {
     this.#acting = acting;
     this.#gate = gate;
     this.#parts = parts;
@@ -107,7 +107,7 @@ export class Answers {
   }
 
   /** Writes the timeline entry before the first await, while the actor's proof is still set. */
-  async #hand(handed: ForPart<PartAnswer>, what: string): Promise<void> {
+  async #hand(handed: ChildAnswer<PartAnswer>, what: string): Promise<void> {
     const { workflowId, answer } = handed;
     this.#parts.answered(handed);
     this.#journal.noteAnswer(`${what}: handed on to ${workflowId}`, answer.actor);
@@ -138,7 +138,7 @@ interface Marked {
  * it, so each message names its recovery and purpose and is accepted once. `singleUse` is absent from earlier clients,
  * from the Temporal UI, and without codec keys.
  */
-export class TakenMessages {
+export class ReplayGuard {
   readonly #recoveryId: string;
   readonly #ids: string[];
 

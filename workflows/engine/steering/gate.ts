@@ -8,7 +8,7 @@ import type { Acted, Approval, OperatorDecision } from '../../../contracts/recov
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Decision, OperatorRequest } from '../../../contracts/recovery/progress.ts';
 import type { FourEyes, Question } from '../../../contracts/recovery/questions.ts';
-import { shownLine } from '../../../lib/shown-text.ts';
+import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 
@@ -62,9 +62,9 @@ export class Gate {
   /** Throws a message for the sender if the approval does not match the pending question. */
   checkApproval(approval: Approval): void {
     const { standstill, phase } = this.#journal.state;
-    requireWords(approval);
+    validateActor(approval);
     if (this.#awaited === null) throw new Error(`no approval is awaited: the recovery is ${standstill ?? phase}`);
-    requireFitting(approval, this.#awaited);
+    validateApproval(approval, this.#awaited);
   }
 
   approve(approval: Approval): void {
@@ -98,9 +98,9 @@ export class Gate {
 
   checkDecision(decision: OperatorDecision): void {
     const request = this.#journal.state.operatorRequest;
-    requireWords(decision);
+    validateActor(decision);
     if (request === null) throw new Error('no decision is awaited: no step is parked');
-    requireAllowed(decision, request);
+    validateDecision(decision, request);
   }
 
   decide(decision: OperatorDecision): void {
@@ -136,7 +136,7 @@ export class Gate {
 }
 
 /** Throws a message for the sender unless the approval is for this plan and from a permitted approver. */
-export function requireFitting(
+export function validateApproval(
   approval: Approval,
   { plan, fourEyes }: Pick<Extract<Question, { kind: 'approval' }>, 'plan' | 'fourEyes'>,
 ): void {
@@ -151,7 +151,7 @@ export function requireFitting(
 }
 
 /** Throws a message for the sender unless the decision is for the waiting step and allowed there. */
-export function requireAllowed({ decision, stepId }: OperatorDecision, request: OperatorRequest): void {
+export function validateDecision({ decision, stepId }: OperatorDecision, request: OperatorRequest): void {
   if (stepId !== request.stepId) {
     throw new Error(`stepId: got ${JSON.stringify(stepId)}, the parked step is "${request.stepId}"`);
   }
@@ -163,9 +163,9 @@ export function requireAllowed({ decision, stepId }: OperatorDecision, request: 
 const longest = { actor: 200, comment: 2_000 };
 
 /** The actor and the comment go into the timeline and the report, so both must be strings of bounded length. */
-export function requireWords(acted: unknown): asserts acted is Acted {
+export function validateActor(acted: unknown): asserts acted is Acted {
   const { actor, comment } = (acted ?? {}) as { readonly actor?: unknown; readonly comment?: unknown };
-  if (typeof actor !== 'string' || shownLine(actor).trim() === '') {
+  if (typeof actor !== 'string' || sanitizeLine(actor).trim() === '') {
     throw new Error('actor: missing; say who acts, for example {"actor": "jo@example.com"}');
   }
   if (actor.length > longest.actor) throw new Error(`actor: longer than ${longest.actor} characters`);
@@ -194,7 +194,7 @@ export function checkFourEyes({ actor, account }: Acted, { requestedBy, requeste
   const sameIssuer = requester !== null && requester.issuer === approver?.issuer;
   const names = [actor, ...(approver?.aliases ?? [])].map(normalizeName);
   if (names.includes(normalizeName(requestedBy)) || (sameIssuer && requester.subject === approver.subject)) {
-    throw new Error(`${shownLine(actor)} asked for this recovery; the inventory wants another person to approve it`);
+    throw new Error(`${sanitizeLine(actor)} asked for this recovery; the inventory wants another person to approve it`);
   }
   // A run of release 0.1.0 did not record the account. Any person differs from a service or a schedule.
   if (requesterAccount === undefined || requesterAccount?.issuer === serviceIssuer) return;
@@ -217,7 +217,7 @@ function findPerson(account: Account | null | undefined): Account | null {
 }
 
 function describe(name: string, account: Account | null): string {
-  return shownLine(`${name} (${account === null ? 'static token or typed name' : `account at ${account.issuer}`})`);
+  return sanitizeLine(`${name} (${account === null ? 'static token or typed name' : `account at ${account.issuer}`})`);
 }
 
 /** Case, spaces and invisible characters do not make another name. */

@@ -2,11 +2,11 @@ import { patched } from '@temporalio/workflow';
 import type { BackupPolicyFacts } from '../../../activities/admission/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
-import { asked } from '../../engine/retries.ts';
+import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
+import { listVolumeCopies, readBackupVolumeInfo } from '../../shared/restore-points/list-volume-copies.ts';
 import { listKastenPoints } from '../../shared/restore-points/proxies.ts';
-import { savedByCovering, seeCopies } from '../../shared/restore-points/see-copies.ts';
-import { judgeHealth } from '../../shared/velero/judge-health.ts';
+import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import type { ClusterBackupInput } from './contract.ts';
 import type { BackupFacts, KastenFacts } from './model.ts';
 import {
@@ -31,10 +31,10 @@ export async function assess(
   const place = { cluster, veleroNamespace: policy.veleroNamespace };
   const health = await readVeleroHealth({ ...place, ...holder, limitSeconds: limits.health });
   const none = { policy, health, installation: null, standing: null, saved: {}, completedSnapshots: [] };
-  if (judgeHealth(health, { cluster, location: null, access: 'write' }).kind === 'ill') return none;
+  if (evaluateVeleroHealth(health, { cluster, location: null, access: 'write' }).kind === 'ill') return none;
   const [installation, standing] = await Promise.all([readVeleroInstallation(place), readBackupStanding(place)]);
-  const saved = await savedByCovering(standing, (backup) => readSavedVolumes({ ...place, ...holder, backup }));
-  const completedSnapshots = await completed(
+  const saved = await readBackupVolumeInfo(standing, (backup) => readSavedVolumes({ ...place, ...holder, backup }));
+  const completedSnapshots = await listCompletedSnapshots(
     settings.region,
     Object.values(saved).flatMap((volumes) => volumes ?? []),
   );
@@ -42,7 +42,7 @@ export async function assess(
   // Runs of earlier releases did not query other backup tools.
   if (!patched('cluster-backup-copies')) return facts;
   const { claims, namespaces } = standing;
-  return { ...facts, copies: await seeCopies({ place, velero: true, settings, claims, saved, namespaces }) };
+  return { ...facts, copies: await listVolumeCopies({ place, velero: true, settings, claims, saved, namespaces }) };
 }
 
 async function assessKasten(
@@ -53,13 +53,13 @@ async function assessKasten(
   const wanted = [{ cluster, policy: own }, ...(importInto === null ? [] : [importInto])];
   const runs = wanted.map(async (run) => ({
     ...run,
-    seen: await asked(() => listKastenPoints({ cluster: run.cluster })),
+    seen: await tryRead(() => listKastenPoints({ cluster: run.cluster })),
   }));
   return { policy, runs: await Promise.all(runs) };
 }
 
 /** The EBS snapshots of these volumes that EC2 reports as completed. */
-async function completed(region: string, volumes: readonly SavedVolume[]): Promise<string[]> {
+async function listCompletedSnapshots(region: string, volumes: readonly SavedVolume[]): Promise<string[]> {
   const snapshotHandles = snapshotsOf(volumes);
   if (snapshotHandles.length === 0) return [];
   const { candidates } = await findSnapshots({ region, snapshotHandles });

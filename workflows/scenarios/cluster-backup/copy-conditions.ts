@@ -2,12 +2,12 @@ import type { BackupPolicyFacts } from '../../../activities/admission/contract.t
 import type { VeleroInstallation } from '../../../activities/velero/backup/contract.ts';
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { ExposedClaim } from '../../shared/restore-points/contract.ts';
 import { claimsWithData, exposedClaims } from '../../shared/restore-points/exposed-claims.ts';
 import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
 import { pointsOf } from '../../shared/restore-points/points.ts';
-import { coveringBackups } from '../../shared/velero/coverage.ts';
+import { findCoveringBackups } from '../../shared/velero/coverage.ts';
 import type { BackupFacts } from './model.ts';
 
 /** Per precondition. `rekindle backups` lists all. */
@@ -44,14 +44,14 @@ export function copyConditions({ standing, copies, saved, health }: BackupFacts)
 export function toolConditions({ standing, copies }: BackupFacts): readonly Precondition[] {
   if (standing === null || copies === undefined) return [];
   const { kasten } = copies;
-  const byVelero = coveringBackups(standing);
+  const byVelero = findCoveringBackups(standing);
   const points = kasten.kind === 'answer' ? kasten.answer.points : [];
   const byKasten = new Set(
     points.filter((point) => isUsablePoint(point) && !point.imported).map(({ namespace }) => namespace),
   );
   const toolsOf = (name: string) =>
     [byVelero.has(name) && 'Velero', byKasten.has(name) && 'Kasten K10'].filter(Boolean).join(' and ') || 'none';
-  const groups = grouped(standing.namespaces, toolsOf);
+  const groups = groupBy(standing.namespaces, toolsOf);
   const lines = [...groups].map(
     ([tools, names]) => `${tools} (${names.length}): ${names.slice(0, mostNamed).join(', ')}`,
   );

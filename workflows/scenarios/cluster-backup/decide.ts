@@ -5,8 +5,8 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recovery/plan.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
-import { coverageLine, coverageOf, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
-import { judgeHealth, listVersionWarnings } from '../../shared/velero/judge-health.ts';
+import { computeCoverage, describeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
+import { evaluateVeleroHealth, listVersionWarnings } from '../../shared/velero/health.ts';
 import type { ClusterBackupInput } from './contract.ts';
 import {
   backupSpec,
@@ -16,16 +16,16 @@ import {
   volumePolicy,
   volumePolicyName,
 } from './copy-conditions.ts';
-import type { BackupFacts, BackupWork, ClaimRoute, KastenWork } from './model.ts';
+import type { BackupFacts, BackupPlanData, ClaimRoute, KastenPlanData } from './model.ts';
 
 /** Plans the backup, or refuses if Velero is unhealthy. Pure. */
 export function decide(
   { input: { cluster, restoreTest }, settings: { region } }: Admitted<ClusterBackupInput>,
   facts: BackupFacts,
   now: number,
-): Verdict<BackupWork> {
+): Verdict<BackupPlanData> {
   const { policy, health, installation, standing } = facts;
-  const verdict = judgeHealth(health, { cluster, location: null, access: 'write' });
+  const verdict = evaluateVeleroHealth(health, { cluster, location: null, access: 'write' });
   if (verdict.kind === 'ill') return refuse(verdict.code, verdict.message);
   if (installation === null || standing === null) return refuse('velero-down', `the Velero of ${cluster} was not read`);
   const unknown = (policy.namespaces ?? []).filter((name) => !standing.namespaces.includes(name));
@@ -77,7 +77,13 @@ export function decide(
         locked: { region: location.region ?? region, bucket: location.bucket },
       }),
     },
-    draft: draft(facts, claims, coverageOf({ ...facts, standing }, now), location.bucket, listVersionWarnings(verdict)),
+    draft: draft(
+      facts,
+      claims,
+      computeCoverage({ ...facts, standing }, now),
+      location.bucket,
+      listVersionWarnings(verdict),
+    ),
   };
 }
 
@@ -134,7 +140,7 @@ function coverageCondition(coverage: NamespaceCoverage): Precondition {
     blocking: false,
     fix: `Include namespace ${namespace} and its PVCs in a backup policy, and check that the policy's schedule runs.`,
     met: backup !== null && overdueSince === null && unprotected.length === 0,
-    detail: coverageLine(coverage),
+    detail: describeCoverage(coverage),
   };
 }
 
@@ -149,7 +155,7 @@ function repositoryCondition({ name, phase, message }: { name: string; phase: st
 }
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: BackupWork | KastenWork): unknown {
+export function identifyPlan(work: BackupPlanData | KastenPlanData): unknown {
   if ('runs' in work) return work;
   return { ...work, claims: work.claims.map(({ why: _why, ...claim }) => claim) };
 }

@@ -2,13 +2,13 @@ import type { BackupPolicyFacts } from '../../../activities/admission/contract.t
 import type { ActionState, KastenPoints } from '../../../activities/kasten/contract.ts';
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type {
+  BackupInventory,
   BackupOutcome,
-  BackupStanding,
   RestoreTest,
   SavedVolume,
   VeleroInstallation,
 } from '../../../activities/velero/backup/contract.ts';
-import type { Asked } from '../../engine/retries.ts';
+import type { ReadResult } from '../../engine/retries.ts';
 import type { CopyFacts } from '../../shared/restore-points/found-point.ts';
 
 /** The input of `decide`. */
@@ -17,7 +17,7 @@ export interface BackupFacts {
   readonly health: VeleroHealth;
   /** Null if Velero is unhealthy. Nothing else is queried then. */
   readonly installation: VeleroInstallation | null;
-  readonly standing: BackupStanding | null;
+  readonly standing: BackupInventory | null;
   /** The volume info of the newest backups, by backup name; null if it could not be read. */
   readonly saved: Readonly<Record<string, readonly SavedVolume[] | null>>;
   /** Ids of completed EBS snapshots. */
@@ -29,11 +29,15 @@ export interface BackupFacts {
 /** For a K10 policy. `runs` has the cluster itself first, then the importing cluster. */
 export interface KastenFacts {
   readonly policy: BackupPolicyFacts;
-  readonly runs: readonly { readonly cluster: string; readonly policy: string; readonly seen: Asked<KastenPoints> }[];
+  readonly runs: readonly {
+    readonly cluster: string;
+    readonly policy: string;
+    readonly seen: ReadResult<KastenPoints>;
+  }[];
 }
 
 /** The plan data that the steps need. JSON. */
-export interface BackupWork {
+export interface BackupPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly veleroNamespace: string;
@@ -66,7 +70,7 @@ export interface KastenRun {
   readonly actions: readonly string[];
 }
 
-export interface KastenWork extends Pick<BackupWork, 'policy' | 'namespaces'> {
+export interface KastenPlanData extends Pick<BackupPlanData, 'policy' | 'namespaces'> {
   readonly ttlHours: number;
   /** The backup, then the import. */
   readonly runs: readonly KastenRun[];
@@ -82,7 +86,7 @@ export interface ClaimRoute {
 }
 
 /** State that the steps update. */
-export interface BackupMemory {
+export interface BackupStepState {
   /** Counts this run's Backups from 1. A Backup that a Velero restart abandoned is retried. */
   attempt: number;
   outcome: BackupOutcome | null;

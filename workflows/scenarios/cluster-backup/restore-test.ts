@@ -4,12 +4,12 @@
  */
 import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Staging } from '../../../activities/volume-staging/contract.ts';
-import { asked } from '../../engine/retries.ts';
+import { tryRead } from '../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { findClaimCopies, findMissingStagingRights, readClaimShape } from '../../shared/volumes/proxies.ts';
-import { stageCopy, stagingAllowed, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
-import type { BackupMemory, BackupWork } from './model.ts';
+import { checkStagingPermissions, stageCopy, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
+import type { BackupPlanData, BackupStepState } from './model.ts';
 import { readRestoreTests, recordRestoreTest } from './proxies.ts';
 import { check, savedClaims } from './safeguards.ts';
 
@@ -24,7 +24,7 @@ export function nextSample(claims: readonly string[], tests: readonly RestoreTes
   return claims.toSorted((one, other) => last(one) - last(other))[0] ?? null;
 }
 
-export function restoreTestStep(work: BackupWork, memory: BackupMemory, context: ScenarioContext): Step[] {
+export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): Step[] {
   const { cluster, veleroNamespace, restoreTest } = work;
   if (restoreTest === undefined) return [];
   const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
@@ -35,7 +35,7 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
     const staging =
       saved === undefined ? `${backup} has no usable copy of it` : await stagingOf(cluster, backup, saved);
     if (typeof staging === 'string') return { outcome: 'unknown', detail: staging };
-    const allowed = stagingAllowed(await findMissingStagingRights({ cluster, kind: staging.from.kind }));
+    const allowed = checkStagingPermissions(await findMissingStagingRights({ cluster, kind: staging.from.kind }));
     if (!allowed.met) return { outcome: 'unknown', detail: allowed.detail };
     memory.staged = true;
     const { outcome, detail } = await stageCopy({ ...place, ...staging }, context);
@@ -61,7 +61,7 @@ export function restoreTestStep(work: BackupWork, memory: BackupMemory, context:
       if (claim === null) return `no test is due${unreadable}`;
       const backup = memory.outcome?.backup.name ?? '';
       // A test that cannot run must not wait for an operator, because that would block the next backup.
-      const tried = await asked(() => attempt(backup, saved.get(claim)));
+      const tried = await tryRead(() => attempt(backup, saved.get(claim)));
       const found = tried.kind === 'answer' ? tried.answer : ({ outcome: 'unknown', detail: tried.because } as const);
       memory.tested = { claim, backup, at: new Date().toISOString(), ...found };
     }
@@ -103,7 +103,7 @@ async function stagingOf(
   return ['no usable upload was found', ...unusable.map(({ why }) => why), ...unread].join('; ');
 }
 
-export function restoreTestChecks({ tested }: BackupMemory): Check[] {
+export function restoreTestChecks({ tested }: BackupStepState): Check[] {
   if (tested === undefined) return [];
   const { claim, outcome, detail } = tested;
   const next = `Fix the cause, then start cluster-backup with \`restoreTest: ${claim}\`.`;

@@ -7,26 +7,30 @@ import type { Judgement } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ClusterBackups } from '../../shared/restore-points/contract.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
-import { seeBackups } from '../../shared/restore-points/see-backups.ts';
-import { unsavedBecause } from '../../shared/velero/coverage.ts';
-import type { BackupMemory, BackupWork } from './model.ts';
+import { listRestorePoints } from '../../shared/restore-points/list-restore-points.ts';
+import { explainUnsaved } from '../../shared/velero/coverage.ts';
+import type { BackupPlanData, BackupStepState } from './model.ts';
 import { findSnapshots, keepLastCopies, limits, readBucketProtection } from './proxies.ts';
 
 const mostNamed = 20;
 
 /** The usable copies in the new backup, by `namespace/name` of the PVC. */
-export function savedClaims({ outcome, completedSnapshots }: BackupMemory): ReadonlyMap<string, SavedVolume> {
+export function savedClaims({ outcome, completedSnapshots }: BackupStepState): ReadonlyMap<string, SavedVolume> {
   const usable = outcome?.volumes.filter(
-    (one) => unsavedBecause(one, outcome.backup.name, completedSnapshots) === null,
+    (one) => explainUnsaved(one, outcome.backup.name, completedSnapshots) === null,
   );
   return new Map(usable?.map((one) => [`${one.namespace}/${one.claim}`, one]));
 }
 
-function claimsLeft({ claims }: BackupWork, { gone }: BackupMemory): string[] {
+function claimsLeft({ claims }: BackupPlanData, { gone }: BackupStepState): string[] {
   return claims.map(pathOf).filter((claim) => !gone.includes(claim));
 }
 
-export function keepStep(work: BackupWork, memory: BackupMemory, { recoveryId, workflowId }: ScenarioContext): Step[] {
+export function keepStep(
+  work: BackupPlanData,
+  memory: BackupStepState,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step[] {
   const { cluster, veleroNamespace, policy, keepHours } = work;
   if (keepHours === undefined) return [];
   const run = async () => {
@@ -64,27 +68,30 @@ export function check(target: string, source: string, judge: () => Promise<Judge
   return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
 }
 
-export function requiredChecks(work: BackupWork, memory: BackupMemory): Check[] {
+export function requiredChecks(work: BackupPlanData, memory: BackupStepState): Check[] {
   const { cluster, offsiteHours, locked } = work;
   const claims = claimsLeft(work, memory);
   const checks: Check[] = [];
   if (offsiteHours !== undefined && claims.length > 0) {
-    const see = () => seeBackups({ cluster, namespace: null, claim: null, proofs: null }, () => {});
+    const see = () => listRestorePoints({ cluster, namespace: null, claim: null, proofs: null }, () => {});
     checks.push(
       check('copies in another region', 'restore points of all tools', async () =>
-        judgeOffsite(claims, await see(), offsiteHours),
+        checkOffsiteCopies(claims, await see(), offsiteHours),
       ),
     );
   }
   if (locked !== undefined) {
-    const judge = async () => judgeLock(await readBucketProtection(locked));
+    const judge = async () => checkObjectLock(await readBucketProtection(locked));
     checks.push(check(`object lock of s3://${locked.bucket}`, 'S3 GetObjectLockConfiguration', judge));
   }
   return checks;
 }
 
 /** Velero sets no lock itself, so only a default retention protects its objects. */
-export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<typeof readBucketProtection>>): Judgement {
+export function checkObjectLock({
+  objectLock,
+  retentionDays,
+}: Awaited<ReturnType<typeof readBucketProtection>>): Judgement {
   if (objectLock && retentionDays !== undefined)
     return { outcome: 'proved', detail: `new objects are locked for ${retentionDays} days` };
   return {
@@ -94,7 +101,7 @@ export function judgeLock({ objectLock, retentionDays }: Awaited<ReturnType<type
   };
 }
 
-export function judgeOffsite(
+export function checkOffsiteCopies(
   claims: readonly string[],
   { points, exposed, exposedOmitted, unread }: Pick<ClusterBackups, 'points' | 'exposed' | 'exposedOmitted' | 'unread'>,
   hours: number,
@@ -125,7 +132,7 @@ const longestPauseMs = 60_000;
  * Velero's plugin does not wait for CreateSnapshot to finish, so a snapshot can stay `pending` for hours after the
  * backup.
  */
-export async function settledSnapshots(
+export async function waitForSnapshots(
   region: string,
   volumes: readonly SavedVolume[],
   context: ScenarioContext,

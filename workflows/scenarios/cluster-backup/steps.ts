@@ -1,10 +1,10 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { BackupSummary } from '../../../activities/velero/api/contract.ts';
-import type { BackupStanding, SavedVolume } from '../../../activities/velero/backup/contract.ts';
+import type { BackupInventory, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import type { BackupMemory, BackupWork, ClaimRoute } from './model.ts';
+import type { BackupPlanData, BackupStepState, ClaimRoute } from './model.ts';
 import {
   createBackup,
   ensureBackupSchedule,
@@ -16,17 +16,17 @@ import {
   waitBackup,
 } from './proxies.ts';
 import { restoreTestStep } from './restore-test.ts';
-import { keepStep, settledSnapshots } from './safeguards.ts';
+import { keepStep, waitForSnapshots } from './safeguards.ts';
 
 /** Repeated Velero restarts during one backup point to a persistent problem. */
 const mostAttempts = 3;
 
 /** Deterministic for one attempt, so that a retry finds its Backup, and unique across runs. */
-function backupName({ backupPrefix }: BackupWork, recoveryId: string, attempt: number): string {
+function backupName({ backupPrefix }: BackupPlanData, recoveryId: string, attempt: number): string {
   return `${backupPrefix}-${recoveryId.slice(0, 13)}-${attempt}`;
 }
 
-export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): readonly Step[] {
   const { cluster, veleroNamespace, policy, volumePolicy, schedule } = work;
   const { recoveryId, workflowId } = context;
   const place = { cluster, veleroNamespace, recoveryId, workflowId };
@@ -71,10 +71,10 @@ export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioC
         const name = backupName(work, recoveryId, memory.attempt);
         const outcome = await readBackupOutcome({ ...place, name });
         memory.outcome = outcome;
-        memory.completedSnapshots = await settledSnapshots(work.region, outcome.volumes, context);
+        memory.completedSnapshots = await waitForSnapshots(work.region, outcome.volumes, context);
         // A PVC that is missing from the backup may have been deleted after planning.
-        if (notHeld(work.claims, outcome.volumes).length > 0) {
-          memory.gone = goneSince(
+        if (listPvcsNotInBackup(work.claims, outcome.volumes).length > 0) {
+          memory.gone = listDeletedPvcs(
             work.claims,
             outcome.volumes,
             await readBackupStanding({ cluster: place.cluster, veleroNamespace: place.veleroNamespace }),
@@ -89,7 +89,7 @@ export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioC
 }
 
 /** If a Velero restart abandons the Backup, another one is created under a new name. */
-async function takeBackup(work: BackupWork, memory: BackupMemory, context: ScenarioContext): Promise<string> {
+async function takeBackup(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): Promise<string> {
   const { cluster, veleroNamespace, policy, spec } = work;
   const { recoveryId, workflowId } = context;
   for (;;) {
@@ -108,19 +108,22 @@ async function takeBackup(work: BackupWork, memory: BackupMemory, context: Scena
 }
 
 /** The planned PVCs that are not in the backup. */
-export function notHeld(claims: readonly ClaimRoute[], volumes: readonly SavedVolume[]): readonly ClaimRoute[] {
+export function listPvcsNotInBackup(
+  claims: readonly ClaimRoute[],
+  volumes: readonly SavedVolume[],
+): readonly ClaimRoute[] {
   const held = new Set(volumes.map(({ namespace, claim }) => `${namespace}/${claim}`));
   return claims.filter(({ namespace, name }) => !held.has(`${namespace}/${name}`));
 }
 
 /** The PVCs (`namespace/name`) that are not in the backup and no longer exist, and so need no protection. */
-export function goneSince(
+export function listDeletedPvcs(
   claims: readonly ClaimRoute[],
   volumes: readonly SavedVolume[],
-  now: Pick<BackupStanding, 'claims'>,
+  now: Pick<BackupInventory, 'claims'>,
 ): readonly string[] {
   const there = new Set(now.claims.map(({ namespace, name }) => `${namespace}/${name}`));
-  return notHeld(claims, volumes)
+  return listPvcsNotInBackup(claims, volumes)
     .map(({ namespace, name }) => `${namespace}/${name}`)
     .filter((claim) => !there.has(claim));
 }
@@ -149,13 +152,13 @@ async function awaitBackup(backup: AwaitedBackup, context: ScenarioContext): Pro
       const { code, message } = failureFacts(error);
       // `unavailable` means that the worker died while polling.
       if ((code !== 'not-yet' && code !== 'unavailable') || Date.now() > deadline) throw error;
-      context.report(message === last ? await standstill(backup, message) : message);
+      context.report(message === last ? await describeStall(backup, message) : message);
       last = message;
     }
   }
 }
 
-async function standstill({ name: _name, ...place }: AwaitedBackup, message: string): Promise<string> {
+async function describeStall({ name: _name, ...place }: AwaitedBackup, message: string): Promise<string> {
   const { server } = await readVeleroHealth({ ...place, limitSeconds: limits.health });
   return server === null ? `${message}; Velero does not answer: the backup goes on when its server is back` : message;
 }

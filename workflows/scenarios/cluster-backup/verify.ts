@@ -1,28 +1,28 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check } from '../../engine/scenario.ts';
-import { unsavedBecause } from '../../shared/velero/coverage.ts';
-import type { BackupMemory, BackupWork } from './model.ts';
+import { explainUnsaved } from '../../shared/velero/coverage.ts';
+import type { BackupPlanData, BackupStepState } from './model.ts';
 import { restoreTestChecks } from './restore-test.ts';
 import { requiredChecks } from './safeguards.ts';
 
 /** Per check. Velero's results file lists all. */
 const mostNamed = 20;
 
-const ofOrphans =
+const orphanedPvAdvice =
   'Velero fails on each Released PersistentVolume whose claim is gone: delete the named ones, or label them velero.io/exclude-from-backup=true.';
 
-export function verify(work: BackupWork, memory: BackupMemory): readonly Check[] {
+export function verify(work: BackupPlanData, memory: BackupStepState): readonly Check[] {
   const namespaces = [...new Set(work.claims.map(({ namespace }) => namespace))].sort();
   return [
-    whole(work, memory),
-    ...namespaces.map((namespace) => protectedClaims(namespace, work, memory)),
+    checkBackupStatus(work, memory),
+    ...namespaces.map((namespace) => checkPvcProtection(namespace, work, memory)),
     ...requiredChecks(work, memory),
     ...restoreTestChecks(memory),
   ];
 }
 
 /** Checks that Velero reports `Completed` without errors, warnings or failed hooks. */
-function whole({ namespaces: wanted }: BackupWork, { outcome }: BackupMemory): Check {
+function checkBackupStatus({ namespaces: wanted }: BackupPlanData, { outcome }: BackupStepState): Check {
   const about = {
     claim: 'restored',
     target: `Backup ${outcome?.backup.name ?? ''}`,
@@ -38,19 +38,24 @@ function whole({ namespaces: wanted }: BackupWork, { outcome }: BackupMemory): C
         ...(phase === 'Completed' ? [] : [`phase ${phase}${failureReason === null ? '' : `: ${failureReason}`}`]),
         ...(items === 0 ? ['it holds no item'] : []),
         ...wanted.filter((name) => !namespaces.includes(name)).map((name) => `it holds nothing of namespace ${name}`),
-        ...named('error', backup.errors, errors),
-        ...named('warning', backup.warnings, warnings),
+        ...describeMessages('error', backup.errors, errors),
+        ...describeMessages('warning', backup.warnings, warnings),
         ...(hooksFailed === 0 ? [] : [`${hooksFailed} hooks failed: what they quiesce may be inconsistent`]),
       ];
       const orphans = errors.some((error) => /persistentvolumeclaims "[^"]+" not found/.test(error));
       if (faults.length > 0)
-        return { ...about, outcome: 'disproved', detail: faults.join('; '), ...(orphans && { next: ofOrphans }) };
+        return {
+          ...about,
+          outcome: 'disproved',
+          detail: faults.join('; '),
+          ...(orphans && { next: orphanedPvAdvice }),
+        };
       return { ...about, outcome: 'proved', detail: `${phase}: ${items} items of ${namespaces.length} namespaces` };
     },
   };
 }
 
-function named(sort: string, count: number, messages: readonly string[]): string[] {
+function describeMessages(sort: string, count: number, messages: readonly string[]): string[] {
   if (count === 0 && messages.length === 0) return [];
   const shown = messages.slice(0, mostNamed).join(' | ');
   return [`${Math.max(count, messages.length)} ${sort}(s)${shown === '' ? '' : `: ${shown}`}`];
@@ -60,7 +65,7 @@ const next =
   'Give the driver a VolumeSnapshotClass or Velero its node agent, or save the data by other means; until then it is lost with the cluster.';
 
 /** Checks that every covered PVC of the namespace has a usable copy, and names those that do not. */
-function protectedClaims(namespace: string, { claims }: BackupWork, memory: BackupMemory): Check {
+function checkPvcProtection(namespace: string, { claims }: BackupPlanData, memory: BackupStepState): Check {
   const about = {
     claim: 'consistent',
     target: `claims of namespace ${namespace}`,
@@ -75,7 +80,7 @@ function protectedClaims(namespace: string, { claims }: BackupWork, memory: Back
       const own = planned.filter(({ name }) => !gone.includes(`${namespace}/${name}`));
       const unprotected = own.flatMap(({ name, why }) => {
         const saved = outcome.volumes.find((volume) => volume.namespace === namespace && volume.claim === name);
-        const reason = unsavedBecause(saved, outcome.backup.name, completedSnapshots);
+        const reason = explainUnsaved(saved, outcome.backup.name, completedSnapshots);
         return reason === null ? [] : [`${name} (${why ?? reason})`];
       });
       if (unprotected.length > 0) {

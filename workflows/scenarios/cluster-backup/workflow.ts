@@ -7,11 +7,16 @@ import type { ClusterBackupInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import { decideKasten } from './kasten/decide.ts';
 import { kastenChecks, kastenSteps } from './kasten/steps.ts';
-import type { BackupFacts, BackupMemory, BackupWork, KastenFacts, KastenWork } from './model.ts';
+import type { BackupFacts, BackupPlanData, BackupStepState, KastenFacts, KastenPlanData } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
-const scenario: Scenario<ClusterBackupInput, BackupFacts | KastenFacts, BackupWork | KastenWork, BackupMemory> = {
+const scenario: Scenario<
+  ClusterBackupInput,
+  BackupFacts | KastenFacts,
+  BackupPlanData | KastenPlanData,
+  BackupStepState
+> = {
   slug: 'cluster-backup',
   target: ({ cluster, policy = 'default' }) => `${cluster} by policy ${policy}`,
   assess,

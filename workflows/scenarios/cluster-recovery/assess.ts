@@ -5,15 +5,15 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
+import { type ChildSpec, previewChild } from './children.ts';
 import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
-import type { ClusterFacts, SeenLayer, SeenPart } from './model.ts';
-import { words } from './model.ts';
-import { foreseePart, type Part } from './parts.ts';
+import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
+import { layerNames } from './model.ts';
 
 const { findLosses } = proxyActivities<LossActivities>(reading);
 
 /** The maximum number of concurrent plan previews. */
-const sideBySide = 10;
+const maxConcurrentPreviews = 10;
 
 /**
  * Previews each layer's scenario, bottom layer first. If the control plane must be restored, the state of the upper
@@ -23,15 +23,15 @@ export async function assess(
   { input }: Admitted<ClusterRecoveryInput>,
   context: ScenarioContext,
 ): Promise<ClusterFacts> {
-  const seen: SeenLayer[] = [];
-  const ground = await groundOf(input, context);
+  const seen: LayerAssessment[] = [];
+  const ground = await createLayerContext(input, context);
   let reachable = true;
   for (const layer of layers.filter((one) => input.layers?.includes(one) ?? true)) {
     if (!reachable) {
       seen.push({ layer, kind: 'later' });
       continue;
     }
-    const parts = await see(layer, ground, context);
+    const parts = await previewLayer(layer, ground, context);
     seen.push({ layer, kind: 'seen', parts });
     reachable = layer !== 'control-plane' || parts.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
   }
@@ -39,19 +39,19 @@ export async function assess(
 }
 
 /** The cluster and namespaces to assess. */
-export type Asked = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces'>;
+export type AssessmentScope = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces'>;
 
 /** Shared by the layers of one assessment. */
-export interface Ground extends Asked {
+export interface LayerContext extends AssessmentScope {
   readonly controlPlane: Pick<ControlPlane, 'kind' | 'criticalNamespaces'>;
   /** Queried once, on first use. */
   losses(): Promise<Losses>;
 }
 
-export async function groundOf(
-  { cluster, namespaces }: Asked,
+export async function createLayerContext(
+  { cluster, namespaces }: AssessmentScope,
   { settings: { region } }: ScenarioContext,
-): Promise<Ground> {
+): Promise<LayerContext> {
   const controlPlane = await readControlPlane({ cluster });
   const search = { cluster, region, namespaces: listCritical(controlPlane, namespaces) };
   let found: Promise<Losses> | undefined;
@@ -62,27 +62,36 @@ export async function groundOf(
   return { cluster, ...(namespaces !== undefined && { namespaces }), controlPlane, losses };
 }
 
-function listCritical({ criticalNamespaces }: Ground['controlPlane'], only: Asked['namespaces']): readonly string[] {
+function listCritical(
+  { criticalNamespaces }: LayerContext['controlPlane'],
+  only: AssessmentScope['namespaces'],
+): readonly string[] {
   return criticalNamespaces.map(({ name }) => name).filter((name) => only?.includes(name) ?? true);
 }
 
 /** Previews the child recoveries that the layer needs now. */
-export async function see(layer: Layer, ground: Ground, context: ScenarioContext): Promise<readonly SeenPart[]> {
-  context.report(`Looking at the ${words[layer]}`);
-  const parts = await partsOf(layer, ground);
-  const seen: SeenPart[] = [];
-  for (let from = 0; from < parts.length; from += sideBySide) {
-    const some = parts.slice(from, from + sideBySide);
-    seen.push(...(await Promise.all(some.map(async (part) => ({ part, foreseen: await foreseePart(part, context) })))));
+export async function previewLayer(
+  layer: Layer,
+  ground: LayerContext,
+  context: ScenarioContext,
+): Promise<readonly ChildPreview[]> {
+  context.report(`Looking at the ${layerNames[layer]}`);
+  const parts = await listCandidateChildren(layer, ground);
+  const seen: ChildPreview[] = [];
+  for (let from = 0; from < parts.length; from += maxConcurrentPreviews) {
+    const some = parts.slice(from, from + maxConcurrentPreviews);
+    seen.push(
+      ...(await Promise.all(some.map(async (part) => ({ part, foreseen: await previewChild(part, context) })))),
+    );
   }
   return seen;
 }
 
 /** The candidate child recoveries. Each one's assessment decides whether it is needed. */
-export async function partsOf(
+export async function listCandidateChildren(
   layer: Layer,
-  { cluster, namespaces: only, controlPlane, losses }: Ground,
-): Promise<readonly Part[]> {
+  { cluster, namespaces: only, controlPlane, losses }: LayerContext,
+): Promise<readonly ChildSpec[]> {
   switch (layer) {
     case 'control-plane':
       // AWS manages the EKS control plane.

@@ -1,38 +1,53 @@
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { type Code, isRefusal, type RefusalCode } from '../../../errors/codes.ts';
+import { startOf } from './children.ts';
 import type { ClusterRecoveryInput } from './contract.ts';
 import { draftOf } from './draft.ts';
-import type { ClusterFacts, ClusterWork, LayerWork, LeftPart, PlannedPart, SeenLayer, SeenPart } from './model.ts';
-import { words } from './model.ts';
-import { startOf } from './parts.ts';
+import type {
+  ChildPreview,
+  ClusterFacts,
+  ClusterPlanData,
+  LayerAssessment,
+  LayerPlanData,
+  PlannedChild,
+  RefusedChild,
+} from './model.ts';
+import { layerNames } from './model.ts';
 
-type Seen = Extract<SeenLayer, { kind: 'seen' }>;
-type Refused = SeenPart & { readonly foreseen: { readonly kind: 'refused' } };
+type AssessedLayer = Extract<LayerAssessment, { kind: 'seen' }>;
+type Refused = ChildPreview & { readonly foreseen: { readonly kind: 'refused' } };
 
 /** Chooses the layers to recover and their child recoveries. Pure. */
-export function decide({ input, settings }: Admitted<ClusterRecoveryInput>, facts: ClusterFacts): Verdict<ClusterWork> {
-  const ground = facts.layers.find((one): one is Seen => one.layer === 'control-plane' && one.kind === 'seen');
+export function decide(
+  { input, settings }: Admitted<ClusterRecoveryInput>,
+  facts: ClusterFacts,
+): Verdict<ClusterPlanData> {
+  const ground = facts.layers.find((one): one is AssessedLayer => one.layer === 'control-plane' && one.kind === 'seen');
   const groundless = ground?.parts.find(isRefused);
-  if (groundless !== undefined) return withoutGround(groundless, facts);
+  if (groundless !== undefined) return refuseWithoutControlPlane(groundless, facts);
   const layers = facts.layers
-    .map(layerWork)
+    .map(planLayer)
     .filter(({ parts, left }) => parts === null || parts.length + left.length > 0);
   // Recovering the control plane or nodes restarts all workloads. In the upper layers each child checks its own data.
   const fromTheGround = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
   const { checkedNamespaces = [] } = settings;
-  const work: ClusterWork = {
+  const work: ClusterPlanData = {
     cluster: input.cluster,
     namespaces: input.namespaces ?? null,
     layers,
-    well: facts.layers.flatMap((one) => (isWell(one) ? [one.layer] : [])),
+    well: facts.layers.flatMap((one) => (isHealthy(one) ? [one.layer] : [])),
     approval: approvalOf(input, facts),
     checkedNamespaces: fromTheGround
       ? checkedNamespaces.filter((name) => input.namespaces?.includes(name) ?? true)
       : [],
   };
   if (work.layers.length === 0) {
-    return { kind: 'nothing-to-do', code: 'cluster-healthy', message: facts.layers.map(toldWell).join('; ') };
+    return {
+      kind: 'nothing-to-do',
+      code: 'cluster-healthy',
+      message: facts.layers.map(describeHealthyLayer).join('; '),
+    };
   }
   const refused = partsOf(facts).filter(isRefused);
   const [first] = refused;
@@ -44,7 +59,7 @@ export function decide({ input, settings }: Admitted<ClusterRecoveryInput>, fact
 }
 
 /** If the control plane cannot be recovered, no other layer can be assessed or recovered. */
-function withoutGround({ foreseen }: Refused, { layers }: ClusterFacts): Verdict<ClusterWork> {
+function refuseWithoutControlPlane({ foreseen }: Refused, { layers }: ClusterFacts): Verdict<ClusterPlanData> {
   const others = layers.flatMap(({ layer }) => (layer === 'control-plane' ? [] : [layer]));
   return {
     kind: 'refuse',
@@ -57,13 +72,13 @@ function withoutGround({ foreseen }: Refused, { layers }: ClusterFacts): Verdict
   };
 }
 
-function layerWork(seen: SeenLayer): LayerWork {
+function planLayer(seen: LayerAssessment): LayerPlanData {
   if (seen.kind === 'later') return { layer: seen.layer, parts: null, left: [] };
   return { layer: seen.layer, parts: plannedParts(seen.parts), left: leftParts(seen.parts) };
 }
 
 /** The child recoveries that have work to do, with their plan hashes. */
-export function plannedParts(parts: readonly SeenPart[]): readonly PlannedPart[] {
+export function plannedParts(parts: readonly ChildPreview[]): readonly PlannedChild[] {
   return parts.flatMap(({ part, foreseen }) =>
     foreseen.kind === 'planned'
       ? [{ part, planHash: foreseen.plan.hash, expectedSeconds: foreseen.plan.recoveryTimeSeconds }]
@@ -71,44 +86,44 @@ export function plannedParts(parts: readonly SeenPart[]): readonly PlannedPart[]
   );
 }
 
-export function leftParts(parts: readonly SeenPart[]): readonly LeftPart[] {
+export function leftParts(parts: readonly ChildPreview[]): readonly RefusedChild[] {
   return parts
     .filter(isRefused)
     .map(({ part, foreseen: { code, next } }) => ({ part, workflowId: startOf(part).workflowId, code, next }));
 }
 
-function isRefused(seen: SeenPart): seen is Refused {
+function isRefused(seen: ChildPreview): seen is Refused {
   return seen.foreseen.kind === 'refused';
 }
 
-function isWell(seen: SeenLayer): boolean {
+function isHealthy(seen: LayerAssessment): boolean {
   return seen.kind === 'seen' && seen.parts.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
 }
 
-function partsOf({ layers }: ClusterFacts): readonly SeenPart[] {
+function partsOf({ layers }: ClusterFacts): readonly ChildPreview[] {
   return layers.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
 }
 
 /** If any child's plan requires approval, the whole plan does. */
-function approvalOf({ approveEach, approval }: ClusterRecoveryInput, facts: ClusterFacts): ClusterWork['approval'] {
+function approvalOf({ approveEach, approval }: ClusterRecoveryInput, facts: ClusterFacts): ClusterPlanData['approval'] {
   if (approveEach === true) return 'each';
-  return approval === 'required' || needsPerson(partsOf(facts)) ? 'whole' : 'policy';
+  return approval === 'required' || anyChildNeedsApproval(partsOf(facts)) ? 'whole' : 'policy';
 }
 
 /** Whether a child's plan requires approval regardless of the policy, as for many dead nodes. */
-export function needsPerson(seen: readonly SeenPart[]): boolean {
+export function anyChildNeedsApproval(seen: readonly ChildPreview[]): boolean {
   return seen.some(({ foreseen }) => foreseen.kind === 'planned' && foreseen.plan.approvalBecause !== undefined);
 }
 
-function toldWell(seen: SeenLayer): string {
+function describeHealthyLayer(seen: LayerAssessment): string {
   const told =
     seen.kind === 'seen' ? seen.parts.map(({ foreseen }) => ('message' in foreseen ? foreseen.message : '')) : [];
-  return `${words[seen.layer]}: ${told.length === 0 ? 'nothing is lost' : told.join(', ')}`;
+  return `${layerNames[seen.layer]}: ${told.length === 0 ? 'nothing is lost' : told.join(', ')}`;
 }
 
-function reasonOf({ layers, well }: ClusterWork): string {
-  const lost = layers.map(({ layer, parts }) => `${words[layer]}${parts === null ? ' (not known yet)' : ''}`);
-  return `to be recovered: ${lost.join(', ')}${well.length === 0 ? '' : `; well: ${well.map((layer) => words[layer]).join(', ')}`}`;
+function reasonOf({ layers, well }: ClusterPlanData): string {
+  const lost = layers.map(({ layer, parts }) => `${layerNames[layer]}${parts === null ? ' (not known yet)' : ''}`);
+  return `to be recovered: ${lost.join(', ')}${well.length === 0 ? '' : `; well: ${well.map((layer) => layerNames[layer]).join(', ')}`}`;
 }
 
 /** Any other code would be a bug in the child's scenario. */
@@ -118,7 +133,7 @@ function refusalCode(code: Code): RefusalCode {
 }
 
 /** What the plan hash covers. The hash of a child recovery stands for everything that the child does and loses. Pure. */
-export function identifyPlan(work: ClusterWork): unknown {
+export function identifyPlan(work: ClusterPlanData): unknown {
   return {
     ...work,
     layers: work.layers.map(({ layer, parts, left }) => ({

@@ -1,19 +1,19 @@
 import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
-import type { Foreseen } from '../../engine/preview-plan.ts';
-import type { ClusterFacts, ClusterWork, SeenPart } from './model.ts';
-import { words } from './model.ts';
-import { type Part, startOf } from './parts.ts';
+import type { PlanPreview } from '../../engine/preview-plan.ts';
+import { type ChildSpec, startOf } from './children.ts';
+import type { ChildPreview, ClusterFacts, ClusterPlanData } from './model.ts';
+import { layerNames } from './model.ts';
 
-type Planned = SeenPart & { readonly foreseen: { readonly kind: 'planned' } };
+type Planned = ChildPreview & { readonly foreseen: { readonly kind: 'planned' } };
 
 /** Combines the summaries, data loss and warnings of the child recoveries. */
 export function draftOf(
-  work: Pick<ClusterWork, 'layers' | 'checkedNamespaces' | 'approval'>,
+  work: Pick<ClusterPlanData, 'layers' | 'checkedNamespaces' | 'approval'>,
   facts: ClusterFacts,
 ): PlanDraft {
   const parts = facts.layers.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
   const planned = parts.filter((seen): seen is Planned => seen.foreseen.kind === 'planned');
-  const later = work.layers.filter((one) => one.parts === null).map(({ layer }) => words[layer]);
+  const later = work.layers.filter((one) => one.parts === null).map(({ layer }) => layerNames[layer]);
   const asks = planned.flatMap(({ part, foreseen: { plan } }) =>
     plan.approvalBecause === undefined ? [] : [`${startOf(part).workflowId}: ${plan.approvalBecause}`],
   );
@@ -40,14 +40,14 @@ export function draftOf(
 }
 
 /** Explains why a child cannot run, and what happens to the others. */
-function leftLine(part: Part, { code, message }: Extract<Foreseen, { kind: 'refused' }>): string {
-  const others = standsUnder(part)
+function leftLine(part: ChildSpec, { code, message }: Extract<PlanPreview, { kind: 'refused' }>): string {
+  const others = isInfrastructure(part)
     ? 'the recovery will stop there and ask whether the layers above go on without it'
     : 'the others are recovered all the same, and the result will be `partial`';
   return `${startOf(part).workflowId} cannot be recovered and is left as it is (${code}: ${message}); ${others}`;
 }
 
-function standsUnder({ slug }: Part): boolean {
+function isInfrastructure({ slug }: ChildSpec): boolean {
   return slug === 'etcd-restore' || slug === 'node-replacement';
 }
 

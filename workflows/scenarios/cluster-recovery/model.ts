@@ -1,29 +1,29 @@
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryStatus } from '../../../contracts/recovery/result.ts';
-import type { Foreseen } from '../../engine/preview-plan.ts';
+import type { PlanPreview } from '../../engine/preview-plan.ts';
+import type { ChildSpec } from './children.ts';
 import type { Layer } from './contract.ts';
-import type { Part } from './parts.ts';
 
 /** A candidate child recovery and its plan preview. */
-export interface SeenPart {
-  readonly part: Part;
-  readonly foreseen: Foreseen;
+export interface ChildPreview {
+  readonly part: ChildSpec;
+  readonly foreseen: PlanPreview;
 }
 
-export type SeenLayer =
-  | { readonly layer: Layer; readonly kind: 'seen'; readonly parts: readonly SeenPart[] }
+export type LayerAssessment =
+  | { readonly layer: Layer; readonly kind: 'seen'; readonly parts: readonly ChildPreview[] }
   /** The layer can be assessed only after the control plane is restored. */
   | { readonly layer: Layer; readonly kind: 'later' };
 
 /** The input of `decide`, bottom layer first. */
 export interface ClusterFacts {
-  readonly layers: readonly SeenLayer[];
+  readonly layers: readonly LayerAssessment[];
   /** The critical namespaces of the inventory that the input includes. */
   readonly criticalNamespaces?: readonly string[];
 }
 
 /** The display name of each layer. */
-export const words: Readonly<Record<Layer, string>> = {
+export const layerNames: Readonly<Record<Layer, string>> = {
   'control-plane': 'control plane',
   nodes: 'nodes',
   data: 'claims and their volumes',
@@ -31,33 +31,33 @@ export const words: Readonly<Record<Layer, string>> = {
 };
 
 /** A child recovery that will run, with its plan hash at planning time. */
-export interface PlannedPart {
-  readonly part: Part;
+export interface PlannedChild {
+  readonly part: ChildSpec;
   readonly planHash: string;
   readonly expectedSeconds: number;
 }
 
 /** A child recovery that would be refused. Its target stays unchanged and is named in the result. */
-export interface LeftPart {
-  readonly part: Part;
+export interface RefusedChild {
+  readonly part: ChildSpec;
   readonly workflowId: string;
   readonly code: string;
   readonly next: string;
 }
 
-export interface LayerWork {
+export interface LayerPlanData {
   readonly layer: Layer;
   /** Null if the layer is planned after the lower layers are recovered. */
-  readonly parts: readonly PlannedPart[] | null;
-  readonly left: readonly LeftPart[];
+  readonly parts: readonly PlannedChild[] | null;
+  readonly left: readonly RefusedChild[];
 }
 
-export interface ClusterWork {
+export interface ClusterPlanData {
   readonly cluster: string;
   /** Null means all. */
   readonly namespaces: readonly string[] | null;
   /** The layers to recover, bottom layer first. */
-  readonly layers: readonly LayerWork[];
+  readonly layers: readonly LayerPlanData[];
   /** The layers that were assessed and are healthy. */
   readonly well: readonly Layer[];
   /** Who approves: an operator for each layer, an operator for the whole plan, or the policy. */
@@ -67,7 +67,7 @@ export interface ClusterWork {
 }
 
 /** The result of a child recovery. */
-export interface EndedPart {
+export interface ChildOutcome {
   readonly layer: Layer;
   readonly status: RecoveryStatus | 'failed';
   readonly detail: string;
@@ -90,8 +90,8 @@ export interface LayerTimes {
   readonly provedAt: number | null;
 }
 
-export interface ClusterMemory {
-  readonly ended: Record<string, EndedPart>;
+export interface ClusterStepState {
+  readonly ended: Record<string, ChildOutcome>;
   /** Layers whose child recoveries have all ended, or that needed none. */
   readonly through: Layer[];
   readonly times: Partial<Record<Layer, LayerTimes>>;

@@ -1,10 +1,14 @@
 import type { ReportLayer, ReportPoint } from '../../../contracts/recovery/report.ts';
 import type { ReportAddition } from '../../engine/scenario.ts';
 import type { Layer } from './contract.ts';
-import type { ClusterMemory, ClusterWork, EndedPart } from './model.ts';
+import type { ChildOutcome, ClusterPlanData, ClusterStepState } from './model.ts';
 
 /** The times of each layer and the data loss of each PVC and namespace, from the children's results. */
-export function reportOf({ layers, well }: ClusterWork, memory: ClusterMemory, startedAt: number): ReportAddition {
+export function reportOf(
+  { layers, well }: ClusterPlanData,
+  memory: ClusterStepState,
+  startedAt: number,
+): ReportAddition {
   const points = pointsOf(memory);
   const open = layers.some(({ layer }) => !memory.through.includes(layer));
   return {
@@ -20,7 +24,7 @@ export function reportOf({ layers, well }: ClusterWork, memory: ClusterMemory, s
 
 const untimed = { recoveryTimeSeconds: null, ownSeconds: null } as const;
 
-function layerOf(layer: Layer, { ended, through, times }: ClusterMemory, startedAt: number): ReportLayer {
+function layerOf(layer: Layer, { ended, through, times }: ClusterStepState, startedAt: number): ReportLayer {
   const own = Object.entries(ended).filter(([, one]) => one.layer === layer);
   const back = own.filter(([, { status }]) => status === 'recovered');
   const done = own.every(([, { status }]) => status === 'recovered' || status === 'nothing-to-do');
@@ -37,7 +41,7 @@ function layerOf(layer: Layer, { ended, through, times }: ClusterMemory, started
 }
 
 /** The control plane, then PVCs, then namespaces. A namespace has the largest data loss of its contents. */
-function pointsOf({ ended }: ClusterMemory): readonly ReportPoint[] {
+function pointsOf({ ended }: ClusterStepState): readonly ReportPoint[] {
   const parts = Object.values(ended).filter(({ status }) => status !== 'nothing-to-do');
   const ground = parts
     .filter(({ layer }) => layer === 'control-plane')
@@ -56,7 +60,7 @@ function pointsOf({ ended }: ClusterMemory): readonly ReportPoint[] {
   return [...ground, ...claims, ...namespaces];
 }
 
-function pointOf({ status, detail, recoveryPoint }: EndedPart): Pick<ReportPoint, 'seconds' | 'basis'> {
+function pointOf({ status, detail, recoveryPoint }: ChildOutcome): Pick<ReportPoint, 'seconds' | 'basis'> {
   if (status !== 'recovered' && status !== 'partial') return { seconds: null, basis: `not recovered: ${detail}` };
   return recoveryPoint ?? { seconds: null, basis: 'its recovery did not say' };
 }

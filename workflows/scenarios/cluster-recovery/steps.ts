@@ -11,31 +11,38 @@ import { type ActivityCall, logActivities } from '../../engine/legacy/activity-l
 import { findLegacyLayerHash, isReplayingLegacyPlan } from '../../engine/legacy/legacy-plans.ts';
 import { parentChecksOutcome } from '../../engine/outcome.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { type Asked, groundOf, see } from './assess.ts';
+import { type AssessmentScope, createLayerContext, previewLayer } from './assess.ts';
+import { type ChildSpec, startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
-import { leftParts, needsPerson, plannedParts } from './decide.ts';
+import { anyChildNeedsApproval, leftParts, plannedParts } from './decide.ts';
 import { draftOf } from './draft.ts';
-import type { ClusterMemory, ClusterWork, EndedPart, LayerWork, PlannedPart, SeenPart } from './model.ts';
-import { words } from './model.ts';
-import { type Part, startOf, subjectOf } from './parts.ts';
+import type {
+  ChildOutcome,
+  ChildPreview,
+  ClusterPlanData,
+  ClusterStepState,
+  LayerPlanData,
+  PlannedChild,
+} from './model.ts';
+import { layerNames } from './model.ts';
 
 /** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
 
 /** One step for each layer. Its child recoveries have their own rollbacks and reports. */
-export function steps(work: ClusterWork, memory: ClusterMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Step[] {
   return work.layers.map(
     (layer): Step => ({
       id: layer.layer,
-      title: `Recover the ${words[layer.layer]}`,
+      title: `Recover the ${layerNames[layer.layer]}`,
       target: targetOf(layer),
       effect: layer.parts?.length === 0 ? 'read' : 'change',
       expectedSeconds: expectedOf(layer),
       skippable: true,
       undo: {
         kind: 'revert',
-        title: `Recovery of the ${words[layer.layer]}`,
-        run: async () => declared(layer.layer, memory),
+        title: `Recovery of the ${layerNames[layer.layer]}`,
+        run: async () => describeCancelledLayer(layer.layer, memory),
       },
       run: () => recover(layer, work, memory, context),
     }),
@@ -44,9 +51,9 @@ export function steps(work: ClusterWork, memory: ClusterMemory, context: Scenari
 
 /** Idempotent: a child that succeeded in an earlier attempt has nothing to do. */
 async function recover(
-  { layer, parts, left }: LayerWork,
-  work: ClusterWork,
-  memory: ClusterMemory,
+  { layer, parts, left }: LayerPlanData,
+  work: ClusterPlanData,
+  memory: ClusterStepState,
   context: ScenarioContext,
 ): Promise<string> {
   const startedAt = memory.times[layer]?.startedAt ?? Date.now();
@@ -54,24 +61,25 @@ async function recover(
   // Per-layer approval covers the layer's current state. Approval of the whole plan does not cover a layer that was
   // not planned yet.
   const look = parts === null || work.approval === 'each';
-  const assessLayer = async () => see(layer, await groundOf(askedOf(work), context), context);
+  const assessLayer = async () =>
+    previewLayer(layer, await createLayerContext(getAssessmentScope(work), context), context);
   const { result: seen, calls } = look ? await logActivities(assessLayer) : { result: null, calls: [] };
   const open = seen === null ? (parts ?? []) : plannedParts(seen);
   for (const { part, workflowId, code, next } of seen === null ? left : leftParts(seen)) {
     memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, next };
   }
-  const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || needsPerson(seen));
+  const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || anyChildNeedsApproval(seen));
   const plan = asks ? await keepLegacyHash(planOfLayer(layer, seen), { layer, work, calls }, context) : null;
   const refused = plan === null ? null : await context.approvalOf(plan);
-  if (refused === null) await runParts(layer, open, { memory, context, agreed: asks || work.approval === 'whole' });
+  if (refused === null) await runChildren(layer, open, { memory, context, agreed: asks || work.approval === 'whole' });
   for (const { part } of refused === null ? [] : open) {
     const detail = `${refused?.code}: ${refused?.message}`;
     const next = 'Start the recovery again when it is wanted.';
     memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
   }
   if (CancellationScope.current().consideredCancelled)
-    throw new CancelledFailure(`cancelled while the ${words[layer]} were recovered`);
-  requireSolid(layer, memory);
+    throw new CancelledFailure(`cancelled while the ${layerNames[layer]} were recovered`);
+  requireLayerRecovered(layer, memory);
   if (!memory.through.includes(layer)) memory.through.push(layer);
   memory.times[layer] = { startedAt, provedAt: Date.now() };
   const ended = endedIn(layer, memory);
@@ -86,22 +94,24 @@ async function keepLegacyHash(
     layer,
     work,
     calls,
-  }: { readonly layer: Layer; readonly work: ClusterWork; readonly calls: readonly ActivityCall[] },
+  }: { readonly layer: Layer; readonly work: ClusterPlanData; readonly calls: readonly ActivityCall[] },
   context: ScenarioContext,
 ): Promise<Plan> {
-  const hash = isReplayingLegacyPlan() ? await findLegacyLayerHash(layer, askedOf(work), context, calls) : null;
+  const hash = isReplayingLegacyPlan()
+    ? await findLegacyLayerHash(layer, getAssessmentScope(work), context, calls)
+    : null;
   return hash === null ? plan : { ...plan, hash };
 }
 
-function notRun(layer: Layer, part: Part) {
+function notRun(layer: Layer, part: ChildSpec) {
   return { layer, ...subjectOf(part), status: 'refused', seconds: null, recoveryPoint: null } as const;
 }
 
-function askedOf({ cluster, namespaces }: ClusterWork): Asked {
+function getAssessmentScope({ cluster, namespaces }: ClusterPlanData): AssessmentScope {
   return { cluster, ...(namespaces !== null && { namespaces }) };
 }
 
-function targetOf({ parts, left }: LayerWork): string {
+function targetOf({ parts, left }: LayerPlanData): string {
   if (parts === null) return 'what is lost by then';
   return [
     ...parts.map(({ part }) => startOf(part).workflowId),
@@ -110,7 +120,7 @@ function targetOf({ parts, left }: LayerWork): string {
 }
 
 /** Children of the same rank run concurrently. */
-function expectedOf({ parts }: LayerWork): number {
+function expectedOf({ parts }: LayerPlanData): number {
   if (parts === null) return unknownSeconds;
   const longest = new Map<number, number>();
   for (const { part, expectedSeconds } of parts) {
@@ -122,7 +132,7 @@ function expectedOf({ parts }: LayerWork): number {
 /**
  * The state of a layer after a cancel. Finished children are not rolled back; cancelled ones report their own state.
  */
-function declared(layer: Layer, memory: ClusterMemory): string | { readonly left: string } {
+function describeCancelledLayer(layer: Layer, memory: ClusterStepState): string | { readonly left: string } {
   const ended = endedIn(layer, memory);
   const left = ended.flatMap(([workflowId, { status, stays = [] }]) => {
     if (status === 'cancelled') return stays.map((line) => `${workflowId}: ${line}`);
@@ -133,12 +143,12 @@ function declared(layer: Layer, memory: ClusterMemory): string | { readonly left
   return undone.length === 0 ? 'nothing was changed' : undone.join('; ');
 }
 
-function endedIn(layer: Layer, { ended }: ClusterMemory): readonly (readonly [string, EndedPart])[] {
+function endedIn(layer: Layer, { ended }: ClusterStepState): readonly (readonly [string, ChildOutcome])[] {
   return Object.entries(ended).filter(([, one]) => one.layer === layer);
 }
 
 /** One layer as a separate plan for approval. Its hash covers the plan hashes of its children. */
-export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
+export function planOfLayer(layer: Layer, seen: readonly ChildPreview[]): Plan {
   const parts = plannedParts(seen);
   const { summary, ...draft } = draftOf(
     { layers: [{ layer, parts, left: [] }], checkedNamespaces: [], approval: 'whole' },
@@ -155,7 +165,7 @@ export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
   }));
   return {
     ...draft,
-    summary: `${words[layer]}: ${summary}`,
+    summary: `${layerNames[layer]}: ${summary}`,
     hash: hashJson({ layer, parts: parts.map(({ planHash }) => planHash) }),
     steps,
     // Children of the same rank run concurrently, so the longest determines the estimate.
@@ -164,7 +174,7 @@ export function planOfLayer(layer: Layer, seen: readonly SeenPart[]): Plan {
 }
 
 interface Run {
-  readonly memory: ClusterMemory;
+  readonly memory: ClusterStepState;
   readonly context: ScenarioContext;
   /** Whether an operator has approved the children's plans. */
   readonly agreed: boolean;
@@ -174,32 +184,32 @@ interface Run {
 const mostEntries = 1_000;
 
 /** The maximum number of concurrent child recoveries. */
-const sideBySide = 20;
+const maxConcurrentChildren = 20;
 
 /** Runs the children rank by rank and stores their results in `memory`. A failed child does not throw. */
-async function runParts(layer: Layer, parts: readonly PlannedPart[], run: Run): Promise<void> {
+async function runChildren(layer: Layer, parts: readonly PlannedChild[], run: Run): Promise<void> {
   const ranks = [...new Set(parts.map(({ part }) => part.rank))].sort((left, right) => left - right);
   for (const rank of ranks) {
     const open = parts.filter(({ part }) => part.rank === rank);
-    for (let from = 0; from < open.length; from += sideBySide) {
-      const some = open.slice(from, from + sideBySide);
+    for (let from = 0; from < open.length; from += maxConcurrentChildren) {
+      const some = open.slice(from, from + maxConcurrentChildren);
       run.context.report(`Under way: ${some.map(({ part }) => startOf(part).workflowId).join(', ')}`);
-      await Promise.all(some.map((planned) => runPart(layer, planned, run)));
+      await Promise.all(some.map((planned) => runChild(layer, planned, run)));
     }
   }
 }
 
-async function runPart(layer: Layer, planned: PlannedPart, run: Run): Promise<void> {
+async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<void> {
   const { memory, context } = run;
   const { workflowType, workflowId } = startOf(planned.part);
   const before = memory.ended[workflowId];
   const subject = { layer, ...subjectOf(planned.part), seconds: null, recoveryPoint: null } as const;
-  let ended: EndedPart;
+  let ended: ChildOutcome;
   try {
     // A workload may need several child recoveries before it works.
     const child = { workflowType, workflowId, input: inputOf(planned, run), memo: parentChecksOutcome };
     const result = await runChildRecovery(child, context);
-    ended = { ...subject, ...told(result), ...measured(result.report) };
+    ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
     remember(workflowId, result.report, memory);
   } catch (error) {
     if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'it was not started any more' };
@@ -225,13 +235,13 @@ const heldByAnother = {
   next: 'Let it end, or cancel it, and decide `retry` here or start this recovery again.',
 } as const;
 
-function measured(report: PartReport | undefined): Partial<Pick<EndedPart, 'seconds' | 'recoveryPoint'>> {
+function getMeasurements(report: PartReport | undefined): Partial<Pick<ChildOutcome, 'seconds' | 'recoveryPoint'>> {
   if (report === undefined) return {};
   const { startedAt, verifiedAt, recoveryPoint } = report;
   return { seconds: verifiedAt === null ? null : (verifiedAt - startedAt) / 1000, recoveryPoint };
 }
 
-function remember(workflowId: string, report: PartReport | undefined, { timeline }: ClusterMemory): void {
+function remember(workflowId: string, report: PartReport | undefined, { timeline }: ClusterStepState): void {
   const room = Math.max(0, mostEntries - timeline.length);
   const entries = (report?.timeline ?? []).slice(0, room);
   timeline.push(...entries.map((entry) => ({ ...entry, what: `${workflowId}: ${entry.what}` })));
@@ -241,13 +251,13 @@ function remember(workflowId: string, report: PartReport | undefined, { timeline
  * An operator's approval covers only this plan hash. If the plan has changed, the child asks again while the others
  * continue.
  */
-function inputOf({ part: { input }, planHash }: PlannedPart, { agreed, context }: Run): RecoveryInput {
+function inputOf({ part: { input }, planHash }: PlannedChild, { agreed, context }: Run): RecoveryInput {
   const { workflowId } = context;
   const asked = { ...input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
   return { ...asked, ...(agreed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
 }
 
-function told(result: PartResult): Pick<EndedPart, 'status' | 'detail' | 'next' | 'undone' | 'stays'> {
+function summarizeResult(result: PartResult): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays'> {
   const ended = { status: result.status, detail: detailOf(result) };
   if (result.status === 'refused') return { ...ended, next: result.next };
   if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
@@ -259,13 +269,13 @@ function told(result: PartResult): Pick<EndedPart, 'status' | 'detail' | 'next' 
  * Throws unless the control plane or nodes are recovered, because the upper layers depend on them. A failed PVC or
  * namespace only becomes a problem in the result.
  */
-export function requireSolid(layer: Layer, { ended }: ClusterMemory): void {
+export function requireLayerRecovered(layer: Layer, { ended }: ClusterStepState): void {
   if (layer !== 'control-plane' && layer !== 'nodes') return;
-  const accepted: readonly EndedPart['status'][] =
+  const accepted: readonly ChildOutcome['status'][] =
     layer === 'nodes' ? ['recovered', 'nothing-to-do', 'partial'] : ['recovered', 'nothing-to-do'];
   const weak = Object.entries(ended).filter(([, one]) => one.layer === layer && !accepted.includes(one.status));
   if (weak.length === 0) return;
   const type: Code = 'child-not-recovered';
   const message = weak.map(([workflowId, { status, detail }]) => `${workflowId} ended ${status}: ${detail}`).join('; ');
-  throw ApplicationFailure.create({ type, message: `${words[layer]}: ${message}`, nonRetryable: true });
+  throw ApplicationFailure.create({ type, message: `${layerNames[layer]}: ${message}`, nonRetryable: true });
 }

@@ -1,9 +1,9 @@
 import type { Claim, Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
-import { checkNamed } from '../../shared/database-checks/check-recovered.ts';
+import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
 import type { Layer } from './contract.ts';
-import type { ClusterMemory, ClusterWork, EndedPart } from './model.ts';
-import { words } from './model.ts';
+import type { ChildOutcome, ClusterPlanData, ClusterStepState } from './model.ts';
+import { layerNames } from './model.ts';
 
 /** The kind of check for each layer. */
 const claims: Readonly<Record<Layer, Claim>> = {
@@ -14,7 +14,7 @@ const claims: Readonly<Record<Layer, Claim>> = {
 };
 
 /** One check for each child recovery, based on its result. Its own report has the details. */
-export function checks(work: ClusterWork, memory: ClusterMemory, context: ScenarioContext): readonly Check[] {
+export function checks(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Check[] {
   const { layers, well } = work;
   const ended = Object.entries(memory.ended).map(([workflowId, one]) =>
     check(claims[one.layer], workflowId, () => outcomeOf(one)),
@@ -22,22 +22,25 @@ export function checks(work: ClusterWork, memory: ClusterMemory, context: Scenar
   const silent = layers
     .filter(({ layer }) => !Object.values(memory.ended).some((one) => one.layer === layer))
     .map(({ layer }) =>
-      check(claims[layer], words[layer], () =>
+      check(claims[layer], layerNames[layer], () =>
         memory.through.includes(layer)
           ? { outcome: 'proved', detail: 'nothing was lost when its turn came' }
           : { outcome: 'unknown', detail: 'it was skipped', next: 'Start the recovery again.' },
       ),
     );
   const fine = well.map((layer) =>
-    check(claims[layer], words[layer], () => ({ outcome: 'proved', detail: 'nothing was lost when it was planned' })),
+    check(claims[layer], layerNames[layer], () => ({
+      outcome: 'proved',
+      detail: 'nothing was lost when it was planned',
+    })),
   );
   return [...fine, ...ended, ...silent, ...namedData(work, memory, context)];
 }
 
 /** Runs the configured data checks that no child has run. This data was not lost, but its workloads were restarted. */
 function namedData(
-  { cluster, checkedNamespaces: namespaces }: ClusterWork,
-  { ended }: ClusterMemory,
+  { cluster, checkedNamespaces: namespaces }: ClusterPlanData,
+  { ended }: ClusterStepState,
   { recoveryId, settings: { region, artefactBucket: bucket } }: ScenarioContext,
 ): readonly Check[] {
   if (namespaces.length === 0) return [];
@@ -48,14 +51,14 @@ function namedData(
   };
   const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'the checks of the inventory' } as const;
   const data = { cluster, recoveryId, namespaces, checked, baselines: { region, bucket } };
-  return [{ ...about, run: async () => ({ ...about, ...(await checkNamed(data)) }) }];
+  return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data)) }) }];
 }
 
 function check(claim: Claim, target: string, judge: () => Pick<Evidence, 'outcome' | 'detail' | 'next'>): Check {
   return { claim, target, run: async () => ({ claim, target, source: 'its own recovery', ...judge() }) };
 }
 
-function outcomeOf({ status, detail, next }: EndedPart): Pick<Evidence, 'outcome' | 'detail' | 'next'> {
+function outcomeOf({ status, detail, next }: ChildOutcome): Pick<Evidence, 'outcome' | 'detail' | 'next'> {
   if (status === 'recovered' || status === 'nothing-to-do')
     return { outcome: 'proved', detail: `${status}: ${detail}` };
   return { outcome: 'disproved', detail: `${status}: ${detail}`, ...(next !== undefined && { next }) };

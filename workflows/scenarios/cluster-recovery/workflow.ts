@@ -6,7 +6,7 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ClusterRecoveryInput, Layer } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { ClusterFacts, ClusterMemory, ClusterWork } from './model.ts';
+import type { ClusterFacts, ClusterPlanData, ClusterStepState } from './model.ts';
 import { reportOf } from './report.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
@@ -15,7 +15,7 @@ import { checks } from './verify.ts';
  * Children act within these scopes, so no other recovery can start between two layers. A recovery of named namespaces
  * leases only those.
  */
-function scopesOf({ layers, namespaces }: ClusterWork): readonly string[] {
+function scopesOf({ layers, namespaces }: ClusterPlanData): readonly string[] {
   const ofAll = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
   return ofAll || namespaces === null ? [''] : namespaces.map((name) => `namespaces/${name}`);
 }
@@ -28,7 +28,7 @@ function getOutcomeScope({ layers, namespaces }: ClusterRecoveryInput, facts: Cl
   return includes('data') ? scope : { ...scope, infrastructureOnly: true };
 }
 
-const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterWork, ClusterMemory> = {
+const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterPlanData, ClusterStepState> = {
   slug: 'cluster-recovery',
   target: ({ cluster }) => `cluster ${cluster}`,
   assess,

@@ -4,14 +4,14 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import type { ConfigBackupInput } from './contract.ts';
-import type { ConfigFacts, ConfigWork } from './model.ts';
+import type { ConfigFacts, ConfigPlanData } from './model.ts';
 
 /** Plans the backup or the restore. Pure. */
 export function decide(
   { input, settings }: Admitted<ConfigBackupInput>,
   facts: ConfigFacts,
   now: number,
-): Verdict<ConfigWork> {
+): Verdict<ConfigPlanData> {
   const { cluster } = input;
   const place = { cluster, region: settings.region, bucket: settings.artefactBucket };
   if (facts.settings.recipients.length === 0) {
@@ -32,9 +32,9 @@ export function decide(
   return warnOfIneffectiveOptions(verdict, input.restore, { kinds: reason });
 }
 
-type Place = Pick<ConfigWork, 'cluster' | 'region' | 'bucket'>;
+type Place = Pick<ConfigPlanData, 'cluster' | 'region' | 'bucket'>;
 
-function backup(place: Place, { settings, survey }: ConfigFacts, now: number): Verdict<ConfigWork> {
+function backup(place: Place, { settings, survey }: ConfigFacts, now: number): Verdict<ConfigPlanData> {
   const last = survey.archives[0];
   const objects = Object.values(survey.counts).reduce((sum, one) => sum + one, 0);
   return {
@@ -68,7 +68,7 @@ function restore(
   { archive: wanted, kinds }: NonNullable<ConfigBackupInput['restore']>,
   { settings, survey, restore: found }: ConfigFacts,
   now: number,
-): Verdict<ConfigWork> {
+): Verdict<ConfigPlanData> {
   if (!settings.canOpen) {
     return refuse(
       'config-identity-missing',
@@ -135,7 +135,7 @@ function secondsSince(time: string, now: number): number {
 }
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: ConfigWork, { settings, survey, restore }: ConfigFacts): unknown {
+export function identifyPlan(work: ConfigPlanData, { settings, survey, restore }: ConfigFacts): unknown {
   if (work.restore === null) {
     return { ...work, skippedKinds: survey.skipped, recipients: settings.recipients, canOpen: settings.canOpen };
   }

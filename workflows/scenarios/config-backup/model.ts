@@ -14,7 +14,7 @@ export interface ConfigFacts {
 }
 
 /** The plan data that the steps need. JSON. */
-export interface ConfigWork {
+export interface ConfigPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly bucket: string;
@@ -32,6 +32,6 @@ export interface ConfigWork {
 }
 
 /** State that the steps update. */
-export interface ConfigMemory {
+export interface ConfigStepState {
   saved: SavedConfig | null;
 }

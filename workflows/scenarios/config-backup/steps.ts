@@ -1,11 +1,11 @@
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import type { ConfigMemory, ConfigWork } from './model.ts';
+import type { ConfigPlanData, ConfigStepState } from './model.ts';
 import { applyConfig, pruneConfigArchives, saveConfig } from './proxies.ts';
 
 /** Always saves the current configuration first. For a restore, that archive is the way to revert. */
 export function steps(
-  work: ConfigWork,
-  memory: ConfigMemory,
+  work: ConfigPlanData,
+  memory: ConfigStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   const { cluster, region, bucket, restore } = work;
@@ -61,7 +61,7 @@ function diffLine({
   removed,
   changed,
   samples,
-}: NonNullable<NonNullable<ConfigMemory['saved']>['diff']>): string {
+}: NonNullable<NonNullable<ConfigStepState['saved']>['diff']>): string {
   if (added + removed + changed === 0) return 'as in the last archive';
   return `since the last archive ${changed} changed, ${added} added, ${removed} removed: ${samples.join(', ')}`;
 }

@@ -1,25 +1,25 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
-import type { ConfigMemory, ConfigWork } from './model.ts';
+import type { ConfigPlanData, ConfigStepState } from './model.ts';
 import { checkConfigArchive, planConfigRestore } from './proxies.ts';
 
 /**
  * Checks that the new archive is stored and decrypts, and after a restore that a server-side dry run finds no
  * difference.
  */
-export function checks(work: ConfigWork, memory: ConfigMemory, context: ScenarioContext): readonly Check[] {
+export function checks(work: ConfigPlanData, memory: ConfigStepState, context: ScenarioContext): readonly Check[] {
   const { restore } = work;
   return [
-    stored(work, memory, context),
-    ...(restore === null ? [] : [applied(work, restore, context), ...refused(restore)]),
+    checkArchive(work, memory, context),
+    ...(restore === null ? [] : [checkApplied(work, restore, context), ...reportRejected(restore)]),
   ];
 }
 
-function placeOf({ cluster, region, bucket }: ConfigWork, { recoveryId, workflowId }: ScenarioContext) {
+function placeOf({ cluster, region, bucket }: ConfigPlanData, { recoveryId, workflowId }: ScenarioContext) {
   return { cluster, region, bucket, recoveryId, workflowId };
 }
 
-function stored(work: ConfigWork, { saved }: ConfigMemory, context: ScenarioContext): Check {
+function checkArchive(work: ConfigPlanData, { saved }: ConfigStepState, context: ScenarioContext): Check {
   const about = {
     claim: 'consistent',
     target: `s3://${work.bucket}/${saved?.key ?? ''}`,
@@ -38,9 +38,9 @@ function stored(work: ConfigWork, { saved }: ConfigMemory, context: ScenarioCont
   };
 }
 
-type Restore = NonNullable<ConfigWork['restore']>;
+type Restore = NonNullable<ConfigPlanData['restore']>;
 
-function applied(work: ConfigWork, { archive, kinds, content }: Restore, context: ScenarioContext): Check {
+function checkApplied(work: ConfigPlanData, { archive, kinds, content }: Restore, context: ScenarioContext): Check {
   const about = {
     claim: 'restored',
     target: `configuration of ${work.cluster}`,
@@ -62,7 +62,7 @@ function applied(work: ConfigWork, { archive, kinds, content }: Restore, context
   };
 }
 
-function refused({ refused: lines }: Restore): Check[] {
+function reportRejected({ refused: lines }: Restore): Check[] {
   return lines.map((line) => ({
     claim: 'restored',
     target: line.split(':')[0] ?? line,

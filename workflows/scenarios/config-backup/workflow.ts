@@ -5,11 +5,11 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ConfigBackupInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { ConfigFacts, ConfigMemory, ConfigWork } from './model.ts';
+import type { ConfigFacts, ConfigPlanData, ConfigStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-const scenario: Scenario<ConfigBackupInput, ConfigFacts, ConfigWork, ConfigMemory> = {
+const scenario: Scenario<ConfigBackupInput, ConfigFacts, ConfigPlanData, ConfigStepState> = {
   slug: 'config-backup',
   target: ({ cluster }) => `configuration of ${cluster}`,
   assess,

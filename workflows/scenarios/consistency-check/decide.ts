@@ -2,13 +2,13 @@ import type { LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
-import type { CheckFacts, CheckWork } from './model.ts';
+import type { CheckFacts, CheckPlanData } from './model.ts';
 
 /** Plans the checks, or refuses if there are none. Pure. */
 export function decide(
   { input, settings }: Admitted<ConsistencyCheckInput>,
   { located, found }: CheckFacts,
-): Verdict<CheckWork> {
+): Verdict<CheckPlanData> {
   const { cluster, namespace = null, baseline } = input;
   const { checks, unchecked } = located;
   const where = namespace === null ? cluster : `namespace ${namespace} of ${cluster}`;
@@ -83,7 +83,7 @@ export function placeOf({ namespace, pod, container, port, because }: LocatedChe
 }
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: CheckWork): unknown {
+export function identifyPlan(work: CheckPlanData): unknown {
   return {
     ...work,
     checks: work.checks.map(({ because: _because, ...check }) => check),

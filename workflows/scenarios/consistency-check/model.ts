@@ -14,7 +14,7 @@ export interface CheckFacts {
   readonly found: FoundBaseline | null;
 }
 
-export interface CheckWork {
+export interface CheckPlanData {
   readonly cluster: string;
   readonly namespace: string | null;
   readonly region: string;
@@ -26,7 +26,7 @@ export interface CheckWork {
   readonly acceptLoss?: true;
 }
 
-export interface CheckMemory {
+export interface CheckStepState {
   /** By step id; null if the check could not run. */
   answers: Record<string, CheckAnswer | null>;
   /** The URI of the recorded baseline. */

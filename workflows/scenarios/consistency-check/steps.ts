@@ -2,9 +2,9 @@ import { patched } from '@temporalio/workflow';
 import type { Baseline, CheckAnswer, CheckFigures, LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { answered } from '../../shared/database-checks/check-recovered.ts';
+import { tryOrNull } from '../../shared/database-checks/check-recovered.ts';
 import { compare } from '../../shared/database-checks/compare.ts';
-import { confirmedEmpty, judge } from '../../shared/database-checks/judge.ts';
+import { confirmedEmpty, evaluateCheck } from '../../shared/database-checks/evaluate.ts';
 import {
   findBaseline,
   longestCheckSeconds,
@@ -13,15 +13,15 @@ import {
   usualCheckSeconds,
 } from '../../shared/database-checks/proxies.ts';
 import { placeOf } from './decide.ts';
-import type { CheckMemory, CheckWork } from './model.ts';
+import type { CheckPlanData, CheckStepState } from './model.ts';
 
 /** The maximum number of concurrent checks. */
-const sideBySide = 4;
+const maxConcurrentChecks = 4;
 
 export const stepId = (index: number): string => `check-${index + 1}`;
 
 /** One step per check. A step also starts the next few checks, but waits only for its own. */
-export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: ScenarioContext): readonly Step[] {
+export function steps(work: CheckPlanData, memory: CheckStepState, { recoveryId }: ScenarioContext): readonly Step[] {
   const { cluster, checks } = work;
   const running = new Map<string, Promise<CheckAnswer | null>>();
   const start = (index: number): Promise<CheckAnswer | null> => {
@@ -30,7 +30,7 @@ export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: Scen
     const known = running.get(id);
     if (check === undefined || known !== undefined) return known ?? Promise.resolve(null);
     const limitSeconds = check.declared ? longestCheckSeconds : usualCheckSeconds;
-    const answer = answered(() => runCheck({ cluster, recoveryId, check, limitSeconds }));
+    const answer = tryOrNull(() => runCheck({ cluster, recoveryId, check, limitSeconds }));
     // Avoids an unhandled rejection when a check that no step awaits yet is cancelled.
     answer.catch(() => undefined);
     running.set(id, answer);
@@ -47,12 +47,12 @@ export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: Scen
         skippable: true,
         undo: null,
         run: async () => {
-          for (let next = index; next < Math.min(index + sideBySide, checks.length); next += 1) {
+          for (let next = index; next < Math.min(index + maxConcurrentChecks, checks.length); next += 1) {
             if (!(stepId(next) in memory.answers)) void start(next);
           }
           const answer = await start(index);
           memory.answers[stepId(index)] = answer;
-          return judge(check, answer, null).detail;
+          return evaluateCheck(check, answer, null).detail;
         },
       }),
     ),
@@ -61,7 +61,7 @@ export function steps(work: CheckWork, memory: CheckMemory, { recoveryId }: Scen
 }
 
 /** Records only checks that passed. Otherwise the baseline would hide the loss permanently. */
-function record(work: CheckWork, memory: CheckMemory, recoveryId: string): Step {
+function record(work: CheckPlanData, memory: CheckStepState, recoveryId: string): Step {
   const { cluster, region, artefactBucket: bucket, checks } = work;
   return {
     id: 'record-baseline',
@@ -102,13 +102,13 @@ function reviewForBaseline(
   previous: Baseline | null,
   acceptLoss: boolean,
 ): BaselineReview {
-  if (answer === null) return { judgement: judge(check, null, null), entry: null };
+  if (answer === null) return { judgement: evaluateCheck(check, null, null), entry: null };
   const { namespace, name } = check;
   const measure = previous?.checks.some((one) => one.namespace === namespace && one.name === name) ? previous : null;
   const findings = answer.findings.map((one) =>
     acceptLoss && one.empty ? { ...one, empty: false, decides: false } : one,
   );
-  const judgement = judge(check, { ...answer, findings }, acceptLoss ? null : measure, { purpose: 'record' });
+  const judgement = evaluateCheck(check, { ...answer, findings }, acceptLoss ? null : measure, { purpose: 'record' });
   if (judgement.outcome !== 'proved') return { judgement, entry: null };
   const isEmpty = answer.findings.some(({ empty }) => empty === true);
   const accepted = compare(check, answer, measure).missing.map((loss) => `accepted a loss ${loss}`);

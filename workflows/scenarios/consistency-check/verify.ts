@@ -1,13 +1,13 @@
 import type { Check } from '../../engine/scenario.ts';
-import { judge } from '../../shared/database-checks/judge.ts';
+import { evaluateCheck } from '../../shared/database-checks/evaluate.ts';
 import { placeOf } from './decide.ts';
-import type { CheckMemory, CheckWork } from './model.ts';
+import type { CheckPlanData, CheckStepState } from './model.ts';
 import { stepId } from './steps.ts';
 
 /** One result for each check, and an inconclusive one for each PVC that has no check. */
 export function verify(
-  { checks, unchecked, measure }: CheckWork,
-  { answers, recorded }: CheckMemory,
+  { checks, unchecked, measure }: CheckPlanData,
+  { answers, recorded }: CheckStepState,
 ): readonly Check[] {
   return [
     ...checks.map((check, index): Check => {
@@ -18,7 +18,7 @@ export function verify(
         run: async () => ({
           ...about,
           source,
-          ...(recorded?.[stepId(index)] ?? judge(check, answers[stepId(index)] ?? null, measure)),
+          ...(recorded?.[stepId(index)] ?? evaluateCheck(check, answers[stepId(index)] ?? null, measure)),
         }),
       };
     }),

@@ -5,11 +5,11 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { CheckFacts, CheckMemory, CheckWork } from './model.ts';
+import type { CheckFacts, CheckPlanData, CheckStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
-const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckWork, CheckMemory> = {
+const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckPlanData, CheckStepState> = {
   slug: 'consistency-check',
   target: ({ cluster, namespace }) => (namespace === undefined ? `data of ${cluster}` : `data of ${namespace}`),
   assess,

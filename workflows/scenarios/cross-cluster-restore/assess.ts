@@ -5,15 +5,15 @@ import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { judgeHealth } from '../../shared/velero/judge-health.ts';
-import { isUsable, newestHolding } from '../../shared/velero/newest-holding.ts';
+import { findNewestContaining, isUsable } from '../../shared/velero/find-backup.ts';
+import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import {
   readVeleroHealth,
   readVeleroSettings,
   limits as restoring,
-  settledSurvey,
+  surveyUntilSettled,
 } from '../../shared/velero/proxies.ts';
-import { engineWanted, pickDataOptions } from '../../shared/velero/selection.ts';
+import { chooseEngineOptions, pickDataOptions } from '../../shared/velero/selection.ts';
 import { findSnapshots } from '../../shared/volumes/proxies.ts';
 import { assessClaimData } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
@@ -53,7 +53,7 @@ export async function assess(
     return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised, pending };
   }
   const veleroHealth = await readVeleroHealth({ ...place, recoveryId, workflowId, limitSeconds: restoring.health });
-  const health = judgeHealth(veleroHealth, { cluster, location: null, access: 'read' });
+  const health = evaluateVeleroHealth(veleroHealth, { cluster, location: null, access: 'read' });
   const { bucket, prefix } = source;
   if (health.kind === 'ill' || bucket === null) {
     return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised: null };
@@ -84,11 +84,11 @@ export async function assess(
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...(source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
         ...pickDataOptions(input),
-        ...engineWanted(input, veleroHealth),
+        ...chooseEngineOptions(input, veleroHealth),
       });
-    return settledSurvey(runSurvey, context);
+    return surveyUntilSettled(runSurvey, context);
   };
-  const { found, survey } = await newestHolding(
+  const { found, survey } = await findNewestContaining(
     backup,
     (empty) => findStoredBackup({ store, backup, namespaces, resources, empty }),
     surveyBackup,
@@ -100,7 +100,7 @@ export async function assess(
   const snapshots = await Promise.all(
     survey.movedVolumes.map(({ snapshotId }) => findSnapshots({ region: settings.region, snapshotId })),
   );
-  const drills = patched('cross-cluster-restore-rehearsed') ? await rehearsals(input, source) : null;
+  const drills = patched('cross-cluster-restore-rehearsed') ? await findDrills(input, source) : null;
   const claims = await assessClaimData(cluster, settings.region, survey);
   const sharing = await assessSharing({ cluster, fromCluster: input.fromCluster }, survey);
   const facts = {
@@ -115,7 +115,7 @@ export async function assess(
 }
 
 /** Null if the drill reports cannot be read, which must not block a recovery. */
-async function rehearsals(
+async function findDrills(
   { fromCluster, toCluster }: CrossClusterRestoreInput,
   { region, artefactBucket: bucket }: BackupStoreFacts,
 ): Promise<readonly EarlierDrill[] | null> {

@@ -7,10 +7,10 @@ import {
   type Procedure,
   type Step,
 } from '../../shared/by-hand/procedure.ts';
-import { makeClaim, makeVolume } from '../../shared/volumes/by-hand.ts';
+import { createClaimStep, createVolumeStep } from '../../shared/volumes/by-hand.ts';
 
 /** Each target adds two pages to the runbook, and the procedure is the same for all. */
-const mostTargets = 3;
+const maxTargets = 3;
 
 export const procedure: Procedure = {
   repairs: true,
@@ -20,22 +20,22 @@ export const procedure: Procedure = {
     otherClusters(source).map((target) => ({
       when: `Into ${inCode(target.name)}; what would act outside is held back until the same is started with \`"promote":true\``,
       cluster: target.name,
-      input: { fromCluster: source.name, toCluster: target.name, backup: 'latest', ...critical(source) },
+      input: { fromCluster: source.name, toCluster: target.name, backup: 'latest', ...getCriticalNamespaces(source) },
     })),
   byHand: (source) => {
     const targets = otherClusters(source);
     return targets.length === 0
-      ? [elsewhere(source)]
-      : targets.slice(0, mostTargets).map((target) => into(source, target));
+      ? [describeRestoreIntoNewCluster(source)]
+      : targets.slice(0, maxTargets).map((target) => describeRestoreInto(source, target));
   },
 };
 
-function critical({ priorities }: NamedCluster): { readonly namespaces?: readonly string[] } {
+function getCriticalNamespaces({ priorities }: NamedCluster): { readonly namespaces?: readonly string[] } {
   const namespaces = priorities.flatMap((one) => one.namespaces);
   return namespaces.length === 0 ? {} : { namespaces };
 }
 
-function into(source: NamedCluster, target: NamedCluster): ByHand {
+function describeRestoreInto(source: NamedCluster, target: NamedCluster): ByHand {
   const { velero, kubectl } = target;
   const location = `by-hand-${source.name}`;
   const near = source.facts.region === target.facts.region;
@@ -48,7 +48,7 @@ function into(source: NamedCluster, target: NamedCluster): ByHand {
         what: 'Make the backups known there, read-only.',
         commands: `
 BUCKET=${source.facts.buckets.velero === undefined ? '' : quote(source.facts.buckets.velero)}
-${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.buckets.veleroRegion ?? source.facts.region)} --access-mode ReadOnly${credentialOf(source)}
+${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.buckets.veleroRegion ?? source.facts.region)} --access-mode ReadOnly${credentialFlag(source)}
 sleep 90
 ${velero} backup-location get ${location}
 ${velero} backup get --selector velero.io/storage-location=${location}
@@ -58,13 +58,13 @@ BACKUP=`,
           'It must be `Available`. Without `ReadOnly` this cluster would delete the other one’s expired backups. If Velero wrote below a folder of the bucket, ' +
           'add `--prefix`.',
       },
-      holdBack(target),
-      ...(source.account === target.account ? [] : [shareSnapshots(source, target)]),
-      ...(near ? [] : volumesFirst(source, target)),
+      holdBackStep(target),
+      ...(source.account === target.account ? [] : [shareSnapshotsStep(source, target)]),
+      ...(near ? [] : crossRegionVolumeSteps(source, target)),
       {
         what: 'Restore; where several priorities are given, run it once for each, in their order.',
         commands: `
-NAMESPACES=${critical(source).namespaces?.join(',') ?? ''}
+NAMESPACES=${getCriticalNamespaces(source).namespaces?.join(',') ?? ''}
 RESTORE=by-hand-$(date -u +%Y%m%d%H%M%S)
 ${velero} restore create "$RESTORE" --from-backup "\${BACKUP:?}" --include-namespaces "\${NAMESPACES:?}"${without} --resource-modifier-configmap by-hand-held-back --wait
 ${velero} restore describe "$RESTORE" --details
@@ -85,13 +85,13 @@ done`,
   };
 }
 
-function credentialOf({ facts }: NamedCluster): string {
+function credentialFlag({ facts }: NamedCluster): string {
   const { readCredential } = facts.velero;
   return readCredential === undefined ? '' : ` --credential ${quote(`${readCredential.secret}=${readCredential.key}`)}`;
 }
 
 /** Velero resource modifiers that prevent external side effects until the restore is verified. */
-function holdBack({ kubectl, facts }: NamedCluster): Step {
+function holdBackStep({ kubectl, facts }: NamedCluster): Step {
   return {
     what: 'Hold back what acts outside of the cluster: CronJobs, load balancers, ingresses and their DNS records.',
     commands: `
@@ -112,7 +112,7 @@ ${kubectl} -n ${quote(facts.velero.namespace)} create configmap by-hand-held-bac
   };
 }
 
-function shareSnapshots(source: NamedCluster, target: NamedCluster): Step {
+function shareSnapshotsStep(source: NamedCluster, target: NamedCluster): Step {
   return {
     what: `Share the backup’s EBS snapshots with the account of ${inCode(target.name)}. (If the account of ${inCode(source.name)} is lost, only snapshots that were shared before can be used.)`,
     commands: `
@@ -125,7 +125,7 @@ done`,
 }
 
 /** Snapshots are regional, so they are copied and turned into PVCs before any pod needs them. */
-function volumesFirst(source: NamedCluster, target: NamedCluster): Step[] {
+function crossRegionVolumeSteps(source: NamedCluster, target: NamedCluster): Step[] {
   const from = quote(source.facts.region);
   return [
     {
@@ -145,12 +145,12 @@ ZONE=
 SIZE=`,
       note: 'An encrypted snapshot also needs `--encrypted --kms-key-id` with a key of the new region. `SIZE` is in GiB, not less than the snapshot’s.',
     },
-    makeVolume(target),
-    makeClaim(target),
+    createVolumeStep(target),
+    createClaimStep(target),
   ];
 }
 
-function elsewhere({ facts }: NamedCluster): ByHand {
+function describeRestoreIntoNewCluster({ facts }: NamedCluster): ByHand {
   return {
     title: 'into a new cluster',
     before:

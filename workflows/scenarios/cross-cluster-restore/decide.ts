@@ -7,15 +7,15 @@ import { decide as decideRestore, identifyVeleroRestore, needsVelero } from '../
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { adviseRestoring, buildRestoreInput, describePending } from './held-back.ts';
 import type { CrossFacts } from './model.ts';
-import { type CrossWork, locationName, type VolumeMove } from './model.ts';
-import { describeMove, movePreconditions, volumeMoves } from './move-volumes.ts';
+import { type CrossPlanData, locationName, type VolumeMove } from './model.ts';
+import { describeMove, movePreconditions, planVolumeMoves } from './move-volumes.ts';
 
 /** Plans the restore or promotion. The objects are planned as in namespace-restore. Pure. */
 export function decide(
   admitted: Admitted<CrossClusterRestoreInput>,
   facts: CrossFacts,
   now: number,
-): Verdict<CrossWork> {
+): Verdict<CrossPlanData> {
   const { input } = admitted;
   const { fromCluster, toCluster } = input;
   if (facts.neutralised !== null) return decidePromotion(input, facts.neutralised, facts.pending ?? []);
@@ -48,7 +48,7 @@ export function decide(
   const verdict = decideRestore(restoring, { ...shared, found: found ?? none }, now, restart);
   if (verdict.kind !== 'proceed') return verdict;
   const store = { region: source.region, bucket, ...(source.prefix !== undefined && { prefix: source.prefix }) };
-  const moves = volumeMoves(toCluster, survey?.movedVolumes ?? [], facts.snapshots);
+  const moves = planVolumeMoves(toCluster, survey?.movedVolumes ?? [], facts.snapshots);
   // The baseline row counts were recorded in the source cluster.
   const countedIn = { cluster: fromCluster, region: source.region, bucket: source.artefactBucket };
   const restoreInput = buildRestoreInput(input, verdict.work);
@@ -72,11 +72,11 @@ export function decide(
       ...(restoreInput !== undefined && { followUp: { fromCluster, restoreInput } }),
       ...(facts.drills !== undefined && { rehearsed: medians(facts.drills) }),
     },
-    draft: draft(verdict.draft, input, facts, moves),
+    draft: draftPlan(verdict.draft, input, facts, moves),
   };
 }
 
-function draft(
+function draftPlan(
   base: PlanDraft,
   input: CrossClusterRestoreInput,
   { found, survey, target, source, snapshots, sharing }: CrossFacts,
@@ -92,15 +92,15 @@ function draft(
     summary: `${base.summary}; the backup is of ${fromCluster}, whose bucket ${source.bucket} is only read`,
     preconditions: [
       ...base.preconditions,
-      placed(survey?.unplacedWorkloads ?? []),
+      checkWorkloadZones(survey?.unplacedWorkloads ?? []),
       ...movePreconditions({
         moved: survey?.movedVolumes ?? [],
         count: survey?.movedVolumeCount ?? 0,
         snapshots,
         remapped: Object.keys(input.namespaceMapping ?? {}).length > 0,
       }),
-      versionsFit(found?.sourceVersion ?? null, target?.version ?? null),
-      notShared(shared),
+      checkVersions(found?.sourceVersion ?? null, target?.version ?? null),
+      checkVolumesNotShared(shared),
     ],
     warnings: [
       ...base.warnings,
@@ -129,8 +129,8 @@ function listSharingWarnings(sharing: CrossFacts['sharing']): string[] {
 }
 
 /** Not blocking: an older target usually works, and the survey reports the kinds that it does not serve. */
-function versionsFit(source: string | null, target: string | null): Precondition {
-  const [from, to] = [minor(source), minor(target)];
+function checkVersions(source: string | null, target: string | null): Precondition {
+  const [from, to] = [parseMinorVersion(source), parseMinorVersion(target)];
   const met = from !== null && to !== null && to >= from;
   const detail = `the source is ${source ?? 'of unknown version'}, the target ${target ?? 'of unknown version'}`;
   return {
@@ -142,12 +142,12 @@ function versionsFit(source: string | null, target: string | null): Precondition
   };
 }
 
-function minor(version: string | null): number | null {
+function parseMinorVersion(version: string | null): number | null {
   const [, found] = /^v?1\.(\d+)/.exec(version ?? '') ?? [];
   return found === undefined ? null : Number(found);
 }
 
-function notShared(claims: readonly string[]): Precondition {
+function checkVolumesNotShared(claims: readonly string[]): Precondition {
   const detail = `the backup has no data of ${claims.join(', ')}, and Velero would bind the volume that the source uses: leave it out`;
   return {
     name: 'no volume of the source is bound a second time',
@@ -159,7 +159,7 @@ function notShared(claims: readonly string[]): Precondition {
 }
 
 /** Not blocking: the pods stay Pending until nodes are added. */
-function placed(unplaced: readonly string[]): Precondition {
+function checkWorkloadZones(unplaced: readonly string[]): Precondition {
   return {
     name: 'nodes are in the zones that workloads ask for',
     blocking: false,
@@ -193,7 +193,7 @@ function decidePromotion(
   input: CrossClusterRestoreInput,
   objects: readonly NeutralisedObject[],
   pending: readonly PendingRestore[],
-): Verdict<CrossWork> {
+): Verdict<CrossPlanData> {
   const { toCluster: cluster } = input;
   if (objects.length === 0 && pending.length > 0) {
     return {
@@ -226,7 +226,7 @@ function decidePromotion(
 }
 
 /** What the plan hash covers. Neutralised and moved workloads are covered by the modifier rules of the restore. Pure. */
-export function identifyPlan(work: CrossWork, { found, survey }: CrossFacts): unknown {
+export function identifyPlan(work: CrossPlanData, { found, survey }: CrossFacts): unknown {
   if (work.kind === 'promote') return work;
   const { rehearsed: _estimates, restore, ...rest } = work;
   return { ...rest, restore: identifyVeleroRestore(restore, found, survey), neutralised: survey?.neutralisedCount };

@@ -1,7 +1,7 @@
 /** The restore that brings back held-back custom resources once the source has stopped. */
 import type { PendingRestore } from '../../../activities/restore/cross-cluster/contract.ts';
 import { quote } from '../../../lib/shell-quote.ts';
-import type { RestoreWork } from '../namespace-restore/part.ts';
+import type { RestorePlanData } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 
 type RestoreInput = PendingRestore['input'];
@@ -9,7 +9,7 @@ type RestoreInput = PendingRestore['input'];
 /** The same backup and selection, limited to the held-back kinds. Undefined if nothing is held back. */
 export function buildRestoreInput(
   input: CrossClusterRestoreInput,
-  { backup, heldBack }: RestoreWork,
+  { backup, heldBack }: RestorePlanData,
 ): RestoreInput | undefined {
   if (heldBack === undefined) return undefined;
   const { fromCluster, toCluster, namespaces, selector, namespaceMapping, modifiers, restoreStatus } = input;

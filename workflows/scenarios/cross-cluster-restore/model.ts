@@ -12,9 +12,9 @@ import type {
 } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
-import type { HealthVerdict } from '../../shared/velero/judge-health.ts';
+import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
-import type { ClaimDataFacts, RestoreMemory, RestoreWork } from '../namespace-restore/part.ts';
+import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/part.ts';
 
 /** The input of `decide`. */
 export interface CrossFacts extends ClaimDataFacts {
@@ -26,7 +26,7 @@ export interface CrossFacts extends ClaimDataFacts {
   /** Null when there is nothing to survey. */
   readonly survey: StoredSurvey | null;
   /** In the order of the survey's `movedVolumes`. */
-  readonly snapshots: AskedSnapshots;
+  readonly snapshots: SnapshotResults;
   /** Present if the restore needs EBS snapshots of another AWS account. */
   readonly sharing?: SharingPlan;
   /** The objects to promote; null in a restore. */
@@ -38,13 +38,13 @@ export interface CrossFacts extends ClaimDataFacts {
 }
 
 /** One EC2 result for each moved volume, in the same order. */
-export type AskedSnapshots = readonly SnapshotSearchResult[];
+export type SnapshotResults = readonly SnapshotSearchResult[];
 
 /** The JSON input of the steps. */
-export type CrossWork =
+export type CrossPlanData =
   | {
       readonly kind: 'restore';
-      readonly restore: RestoreWork;
+      readonly restore: RestorePlanData;
       readonly location: {
         readonly name: string;
         readonly store: BackupStore;
@@ -83,7 +83,7 @@ export interface VolumeMove {
   readonly volume: Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
 }
 
-export interface CrossMemory extends RestoreMemory {
+export interface CrossStepState extends RestoreStepState {
   /** The current creation attempt of each move, from 1. */
   volumeAttempts: number[];
   /** Namespaces that were created for the PVCs. */

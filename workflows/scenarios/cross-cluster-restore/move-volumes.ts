@@ -2,27 +2,32 @@ import type { SnapshotCandidate } from '../../../activities/aws/ec2/contract.ts'
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
-import { judgeSnapshots, snapshotsFix, usableSnapshot, volumeToMake } from '../../shared/volumes/snapshot-volume.ts';
+import {
+  checkSnapshots,
+  planVolumeFromSnapshot,
+  snapshotsFix,
+  usableSnapshot,
+} from '../../shared/volumes/snapshot-volume.ts';
 import { planVolumeObject } from '../../shared/volumes/volume-object.ts';
-import type { AskedSnapshots, VolumeMove } from './model.ts';
+import type { SnapshotResults, VolumeMove } from './model.ts';
 
 /** The volumes to create, in survey order. A precondition reports those with an unusable snapshot. Pure. */
-export function volumeMoves(
+export function planVolumeMoves(
   cluster: string,
   moved: readonly SnapshotVolume[],
-  snapshots: AskedSnapshots,
+  snapshots: SnapshotResults,
 ): readonly VolumeMove[] {
   return moved.flatMap((one, index) => {
     const snapshot = usableSnapshot(one, snapshots[index]);
-    return snapshot === null ? [] : [moveOf(cluster, one, snapshot)];
+    return snapshot === null ? [] : [planVolumeMove(cluster, one, snapshot)];
   });
 }
 
-function moveOf(cluster: string, moved: SnapshotVolume, snapshot: SnapshotCandidate): VolumeMove {
+function planVolumeMove(cluster: string, moved: SnapshotVolume, snapshot: SnapshotCandidate): VolumeMove {
   const { volume, claim, zone } = moved;
   const { name } = volume.metadata;
   const { name: claimName, namespace = '' } = claim.metadata;
-  const made = volumeToMake(cluster, moved, snapshot);
+  const made = planVolumeFromSnapshot(cluster, moved, snapshot);
   return {
     namespace: moved.namespace,
     claim: claimToCreate(claim, { volumeName: name }),
@@ -39,15 +44,15 @@ function moveOf(cluster: string, moved: SnapshotVolume, snapshot: SnapshotCandid
   };
 }
 
-export interface MoveQuestions {
+export interface MoveFacts {
   readonly moved: readonly SnapshotVolume[];
   readonly count: number;
-  readonly snapshots: AskedSnapshots;
+  readonly snapshots: SnapshotResults;
   readonly remapped: boolean;
 }
 
 /** The preconditions for creating volumes in other zones. Pure. */
-export function movePreconditions({ moved, count, snapshots, remapped }: MoveQuestions): readonly Precondition[] {
+export function movePreconditions({ moved, count, snapshots, remapped }: MoveFacts): readonly Precondition[] {
   if (count === 0) return [];
   const ofClaim = ({ claim }: SnapshotVolume) => `${claim.metadata.namespace}/${claim.metadata.name}`;
   return [
@@ -55,7 +60,7 @@ export function movePreconditions({ moved, count, snapshots, remapped }: MoveQue
       name: 'volumes can be made in the zones of the mapping',
       blocking: true,
       fix: snapshotsFix,
-      ...judgeSnapshots({ volumes: moved, count, snapshots }, ofClaim),
+      ...checkSnapshots({ volumes: moved, count, snapshots }, ofClaim),
     },
     {
       name: 'moved volumes keep their namespace',

@@ -7,16 +7,16 @@ import { restoredFromVelero } from '../namespace-restore/part.ts';
 import { assess } from './assess.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { CrossFacts, CrossMemory, CrossWork } from './model.ts';
+import type { CrossFacts, CrossPlanData, CrossStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
 export { identifyPlan as identifyCrossRestore } from './decide.ts';
-export type { CrossFacts, CrossMemory, CrossWork } from './model.ts';
+export type { CrossFacts, CrossPlanData, CrossStepState } from './model.ts';
 export { releaseSnapshots } from './share-snapshots.ts';
 export { locationSteps } from './steps.ts';
 
-export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossWork, CrossMemory> = {
+export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanData, CrossStepState> = {
   slug: 'cross-cluster-restore',
   checkpointed: true,
   target: (input) =>

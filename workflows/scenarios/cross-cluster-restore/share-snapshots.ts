@@ -5,7 +5,7 @@ import type { SharingClusters, SharingPlan } from '../../../activities/aws/snaps
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
 import type { StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import type { CrossWork } from './model.ts';
+import type { CrossPlanData } from './model.ts';
 import { readSnapshotSharing, shareSnapshots, unshareSnapshots } from './proxies.ts';
 
 /** Undefined if the restore needs no snapshot of another account. */
@@ -33,7 +33,10 @@ export function includeShared(
   });
 }
 
-export function sharingSteps(work: CrossWork & { kind: 'restore' }, { recoveryId }: ScenarioContext): readonly Step[] {
+export function sharingSteps(
+  work: CrossPlanData & { kind: 'restore' },
+  { recoveryId }: ScenarioContext,
+): readonly Step[] {
   if (work.sharing === undefined) return [];
   const { fromCluster, accountId, snapshotIds } = work.sharing;
   const { cluster } = work.restore;
@@ -61,7 +64,7 @@ export function sharingSteps(work: CrossWork & { kind: 'restore' }, { recoveryId
 }
 
 /** `recoveryId` may be that of an earlier run, which was terminated. */
-export async function releaseSnapshots(work: CrossWork & { kind: 'restore' }, recoveryId: string): Promise<string> {
+export async function releaseSnapshots(work: CrossPlanData & { kind: 'restore' }, recoveryId: string): Promise<string> {
   if (work.sharing === undefined) return 'no snapshot was shared';
   const { fromCluster } = work.sharing;
   const { released } = await unshareSnapshots({ cluster: work.restore.cluster, fromCluster, recoveryId });

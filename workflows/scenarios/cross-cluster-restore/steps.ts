@@ -1,6 +1,6 @@
-import { asRehearsed } from '../../engine/eta.ts';
+import { withMeasuredDuration } from '../../engine/eta.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { makeVolume } from '../../shared/volumes/make-volume.ts';
+import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
 import {
   deleteRecoveryVolume,
   recreateClaim,
@@ -10,7 +10,7 @@ import {
 } from '../../shared/volumes/proxies.ts';
 import { volumeObject } from '../../shared/volumes/volume-object.ts';
 import { needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
-import type { CrossMemory, CrossWork, VolumeMove } from './model.ts';
+import type { CrossPlanData, CrossStepState, VolumeMove } from './model.ts';
 import { describeMove } from './move-volumes.ts';
 import {
   ensureIngressClass,
@@ -25,7 +25,7 @@ import {
 import { sharingSteps } from './share-snapshots.ts';
 
 /** Adds the source's bucket as a read-only storage location, then continues as namespace-restore does. */
-export function steps(work: CrossWork, memory: CrossMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
   if (work.kind === 'promote') return [promoteStep(work, memory, context)];
   return [
     ...(needsVelero(work.restore) ? locationSteps(work, context) : []),
@@ -33,12 +33,12 @@ export function steps(work: CrossWork, memory: CrossMemory, context: ScenarioCon
     ...sharingSteps(work, context),
     ...volumeSteps(work, memory, context),
     ...restoreSteps(work.restore, memory, context),
-  ].map((step) => asRehearsed(step, work.rehearsed));
+  ].map((step) => withMeasuredDuration(step, work.rehearsed));
 }
 
 /** Neither step is undone: restored objects can outlive a cancel, and then still need both. */
 function neutralisationSteps(
-  { restore, needsIngressClass, followUp }: CrossWork & { kind: 'restore' },
+  { restore, needsIngressClass, followUp }: CrossPlanData & { kind: 'restore' },
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   const { cluster, veleroNamespace, list, region, artefactBucket: bucket } = restore;
@@ -68,7 +68,7 @@ function neutralisationSteps(
 
 /** Makes the source's backup available to the target's Velero. */
 export function locationSteps(
-  { restore, location }: CrossWork & { kind: 'restore' },
+  { restore, location }: CrossPlanData & { kind: 'restore' },
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   const { cluster, veleroNamespace, backup } = restore;
@@ -102,8 +102,8 @@ export function locationSteps(
 }
 
 function promoteStep(
-  { cluster, objects }: CrossWork & { kind: 'promote' },
-  memory: CrossMemory,
+  { cluster, objects }: CrossPlanData & { kind: 'promote' },
+  memory: CrossStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): Step {
   return {
@@ -122,19 +122,19 @@ function promoteStep(
   };
 }
 
-type RestoreIntoAnother = CrossWork & { kind: 'restore' };
+type RestoreIntoAnother = CrossPlanData & { kind: 'restore' };
 
 /**
  * Creates and binds each moved volume before Velero starts. Velero skips an existing PVC and its PV, but would wait
  * ten minutes for each PV that has no PVC.
  */
-function volumeSteps(work: RestoreIntoAnother, memory: CrossMemory, context: ScenarioContext): readonly Step[] {
+function volumeSteps(work: RestoreIntoAnother, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
   return work.moves.map((move, index) => volumeStep(work, memory, context, move, index));
 }
 
 function volumeStep(
   { restore: { cluster, region } }: RestoreIntoAnother,
-  memory: CrossMemory,
+  memory: CrossStepState,
   context: ScenarioContext,
   move: VolumeMove,
   index: number,
@@ -166,7 +166,7 @@ function volumeStep(
     run: async () => {
       const attempts = { attempt: memory.volumeAttempts[index] ?? 1 };
       try {
-        const { volumeId, summary } = await makeVolume(
+        const { volumeId, summary } = await createAvailableVolume(
           { ...move.volume, region, recoveryId, workflowId },
           attempts,
           context,

@@ -3,17 +3,17 @@ import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { checks as restoreChecks } from '../namespace-restore/part.ts';
 import { adviseRestoring, describePending } from './held-back.ts';
-import type { CrossMemory, CrossWork } from './model.ts';
+import type { CrossPlanData, CrossStepState } from './model.ts';
 import { listNeutralised } from './proxies.ts';
 
-export function verify(work: CrossWork, memory: CrossMemory, context: ScenarioContext): readonly Check[] {
+export function verify(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Check[] {
   return work.kind === 'promote'
-    ? [promoted(work, memory), ...listPendingChecks(work)]
+    ? [createPromotionCheck(work, memory), ...listPendingChecks(work)]
     : restoreChecks(work.restore, memory, context);
 }
 
 /** A promotion does not restore held-back custom resources, so it is partial while any are missing. */
-function listPendingChecks({ cluster, pending = [] }: CrossWork & { kind: 'promote' }): Check[] {
+function listPendingChecks({ cluster, pending = [] }: CrossPlanData & { kind: 'promote' }): Check[] {
   return pending.map((one) => {
     const about = { claim: 'restored', target: `custom resources recorded in ConfigMap ${one.record}` } as const;
     const found = { detail: describePending(one), source: 'LIST of each kind', next: adviseRestoring(cluster, one) };
@@ -22,7 +22,10 @@ function listPendingChecks({ cluster, pending = [] }: CrossWork & { kind: 'promo
 }
 
 /** Checks that no object is still annotated as neutralised. */
-function promoted({ cluster, objects }: CrossWork & { kind: 'promote' }, memory: CrossMemory): Check {
+function createPromotionCheck(
+  { cluster, objects }: CrossPlanData & { kind: 'promote' },
+  memory: CrossStepState,
+): Check {
   const about = {
     claim: 'ready',
     target: `neutralised objects of ${cluster}`,
@@ -32,13 +35,13 @@ function promoted({ cluster, objects }: CrossWork & { kind: 'promote' }, memory:
     ...about,
     run: async (): Promise<Evidence> => {
       const left = await listNeutralised({ cluster, namespaces: [...new Set(objects.map((one) => one.namespace))] });
-      return { ...about, ...judgePromotion(objects.length, left, memory.gone ?? []) };
+      return { ...about, ...evaluatePromotion(objects.length, left, memory.gone ?? []) };
     },
   };
 }
 
 /** A deleted object has no annotation either, so it makes the check inconclusive. Pure. */
-export function judgePromotion(
+export function evaluatePromotion(
   count: number,
   left: readonly NeutralisedObject[],
   gone: readonly string[],

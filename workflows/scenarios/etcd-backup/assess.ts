@@ -1,8 +1,8 @@
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { seeSettledEtcd } from '../../shared/etcd/look.ts';
 import { listEtcdSnapshots, readControlPlane } from '../../shared/etcd/proxies.ts';
-import { seeHosts } from '../../shared/etcd/see-hosts.ts';
+import { readHosts } from '../../shared/etcd/read-hosts.ts';
+import { readStableEtcd } from '../../shared/etcd/read-members.ts';
 import type { EtcdBackupInput } from './contract.ts';
 import type { BackupFacts } from './model.ts';
 
@@ -16,12 +16,12 @@ export async function assess(
   if (controlPlane.kind === 'eks') return { controlPlane, hosts: [], etcd: null, snapshots: null };
   // List the snapshots first. A member that is read afterwards cannot appear to be behind them through timing alone.
   const snapshots = bucket === null ? null : await listEtcdSnapshots({ region, bucket, cluster });
-  const { hosts } = await seeHosts(cluster, controlPlane, false, context);
+  const { hosts } = await readHosts(cluster, controlPlane, false, context);
   const reached = hosts.flatMap(({ facts }) => (facts === null ? [] : [facts]));
   return {
     controlPlane,
     hosts,
-    etcd: await seeSettledEtcd(cluster, reached, hosts.length),
+    etcd: await readStableEtcd(cluster, reached, hosts.length),
     snapshots,
   };
 }

@@ -1,6 +1,6 @@
 import { quote } from '../../../lib/shell-quote.ts';
 import type { Procedure } from '../../shared/by-hand/procedure.ts';
-import { etcdHosts, lookAtMembers } from '../../shared/etcd/by-hand.ts';
+import { etcdHosts, memberStatusStep } from '../../shared/etcd/by-hand.ts';
 
 export const procedure: Procedure = {
   repairs: false,
@@ -19,7 +19,7 @@ export const procedure: Procedure = {
       {
         title: 'a snapshot of etcd',
         steps: [
-          lookAtMembers(hosts),
+          memberStatusStep(hosts),
           {
             what: 'On a healthy host, best on one that does not lead, in the same shell.',
             commands: `

@@ -3,15 +3,15 @@ import { warnOfUnreadable } from '../../../contracts/etcd-snapshots.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
-import { namesOf, otherAlarms } from '../../shared/etcd/alarms.ts';
-import { badCertificates, endingCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
-import { judgeEtcd } from '../../shared/etcd/members.ts';
+import { describeAlarms, listUnresolvedAlarms } from '../../shared/etcd/alarms.ts';
+import { badCertificates, expiringCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
+import { evaluateEtcd } from '../../shared/etcd/members.ts';
 import type { EtcdBackupInput } from './contract.ts';
-import type { BackupFacts, BackupWork } from './model.ts';
-import { restorable } from './restorable.ts';
+import type { BackupFacts, BackupPlanData } from './model.ts';
+import { restorePreconditions } from './restorable.ts';
 
 /** Chooses the member to back up, or refuses. Pure. */
-export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts, now: number): Verdict<BackupWork> {
+export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts, now: number): Verdict<BackupPlanData> {
   const { cluster, force = false, lockDays = 7, keepCount = 30, keepDays = 30 } = input;
   const { controlPlane, etcd } = facts;
   const { region, bucket } = controlPlane;
@@ -26,7 +26,12 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   const chosen = chooseHost(hosts, etcd);
   const bad = badCertificates(hosts);
   if (chosen === null && bad.length > 0) return refuse('certificates-invalid', bad.join('; '));
-  if (chosen === null) return refuse('no-healthy-member', `${cluster}: ${judgement(hosts, etcd)}`, wayOut(hosts));
+  if (chosen === null)
+    return refuse(
+      'no-healthy-member',
+      `${cluster}: ${describeEtcdState(hosts, etcd)}`,
+      adviseWithoutHealthyMember(hosts),
+    );
   const { status } = chosen.etcd;
   const newest = facts.snapshots?.records.find(({ clusterId }) => clusterId === status?.clusterId);
   const isBehind = newest !== undefined && status !== null && status.revision < newest.revision;
@@ -38,8 +43,8 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   }
   const absent = facts.hosts.filter((seen) => seen.facts === null).map(({ host }) => host);
   const last = facts.snapshots?.records[0];
-  const alarms = otherAlarms(etcd, []);
-  const verdict: Verdict<BackupWork> = {
+  const alarms = listUnresolvedAlarms(etcd, []);
+  const verdict: Verdict<BackupPlanData> = {
     kind: 'proceed',
     reason:
       status?.leaderId === status?.memberId ? 'the only healthy member is the leader' : 'healthy, and not the leader',
@@ -61,14 +66,14 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
         seconds: last === undefined ? null : Math.max(0, Math.round((now - Date.parse(last.takenAt)) / 1000)),
         basis: last === undefined ? 'there is no snapshot yet' : `the newest snapshot is of ${last.takenAt}`,
       },
-      preconditions: restorable(facts.hosts, chosen),
+      preconditions: restorePreconditions(facts.hosts, chosen),
       warnings: [
         ...(absent.length > 0 ? [`No answer from the agents of ${absent.join(', ')}.`] : []),
         ...bad.map((told) => `The certificate ${told}.`),
         ...warnOfUnreadable(facts.snapshots?.unreadable),
-        ...endingCertificates(hosts),
+        ...expiringCertificates(hosts),
         ...misnamedCertificates(hosts).map((clause) => `The certificate ${clause}.`),
-        ...(alarms.length > 0 ? [`etcd takes no writes because of the alarm ${namesOf(alarms, etcd)}.`] : []),
+        ...(alarms.length > 0 ? [`etcd takes no writes because of the alarm ${describeAlarms(alarms, etcd)}.`] : []),
       ],
     },
   };
@@ -77,7 +82,7 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   });
 }
 
-function wayOut(hosts: readonly HostFacts[]): string {
+function adviseWithoutHealthyMember(hosts: readonly HostFacts[]): string {
   return hosts.length === 0
     ? 'Bring the agent of at least one control-plane host back (`systemctl status rekindle-agent` there), then start again.'
     : 'Run etcd-restore: it finds out whether members have to join again, only lack a leader, or need a snapshot. Then start the backup again.';
@@ -85,7 +90,7 @@ function wayOut(hosts: readonly HostFacts[]): string {
 
 /** Prefers a healthy follower, to keep the load off the leader. */
 function chooseHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): HostFacts | null {
-  const verdict = judgeEtcd(
+  const verdict = evaluateEtcd(
     etcd,
     hosts.map((host) => host.etcd),
   );
@@ -96,9 +101,9 @@ function chooseHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null):
   return follower ?? good[0] ?? null;
 }
 
-function judgement(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): string {
+function describeEtcdState(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): string {
   if (hosts.length === 0) return 'no agent answers';
-  const verdict = judgeEtcd(
+  const verdict = evaluateEtcd(
     etcd,
     hosts.map((host) => host.etcd),
   );

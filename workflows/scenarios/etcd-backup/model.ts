@@ -1,17 +1,17 @@
 import type { EtcdClusterFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { ControlPlane, ListedSnapshots } from '../../../activities/etcd/cluster/contract.ts';
-import type { SeenHost } from '../../shared/etcd/seen-host.ts';
+import type { HostReading } from '../../shared/etcd/host-state.ts';
 
 /** The input of `decide`. */
 export interface BackupFacts {
   readonly controlPlane: ControlPlane;
-  readonly hosts: readonly SeenHost[];
+  readonly hosts: readonly HostReading[];
   readonly etcd: EtcdClusterFacts | null;
   readonly snapshots: ListedSnapshots | null;
 }
 
 /** The JSON input of the steps. */
-export interface BackupWork {
+export interface BackupPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly bucket: string;
@@ -25,7 +25,7 @@ export interface BackupWork {
 }
 
 /** Results that the steps record. */
-export interface BackupMemory {
+export interface BackupStepState {
   key: string | null;
   /** Absent in runs of earlier releases. */
   sha256?: string;

@@ -4,21 +4,22 @@
  */
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
-import { room } from '../../shared/etcd/alarms.ts';
-import { checkRestoreTool, runsWithoutDataDirectory, unfitHosts } from '../../shared/etcd/refusals.ts';
-import type { SeenHost } from '../../shared/etcd/seen-host.ts';
+import { diskSpacePrecondition } from '../../shared/etcd/alarms.ts';
+import type { HostReading } from '../../shared/etcd/host-state.ts';
+import { checkRestoreTool, findHostProblems, runsWithoutDataDirectory } from '../../shared/etcd/refusals.ts';
 
-const beginning = 'a restore could work on ';
+const namePrefix = 'a restore could work on ';
 
 /** One non-blocking precondition per inventory host. `saved` is the host that is backed up. */
-export function restorable(hosts: readonly SeenHost[], saved: HostFacts): readonly Precondition[] {
+export function restorePreconditions(hosts: readonly HostReading[], saved: HostFacts): readonly Precondition[] {
   return hosts.map((seen) => {
-    const against = seen.facts === null ? [`its agent could not be asked (${seen.why})`] : reasons(seen.facts, saved);
+    const against =
+      seen.facts === null ? [`its agent could not be asked (${seen.why})`] : listRestoreProblems(seen.facts, saved);
     const { toolVersion = '' } = seen.facts?.etcd ?? {};
     const detail = `etcdutl ${toolVersion} fits its member, it has the keys of ${saved.host}, and room for the data`;
     const met = against.length === 0;
     return {
-      name: `${beginning}${seen.host}`,
+      name: `${namePrefix}${seen.host}`,
       blocking: false,
       fix: `Correct the listed findings on ${seen.host}, then check it with \`rekindle doctor\`.`,
       met,
@@ -27,15 +28,15 @@ export function restorable(hosts: readonly SeenHost[], saved: HostFacts): readon
   });
 }
 
-function reasons(facts: HostFacts, saved: HostFacts): readonly string[] {
+function listRestoreProblems(facts: HostFacts, saved: HostFacts): readonly string[] {
   const { etcd, kubernetesVersion, encryptionKeys, serviceAccountKey } = facts;
   // A restore needs space for the download, the restored data and etcd's next writes.
-  const space = room(facts, (saved.etcd.status?.dbBytes ?? 0) * 3);
+  const space = diskSpacePrecondition(facts, (saved.etcd.status?.dbBytes ?? 0) * 3);
   const missing = saved.encryptionKeys.filter((key) => !encryptionKeys.includes(key));
   const pinned = 'is pinned by its digest alone: name the version beside it, which nobody can ask a stopped pod for';
   const tool = checkRestoreTool(facts);
   return [
-    ...unfitHosts([facts]).map(({ found }) => found),
+    ...findHostProblems([facts]).map(({ found }) => found),
     ...(tool === null ? [] : [`${tool.found}: install etcdutl 3.5.10 or later, of the member's minor version`]),
     ...(runsWithoutDataDirectory(facts) ? ['its etcd data directory was deleted or moved: run etcd-restore'] : []),
     ...(etcd.version === null ? [`the image of etcd ${pinned}`] : []),
@@ -50,6 +51,6 @@ function reasons(facts: HostFacts, saved: HostFacts): readonly string[] {
 }
 
 /** Whether a precondition of a plan comes from this module. */
-export function isOfRestore({ name }: Precondition): boolean {
-  return name.startsWith(beginning);
+export function isRestorePrecondition({ name }: Precondition): boolean {
+  return name.startsWith(namePrefix);
 }

@@ -1,10 +1,10 @@
 import { describeRetention } from '../../../contracts/etcd-snapshots.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { onHost } from '../../shared/etcd/on-host.ts';
-import { preparing, pruneEtcdSnapshots } from '../../shared/etcd/proxies.ts';
-import type { BackupMemory, BackupWork } from './model.ts';
+import { pruneEtcdSnapshots, snapshotTransferOptions } from '../../shared/etcd/proxies.ts';
+import type { BackupPlanData, BackupStepState } from './model.ts';
 
-export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): readonly Step[] {
   const { cluster, region, bucket, host, lockDays, keepCount, keepDays } = work;
   const { recoveryId, workflowId } = context;
   return [
@@ -17,7 +17,7 @@ export function steps(work: BackupWork, memory: BackupMemory, context: ScenarioC
       skippable: false,
       undo: null,
       run: async () => {
-        const taken = await onHost(cluster, host, preparing).takeEtcdSnapshot({
+        const taken = await onHost(cluster, host, snapshotTransferOptions).takeEtcdSnapshot({
           recoveryId,
           workflowId,
           region,

@@ -3,28 +3,28 @@ import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { onHost } from '../../shared/etcd/on-host.ts';
-import { trying } from '../../shared/etcd/proxies.ts';
-import type { BackupMemory, BackupWork } from './model.ts';
-import { isOfRestore } from './restorable.ts';
+import { snapshotCheckOptions } from '../../shared/etcd/proxies.ts';
+import type { BackupPlanData, BackupStepState } from './model.ts';
+import { isRestorePrecondition } from './restorable.ts';
 
 export function checks(
-  work: BackupWork,
-  memory: BackupMemory,
+  work: BackupPlanData,
+  memory: BackupStepState,
   { plan }: Pick<ScenarioContext, 'plan'>,
 ): readonly Check[] {
-  return [readable(work, memory), hasContent(work, memory), canBeUsed(work, plan)];
+  return [storedSnapshotCheck(work, memory), keyCountCheck(work, memory), restoreReadinessCheck(work, plan)];
 }
 
 /** A snapshot is useless if the hosts cannot restore it. */
-function canBeUsed({ cluster }: BackupWork, plan: ScenarioContext['plan']): Check {
+function restoreReadinessCheck({ cluster }: BackupPlanData, plan: ScenarioContext['plan']): Check {
   const about = { claim: 'ready', target: `the hosts of ${cluster} for a restore`, source: 'the agents' } as const;
   return {
     ...about,
-    run: async () => ({ ...about, ...judgeRestorable(plan()?.preconditions.filter(isOfRestore) ?? []) }),
+    run: async () => ({ ...about, ...evaluateRestorable(plan()?.preconditions.filter(isRestorePrecondition) ?? []) }),
   };
 }
 
-export function judgeRestorable(hosts: readonly Precondition[]): Judgement {
+export function evaluateRestorable(hosts: readonly Precondition[]): Judgement {
   if (hosts.length === 0) return { outcome: 'unknown', detail: 'no host was looked at' };
   const unmet = hosts.filter(({ met }) => !met);
   if (unmet.length === 0) return { outcome: 'proved', detail: `${hosts.length} hosts: tools, versions, keys and room` };
@@ -36,7 +36,7 @@ export function judgeRestorable(hosts: readonly Precondition[]): Judgement {
 }
 
 /** Downloads the stored snapshot and test-restores it. */
-function readable({ cluster, region, bucket, host }: BackupWork, memory: BackupMemory): Check {
+function storedSnapshotCheck({ cluster, region, bucket, host }: BackupPlanData, memory: BackupStepState): Check {
   const about = {
     claim: 'restored',
     target: `s3://${bucket}/${memory.key}`,
@@ -49,14 +49,17 @@ function readable({ cluster, region, bucket, host }: BackupWork, memory: BackupM
       if (key === null) return { ...about, outcome: 'unknown', detail: 'no snapshot was stored' };
       return {
         ...about,
-        ...judgeStored(await onHost(cluster, host, trying).checkEtcdSnapshot({ region, bucket, key }), memory),
+        ...evaluateStored(
+          await onHost(cluster, host, snapshotCheckOptions).checkEtcdSnapshot({ region, bucket, key }),
+          memory,
+        ),
       };
     },
   };
 }
 
 /** Passes if the checked snapshot is the one that this run took. */
-export function judgeStored(record: SnapshotRecord, { key, sha256, revision }: BackupMemory): Judgement {
+export function evaluateStored(record: SnapshotRecord, { key, sha256, revision }: BackupStepState): Judgement {
   const detail = `sha256 ${record.sha256}, revision ${record.revision}, etcd ${record.etcdVersion}`;
   if (record.key === key && record.sha256 === (sha256 ?? record.sha256) && record.revision === revision) {
     return { outcome: 'proved', detail };
@@ -64,17 +67,17 @@ export function judgeStored(record: SnapshotRecord, { key, sha256, revision }: B
   return { outcome: 'disproved', detail: `${detail}: not the snapshot that was taken, of revision ${revision}` };
 }
 
-function hasContent({ cluster, formerKeys }: BackupWork, memory: BackupMemory): Check {
+function keyCountCheck({ cluster, formerKeys }: BackupPlanData, memory: BackupStepState): Check {
   const about = {
     claim: 'consistent',
     target: `the content of ${cluster}`,
     source: 'etcdutl snapshot status',
   } as const;
-  return { ...about, run: async () => ({ ...about, ...judgeContent(memory.totalKeys, formerKeys) }) };
+  return { ...about, run: async () => ({ ...about, ...evaluateContent(memory.totalKeys, formerKeys) }) };
 }
 
 /** Fails if the cluster has lost more than half of its keys since the previous snapshot. */
-export function judgeContent(totalKeys: number | null, formerKeys: number | null): Judgement {
+export function evaluateContent(totalKeys: number | null, formerKeys: number | null): Judgement {
   if (totalKeys === null) return { outcome: 'unknown', detail: 'nobody counted the keys' };
   const detail = `${totalKeys} keys${formerKeys === null ? ', and no snapshot before to compare with' : `, ${formerKeys} in the snapshot before`}`;
   return { outcome: totalKeys === 0 || totalKeys < (formerKeys ?? 0) / 2 ? 'disproved' : 'proved', detail };

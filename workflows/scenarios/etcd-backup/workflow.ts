@@ -5,11 +5,11 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { EtcdBackupInput } from './contract.ts';
 import { decide } from './decide.ts';
-import type { BackupFacts, BackupMemory, BackupWork } from './model.ts';
+import type { BackupFacts, BackupPlanData, BackupStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-const scenario: Scenario<EtcdBackupInput, BackupFacts, BackupWork, BackupMemory> = {
+const scenario: Scenario<EtcdBackupInput, BackupFacts, BackupPlanData, BackupStepState> = {
   slug: 'etcd-backup',
   target: ({ cluster }) => `etcd of ${cluster}`,
   assess,

@@ -12,7 +12,7 @@ export const procedure: Procedure = {
         '`CORRUPT`; objects are gone that nobody deleted.',
   starts: (cluster) => (cluster.facts.kind === 'eks' ? onEks(cluster) : selfManaged(cluster)),
   byHand: (cluster) => {
-    if (cluster.facts.kind === 'eks') return [atAws(cluster)];
+    if (cluster.facts.kind === 'eks') return [eksProcedure(cluster)];
     const hosts = etcdHosts(cluster);
     return [...(hosts.length < 3 ? [] : [replaceMember(hosts)]), restoreSnapshot(cluster)];
   },
@@ -41,7 +41,7 @@ function onEks({ name, priorities }: NamedCluster): Start[] {
   ];
 }
 
-function atAws({ aws, kubectl, facts, context }: NamedCluster): ByHand {
+function eksProcedure({ aws, kubectl, facts, context }: NamedCluster): ByHand {
   const named = facts.kind === 'eks' ? facts.eks?.name : undefined;
   const cluster = named ?? /^arn:[^:]+:eks:[^:]+:\d+:cluster\/([A-Za-z0-9][\w-]*)$/.exec(context)?.[1] ?? '';
   return {

@@ -3,27 +3,31 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { badCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
-import { type EtcdVerdict, judgeEtcd } from '../../shared/etcd/members.ts';
+import { type EtcdVerdict, evaluateEtcd } from '../../shared/etcd/members.ts';
 import {
   checkRestoreTool,
+  findHostProblems,
   membersWithoutHost,
-  refuseStrangers,
-  refuseUnfit,
+  refuseHostProblems,
+  refuseUnknownMembers,
   runsWithoutDataDirectory,
-  type Stranger,
-  unfitHosts,
+  type UnknownMember,
 } from '../../shared/etcd/refusals.ts';
 import { slowDisks } from '../../shared/etcd/slow-disks.ts';
 import type { EtcdRestoreInput } from './contract.ts';
-import type { RestoreFacts, RestoreWork } from './model.ts';
-import { merelySlow, whileQuorumHolds } from './replace-members/decide.ts';
+import type { RestoreFacts, RestorePlanData } from './model.ts';
+import { decideWithQuorum, refuseSlowDisks } from './replace-members/decide.ts';
 import { restoreAll } from './restore-all/decide.ts';
-import { oldObjects } from './restore-all/draft.ts';
-import { type SilentHosts, silentHosts } from './silent-hosts.ts';
-import { viaVelero } from './velero/decide.ts';
+import { describeVersionSkew } from './restore-all/draft.ts';
+import { classifyUnreachableHosts, type UnreachableHosts } from './unreachable-hosts.ts';
+import { planVeleroFallback } from './velero/decide.ts';
 
 /** Chooses the least destructive remedy. Pure: equal facts give an equal plan. */
-export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts, now: number): Verdict<RestoreWork> {
+export function decide(
+  admitted: Admitted<EtcdRestoreInput>,
+  facts: RestoreFacts,
+  now: number,
+): Verdict<RestorePlanData> {
   const { input } = admitted;
   const verdict = chooseRemedy(admitted, facts, now);
   const work = verdict.kind === 'proceed' ? verdict.work : null;
@@ -38,7 +42,7 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
       'To roll a healthy cluster back to this snapshot, start again with `force: true`.',
     );
   }
-  const usesVelero = input.fallback === 'velero' && reasonOutOfReach(input.cluster, facts) !== null;
+  const usesVelero = input.fallback === 'velero' && findUnreachableReason(input.cluster, facts) !== null;
   const fromVelero = usesVelero && 'etcd is unreachable, so namespaces are restored from Velero';
   const restored = work?.remedy === 'restore-all' ? work : null;
   const noSnapshot =
@@ -54,21 +58,26 @@ export function decide(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts
   });
 }
 
-function chooseRemedy(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts, now: number): Verdict<RestoreWork> {
+function chooseRemedy(
+  admitted: Admitted<EtcdRestoreInput>,
+  facts: RestoreFacts,
+  now: number,
+): Verdict<RestorePlanData> {
   const { cluster, force = false } = admitted.input;
   const { controlPlane } = facts;
-  const outOfReach = reasonOutOfReach(cluster, facts);
-  if (outOfReach !== null && admitted.input.fallback === 'velero') return viaVelero(cluster, outOfReach, facts, now);
+  const outOfReach = findUnreachableReason(cluster, facts);
+  if (outOfReach !== null && admitted.input.fallback === 'velero')
+    return planVeleroFallback(cluster, outOfReach, facts, now);
   if (controlPlane.kind === 'eks') return refuse('etcd-out-of-reach', outOfReach ?? '');
-  const silent = silentHosts(admitted.input, facts);
+  const silent = classifyUnreachableHosts(admitted.input, facts);
   if ('kind' in silent) return silent;
   const hosts = reachedHosts(facts);
-  const unfit = unfitHosts(hosts);
-  if (unfit.length > 0) return refuseUnfit(unfit);
+  const unfit = findHostProblems(hosts);
+  if (unfit.length > 0) return refuseHostProblems(unfit);
   const bad = badCertificates(hosts);
   if (bad.length > 0) return refuse('certificates-invalid', bad.join('; '));
-  const strangers = unaccounted(membersWithoutHost(hosts, facts.etcd), silent);
-  const forgotten = refuseStrangers(strangers, facts.etcd, force);
+  const strangers = excludeFencedMembers(membersWithoutHost(hosts, facts.etcd), silent);
+  const forgotten = refuseUnknownMembers(strangers, facts.etcd, force);
   if (forgotten !== null) return forgotten;
   const state = stateOf(facts);
   if (state.kind === 'two-clusters') {
@@ -76,7 +85,7 @@ function chooseRemedy(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts,
   }
   const emptied = state.kind === 'lost' ? null : findEmptiedEtcd(facts);
   if (!force && emptied === null && state.kind !== 'lost')
-    return whileQuorumHolds(admitted, state, hosts, silent, facts);
+    return decideWithQuorum(admitted, state, hosts, silent, facts);
   if (!force && emptied === null && stillServes(facts)) {
     return refuse(
       'host-not-ready',
@@ -89,7 +98,7 @@ function chooseRemedy(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts,
   }
   const slow = slowDisks(facts.disks);
   if (!force && state.kind === 'lost' && state.leaderless) {
-    if (slow.length > 0) return merelySlow(state.detail, slow);
+    if (slow.length > 0) return refuseSlowDisks(state.detail, slow);
     return refuse(
       'etcd-leaderless',
       [
@@ -99,12 +108,12 @@ function chooseRemedy(admitted: Admitted<EtcdRestoreInput>, facts: RestoreFacts,
     );
   }
   const oldTools = hosts.flatMap((host) => checkRestoreTool(host) ?? []);
-  if (oldTools.length > 0) return refuseUnfit(oldTools);
+  if (oldTools.length > 0) return refuseHostProblems(oldTools);
   return restoreAll(admitted, { state, hosts, silent, strangers, emptied }, facts, now);
 }
 
 /** Null if at least one agent responds. */
-function reasonOutOfReach(cluster: string, { controlPlane, hosts }: RestoreFacts): string | null {
+function findUnreachableReason(cluster: string, { controlPlane, hosts }: RestoreFacts): string | null {
   if (controlPlane.kind === 'eks') return `the control plane of ${cluster} is EKS's own`;
   return hosts.every(({ facts }) => facts === null) ? `no agent of any control-plane host of ${cluster} answers` : null;
 }
@@ -113,7 +122,7 @@ function reasonOutOfReach(cluster: string, { controlPlane, hosts }: RestoreFacts
 export function needsSnapshot(input: EtcdRestoreInput, facts: RestoreFacts): boolean {
   const state = stateOf(facts);
   const { kind } = state;
-  if ('kind' in silentHosts(input, facts)) return false;
+  if ('kind' in classifyUnreachableHosts(input, facts)) return false;
   if (kind === 'lost' && state.leaderless) return input.force === true;
   return kind === 'lost' || ((input.force === true || findEmptiedEtcd(facts) !== null) && kind !== 'two-clusters');
 }
@@ -127,20 +136,23 @@ function stateOf(facts: RestoreFacts): EtcdVerdict {
     ...host.etcd,
     lostDataDirectory: runsWithoutDataDirectory(host),
   }));
-  return judgeEtcd(facts.etcd, members, facts.hosts.length);
+  return evaluateEtcd(facts.etcd, members, facts.hosts.length);
 }
 
 /** Whether the quorum holds when members without a data directory are counted. Their data is newer than any snapshot. */
 function stillServes(facts: RestoreFacts): boolean {
   const members = reachedHosts(facts).map(({ etcd }) => etcd);
-  return judgeEtcd(facts.etcd, members, facts.hosts.length).kind !== 'lost';
+  return evaluateEtcd(facts.etcd, members, facts.hosts.length).kind !== 'lost';
 }
 
 /**
  * Excludes members on fenced hosts. They are matched by host name, which kubeadm uses as member name, or else by
  * count.
  */
-function unaccounted(strangers: readonly Stranger[], { fenced }: SilentHosts): readonly Stranger[] {
+function excludeFencedMembers(
+  strangers: readonly UnknownMember[],
+  { fenced }: UnreachableHosts,
+): readonly UnknownMember[] {
   const others = strangers.filter(({ name }) => !fenced.some(({ host }) => host === name));
   const nameless = fenced.length - (strangers.length - others.length);
   return others.length > nameless ? others : [];
@@ -172,7 +184,7 @@ function findEmptiedEtcd({ etcd, snapshots, hosts }: RestoreFacts): string | nul
 }
 
 /** What the plan hash covers. The objects that a restore reverts are left out: they change with every write to the cluster. Pure. */
-export function identifyPlan(work: RestoreWork, { hosts, snapshot, backups }: RestoreFacts): unknown {
+export function identifyPlan(work: RestorePlanData, { hosts, snapshot, backups }: RestoreFacts): unknown {
   if (work.remedy === 'replace-members') return work;
   if (work.remedy === 'velero') {
     return {
@@ -191,7 +203,7 @@ export function identifyPlan(work: RestoreWork, { hosts, snapshot, backups }: Re
   const reached = hosts.flatMap(({ facts }) => facts ?? []);
   return {
     ...work,
-    hasVersionSkew: oldObjects(snapshot.record.kubernetesVersion, reached) !== null,
+    hasVersionSkew: describeVersionSkew(snapshot.record.kubernetesVersion, reached) !== null,
     agentDaemonSet: reached.find(({ agentDaemonSet }) => agentDaemonSet !== undefined)?.agentDaemonSet,
     keepsAgents: snapshot.hasAgentDaemonSet,
   };

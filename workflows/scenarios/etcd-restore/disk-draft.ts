@@ -1,12 +1,12 @@
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
-import { type SeenDisk, slowDisks, toldDisks } from '../../shared/etcd/slow-disks.ts';
+import { type DiskReading, describeDisks, slowDisks } from '../../shared/etcd/slow-disks.ts';
 
 /**
  * A non-blocking precondition on disk latency, or none if nothing was measured. It is not a warning and not part of
  * the plan hash, because a borderline result varies between measurements.
  */
-export function fastDisks(seen: readonly SeenDisk[]): Precondition[] {
-  const detail = toldDisks(seen);
+export function diskPreconditions(seen: readonly DiskReading[]): Precondition[] {
+  const detail = describeDisks(seen);
   if (detail === null) return [];
   const slow = slowDisks(seen).map(({ host }) => host);
   const advice =

@@ -4,11 +4,11 @@ import type { ControlPlane, ListedSnapshots, SnapshotRecord } from '../../../act
 import type { FoundBackup } from '../../../activities/restore/core/contract.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
-import type { SeenHost } from '../../shared/etcd/seen-host.ts';
-import type { SeenDisk } from '../../shared/etcd/slow-disks.ts';
+import type { HostReading } from '../../shared/etcd/host-state.ts';
+import type { DiskReading } from '../../shared/etcd/slow-disks.ts';
 
 /** The chosen snapshot after its test restore, or the reason why it is unusable. */
-export type CheckedSnapshot = AskedSnapshot &
+export type CheckedSnapshot = RequestedSnapshot &
   (
     | {
         readonly kind: 'good';
@@ -19,13 +19,13 @@ export type CheckedSnapshot = AskedSnapshot &
   );
 
 /** The requested location, which may differ from the one in the record. */
-export interface AskedSnapshot {
+export interface RequestedSnapshot {
   readonly bucket: string;
   readonly key: string;
 }
 
 /** What the restore reverts, and the effect on AWS resources. */
-export interface SeenRewind {
+export interface RewindImpact {
   readonly objects: Rewind;
   /** One sentence each. Null if AWS could not be queried. */
   readonly cloud: readonly string[] | null;
@@ -37,7 +37,7 @@ export interface SurvivingHost extends SurvivingData {
 }
 
 /** The critical namespaces of one priority, and the Velero backup to restore them from. */
-export interface SeenBackup {
+export interface PriorityBackup {
   readonly priority: number;
   readonly namespaces: readonly string[];
   readonly found: FoundBackup;
@@ -48,11 +48,11 @@ export interface RestoreFacts {
   /** The EC2 state of the unreachable hosts that have an instance id in the inventory. */
   readonly machines: readonly Machine[];
   readonly controlPlane: ControlPlane;
-  readonly hosts: readonly SeenHost[];
+  readonly hosts: readonly HostReading[];
   /** Null if no agent responded. */
   readonly etcd: EtcdClusterFacts | null;
   /** Disk latency of the running members. */
-  readonly disks: readonly SeenDisk[];
+  readonly disks: readonly DiskReading[];
   readonly snapshots: ListedSnapshots | null;
   /** Null if no snapshot was checked. */
   readonly snapshot: CheckedSnapshot | null;
@@ -62,9 +62,9 @@ export interface RestoreFacts {
    */
   readonly survivors: readonly SurvivingHost[];
   /** Null if the current objects cannot be read. */
-  readonly rewind: SeenRewind | null;
+  readonly rewind: RewindImpact | null;
   /** By priority. Empty unless the Velero fallback applies. */
-  readonly backups: readonly SeenBackup[];
+  readonly backups: readonly PriorityBackup[];
 }
 
 /** One control-plane host and its member. */
@@ -81,7 +81,7 @@ export interface RestoreHost {
   readonly agentInCluster?: true;
 }
 
-interface CommonWork {
+interface CommonPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly artefactBucket: string;
@@ -90,7 +90,7 @@ interface CommonWork {
 }
 
 /** Restores all members from one snapshot. */
-export interface SnapshotWork extends CommonWork {
+export interface SnapshotPlanData extends CommonPlanData {
   readonly remedy: 'restore-all';
   /** Null: a snapshot is first taken from the survivor. */
   readonly snapshot: SnapshotSource | null;
@@ -129,7 +129,7 @@ export interface FencedHost {
 }
 
 /** Replaces broken members one at a time, while the others keep the quorum. */
-export interface ReplaceWork extends CommonWork {
+export interface ReplacePlanData extends CommonPlanData {
   readonly remedy: 'replace-members';
   readonly clusterId: string;
   readonly broken: readonly BrokenHost[];
@@ -146,7 +146,7 @@ export interface BrokenHost extends RestoreHost {
 }
 
 /** Leaves etcd unchanged and restores the critical namespaces from Velero. */
-export interface VeleroWork {
+export interface VeleroPlanData {
   readonly remedy: 'velero';
   readonly cluster: string;
   readonly waves: readonly VeleroWave[];
@@ -164,12 +164,12 @@ export interface VeleroWave {
 }
 
 /** The JSON input of the steps. It does not change while the plan awaits approval. */
-export type RestoreWork = SnapshotWork | ReplaceWork | VeleroWork;
+export type RestorePlanData = SnapshotPlanData | ReplacePlanData | VeleroPlanData;
 
 /** A remedy that works on the hosts. */
-export type HostsWork = Exclude<RestoreWork, VeleroWork>;
+export type HostsPlanData = Exclude<RestorePlanData, VeleroPlanData>;
 
-export interface EndedWave {
+export interface WaveResult {
   readonly status: RecoveryResult['status'];
   readonly detail: string;
   /** The backup contains no object that the wave selects. */
@@ -184,7 +184,7 @@ export interface RestoreRevisions {
 }
 
 /** Results that the steps record. */
-export interface RestoreMemory {
+export interface RestoreStepState {
   /** Set before any data is prepared, so that every host gets the same bump. Absent in runs that an earlier release began. */
   revisions?: RestoreRevisions;
   /** The S3 key and digest of this attempt's cluster token. The token itself never enters the history. */
@@ -197,17 +197,17 @@ export interface RestoreMemory {
   /** Ids of the members that joined, by host. */
   joined: Record<string, string>;
   /** How the restore of each wave of namespaces ended. */
-  waves: Record<string, EndedWave>;
+  waves: Record<string, WaveResult>;
 }
 
 /** The snapshot to restore. Throws if the survivor's snapshot has not been taken yet. */
-export function sourceOf(work: SnapshotWork, memory: RestoreMemory): SnapshotSource {
+export function sourceOf(work: SnapshotPlanData, memory: RestoreStepState): SnapshotSource {
   const source = work.snapshot ?? memory.snapshot;
   if (source === null) throw new Error('the survivor has given no snapshot yet');
   return source;
 }
 
 /** The revision at which the restored cluster starts. */
-export function targetRevision(work: SnapshotWork, memory: RestoreMemory): number {
+export function targetRevision(work: SnapshotPlanData, memory: RestoreStepState): number {
   return memory.revisions?.target ?? sourceOf(work, memory).revision + work.bumpRevision;
 }

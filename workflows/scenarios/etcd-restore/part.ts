@@ -3,13 +3,13 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { EtcdRestoreInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { RestoreFacts, RestoreMemory, RestoreWork } from './model.ts';
+import type { RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
 export type { RestoreFacts } from './model.ts';
 
-export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestoreWork, RestoreMemory> = {
+export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestorePlanData, RestoreStepState> = {
   slug: 'etcd-restore',
   checkpointed: true,
   target: ({ cluster }) => `etcd of ${cluster}`,

@@ -5,48 +5,48 @@ import type { Evidence, Judgement } from '../../../contracts/recovery/result.ts'
 import { failureFacts } from '../../engine/failure.ts';
 import { reading } from '../../engine/retries.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
-import { checkNamed } from '../../shared/database-checks/check-recovered.ts';
+import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
 import { onEveryHost, onHost, orNull } from '../../shared/etcd/on-host.ts';
 import {
-  asking,
-  awaiting,
+  agentQueryOptions,
   checkClusterApi,
   deleteKubeletProbes,
+  hostWaitOptions,
   limits,
   probeKubelets,
 } from '../../shared/etcd/proxies.ts';
 import {
-  judgeAgreement,
-  judgeApiServers,
-  judgeKubelets,
-  judgeOldData,
-  judgeProbeFailure,
-  judgeSigningKey,
-  rewound,
-} from './judge-restored.ts';
+  dataLossChecks,
+  evaluateAgreement,
+  evaluateApiServers,
+  evaluateKubelets,
+  evaluateOldData,
+  evaluateProbeFailure,
+  evaluateSigningKey,
+} from './evaluate-checks.ts';
 import {
-  type HostsWork,
-  type RestoreMemory,
-  type RestoreWork,
-  type SnapshotWork,
+  type HostsPlanData,
+  type RestorePlanData,
+  type RestoreStepState,
+  type SnapshotPlanData,
   sourceOf,
   targetRevision,
 } from './model.ts';
-import { replacedHealthy } from './replace-members/steps.ts';
-import { restoredHealthy } from './restore-all/steps.ts';
+import { waitForReplacedMembers } from './replace-members/steps.ts';
+import { waitForRestoredMembers } from './restore-all/steps.ts';
 import { veleroChecks } from './velero/steps.ts';
 
 /** The verification checks. `evaluate-checks.ts` evaluates their results. */
-export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
+export function checks(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Check[] {
   if (work.remedy === 'velero') return veleroChecks(work, memory);
   const key = signingKey(work, memory);
   return releasingAgents(work, [
     members(work, memory),
-    oldData(work, memory),
-    apiServers(work),
-    ...(work.remedy === 'restore-all' ? [tokens(work, key), ...rewound(work, context)] : []),
+    oldDataCheck(work, memory),
+    apiServersCheck(work),
+    ...(work.remedy === 'restore-all' ? [tokens(work, key), ...dataLossChecks(work, context)] : []),
     ...apiChecks(work, memory, context, key),
-    ...namedData(work, context),
+    ...inventoryDataChecks(work, context),
     ...kubeletChecks(work, context),
   ]);
 }
@@ -55,57 +55,60 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
  * Runs the inventory's data checks. A child of a cluster recovery leaves them to its parent, because nodes and volumes
  * may still be missing.
  */
-function namedData({ cluster }: HostsWork, { recoveryId, settings, isPart }: ScenarioContext): readonly Check[] {
+function inventoryDataChecks(
+  { cluster }: HostsPlanData,
+  { recoveryId, settings, isPart }: ScenarioContext,
+): readonly Check[] {
   const { checkedNamespaces: namespaces = [], region, artefactBucket: bucket } = settings;
   if (namespaces.length === 0 || isPart) return [];
   const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'exec in the pods' } as const;
   const data = { cluster, recoveryId, namespaces, baselines: { region, bucket } };
-  return [{ ...about, run: async () => ({ ...about, ...(await checkNamed(data)) }) }];
+  return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data)) }) }];
 }
 
-function members(work: HostsWork, memory: RestoreMemory): Check {
+function members(work: HostsPlanData, memory: RestoreStepState): Check {
   const about = { claim: 'consistent', target: `etcd of ${work.cluster}`, source: 'etcdctl' } as const;
   return {
     ...about,
     run: async () => {
       if (work.remedy === 'replace-members') {
-        return { ...about, ...judgeAgreement(await replacedHealthy(work, 60), work.hosts, 0) };
+        return { ...about, ...evaluateAgreement(await waitForReplacedMembers(work, 60), work.hosts, 0) };
       }
       const { revision } = sourceOf(work, memory);
       const target = targetRevision(work, memory);
-      const judged = judgeAgreement(await restoredHealthy(work, memory, 60), work.hosts, target);
+      const judged = evaluateAgreement(await waitForRestoredMembers(work, memory, 60), work.hosts, target);
       return { ...about, ...judged, detail: `${judged.detail} (snapshot ${revision} + ${target - revision})` };
     },
   };
 }
 
-function oldData(work: HostsWork, memory: RestoreMemory): Check {
+function oldDataCheck(work: HostsPlanData, memory: RestoreStepState): Check {
   const hosts = work.remedy === 'restore-all' ? work.hosts : work.broken;
   const target = hosts.map(({ host }) => host).join(', ');
   const about = { claim: 'restored', target, source: 'rename' } as const;
-  return { ...about, run: async () => ({ ...about, ...judgeOldData(hosts, memory) }) };
+  return { ...about, run: async () => ({ ...about, ...evaluateOldData(hosts, memory) }) };
 }
 
-function apiServers({ cluster, hosts }: HostsWork): Check {
+function apiServersCheck({ cluster, hosts }: HostsPlanData): Check {
   const about = { claim: 'ready', target: `the API servers of ${cluster}`, source: 'GET /readyz?verbose' } as const;
   return {
     ...about,
     run: async () => {
       const ready = await onEveryHost(hosts, ({ host }) =>
-        onHost(cluster, host, awaiting(limits.apiServer)).waitApiServerReady({ limitSeconds: 60 }),
+        onHost(cluster, host, hostWaitOptions(limits.apiServer)).waitApiServerReady({ limitSeconds: 60 }),
       );
-      return { ...about, ...judgeApiServers(ready, hosts) };
+      return { ...about, ...evaluateApiServers(ready, hosts) };
     },
   };
 }
 
 /** Memoised, because two checks use the result. */
-function signingKey(work: HostsWork, memory: RestoreMemory): () => Promise<Judgement> {
+function signingKey(work: HostsPlanData, memory: RestoreStepState): () => Promise<Judgement> {
   const { cluster, hosts } = work;
   let asked: Promise<Judgement> | null = null;
   const ask = async () => {
     const facts = await onEveryHost(hosts, ({ host }) => onHost(cluster, host, reading).readHostFacts());
-    return judgeSigningKey(facts, work.remedy === 'restore-all' ? sourceOf(work, memory).serviceAccountKey : null);
+    return evaluateSigningKey(facts, work.remedy === 'restore-all' ? sourceOf(work, memory).serviceAccountKey : null);
   };
   return () => {
     asked ??= ask();
@@ -113,7 +116,7 @@ function signingKey(work: HostsWork, memory: RestoreMemory): () => Promise<Judge
   };
 }
 
-function tokens({ cluster }: SnapshotWork, key: () => Promise<Judgement>): Check {
+function tokens({ cluster }: SnapshotPlanData, key: () => Promise<Judgement>): Check {
   const about = { claim: 'consistent', target: `service-account tokens of ${cluster}`, source: 'sa.pub' } as const;
   return { ...about, run: async () => ({ ...about, ...(await key()) }) };
 }
@@ -132,8 +135,8 @@ const targets: Readonly<Record<keyof typeof apiFindingIds, string>> = {
  * check.
  */
 function apiChecks(
-  work: HostsWork,
-  memory: RestoreMemory,
+  work: HostsPlanData,
+  memory: RestoreStepState,
   { recoveryId, workflowId }: ScenarioContext,
   signingKey: () => Promise<Judgement>,
 ): readonly Check[] {
@@ -146,8 +149,8 @@ function apiChecks(
     return looked;
   };
   // Replacing a member reverts nothing, so there are no stale tokens or watches to check.
-  const rewound = remedy === 'restore-all' ? (['tokens', 'watchers'] as const) : [];
-  return (['canary', 'kinds', 'secrets', ...rewound] as const).map((name): Check => {
+  const dataLossChecks = remedy === 'restore-all' ? (['tokens', 'watchers'] as const) : [];
+  return (['canary', 'kinds', 'secrets', ...dataLossChecks] as const).map((name): Check => {
     const about = { claim: 'consistent', target: targets[name] } as const;
     return {
       ...about,
@@ -167,15 +170,15 @@ function apiChecks(
  * The kubelet of every Ready node acts on a pod that was created after the recovery. After a member replacement too: the kubelet of that
  * host lost its API server, and can take over a minute to reconnect. The probe pods are deleted however the check ends.
  */
-function kubeletChecks({ cluster }: HostsWork, { recoveryId, workflowId }: ScenarioContext): readonly Check[] {
+function kubeletChecks({ cluster }: HostsPlanData, { recoveryId, workflowId }: ScenarioContext): readonly Check[] {
   if (!patched('etcd-restore-kubelet-probes')) return [];
   const about = { claim: 'ready', target: `the kubelets of ${cluster}`, source: 'POST, LIST pods' } as const;
   const probe = async (): Promise<Judgement> => {
     try {
-      return judgeKubelets(await probeKubelets({ cluster, recoveryId, workflowId, limitSeconds: limits.kubelets }));
+      return evaluateKubelets(await probeKubelets({ cluster, recoveryId, workflowId, limitSeconds: limits.kubelets }));
     } catch (error) {
       if (isCancellation(error)) throw error;
-      return judgeProbeFailure(failureFacts(error));
+      return evaluateProbeFailure(failureFacts(error));
     }
   };
   const cleanUp = () => CancellationScope.nonCancellable(() => orNull(() => deleteKubeletProbes({ cluster })));
@@ -201,11 +204,11 @@ const leftOver =
  * An agent that is a pod of the restored cluster postpones its shutdown while a restore needs it. This releases those agents when the
  * last check has ended. An agent that misses the release, as after a cancel, stops waiting when its own timeout expires.
  */
-function releasingAgents({ cluster, hosts }: HostsWork, checks: readonly Check[]): readonly Check[] {
+function releasingAgents({ cluster, hosts }: HostsPlanData, checks: readonly Check[]): readonly Check[] {
   const inCluster = hosts.filter(({ agentInCluster }) => agentInCluster);
   if (inCluster.length === 0) return checks;
   const release = () =>
-    onEveryHost(inCluster, ({ host }) => orNull(() => onHost(cluster, host, asking).releaseAgent()));
+    onEveryHost(inCluster, ({ host }) => orNull(() => onHost(cluster, host, agentQueryOptions).releaseAgent()));
   let running = checks.length;
   return checks.map((check) => ({
     ...check,

@@ -3,17 +3,17 @@ import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/cor
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { judgeHealth } from '../../shared/velero/judge-health.ts';
-import { isUsable, newestReadable } from '../../shared/velero/newest-holding.ts';
+import { findNewestReadable, isUsable } from '../../shared/velero/find-backup.ts';
+import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import {
   findBackup,
   limits,
   readVeleroHealth,
   readVeleroSettings,
-  settledSurvey,
   surveyRestore,
+  surveyUntilSettled,
 } from '../../shared/velero/proxies.ts';
-import { defaultEngine, engineWanted, pickDataOptions } from '../../shared/velero/selection.ts';
+import { chooseEngineOptions, defaultEngine, pickDataOptions } from '../../shared/velero/selection.ts';
 import { findMissingStagingRights, findSnapshots } from '../../shared/volumes/proxies.ts';
 import { assessClaimData } from './claim-data/verify.ts';
 import type { RestoreFacts } from './model.ts';
@@ -25,7 +25,7 @@ export type RestoringInput = RecoveryInput &
     readonly holdBackCustomResources?: boolean;
   };
 
-const nothing: FoundBackup = { backup: null, others: [] };
+const noBackup: FoundBackup = { backup: null, others: [] };
 
 /** Reads the input of `decide` without changing anything. Waits for objects that are being deleted. */
 export async function assess(
@@ -41,9 +41,10 @@ export async function assess(
   const namespaces = input.namespaces ?? null;
   const resources = input.resources ?? null;
   const verdictOn = ({ backup: chosen }: FoundBackup) =>
-    judgeHealth(health, { cluster, location: chosen?.storageLocation || null, access: 'read' });
+    evaluateVeleroHealth(health, { cluster, location: chosen?.storageLocation || null, access: 'read' });
   const { engine = defaultEngine } = input;
-  const isWithoutVelero = engine !== 'velero' && verdictOn(nothing).kind === 'ill' && patched('restore-without-velero');
+  const isWithoutVelero =
+    engine !== 'velero' && verdictOn(noBackup).kind === 'ill' && patched('restore-without-velero');
   const surveyBackup = async (found: FoundBackup): Promise<RestoreSurvey | null> => {
     if ((verdictOn(found).kind === 'ill' && !isWithoutVelero) || !isUsable(found)) return null;
     const { name } = found.backup;
@@ -62,12 +63,12 @@ export async function assess(
         ...(input.holdBackCustomResources !== undefined && { holdBack: input.holdBackCustomResources }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...pickDataOptions(input),
-        ...engineWanted(input, health),
+        ...chooseEngineOptions(input, health),
         ...((isWithoutVelero || engine === 'direct') && { ownVolumes: true }),
       });
-    return settledSurvey(runSurvey, context);
+    return surveyUntilSettled(runSurvey, context);
   };
-  const { found, survey, ...broken } = await newestReadable(
+  const { found, survey, ...broken } = await findNewestReadable(
     backup,
     (passed) =>
       findBackup({

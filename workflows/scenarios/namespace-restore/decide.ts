@@ -2,7 +2,7 @@ import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { stagingAllowed } from '../../shared/volumes/stage-copy.ts';
+import { checkStagingPermissions } from '../../shared/volumes/stage-copy.ts';
 import type { RestoringInput } from './assess.ts';
 import {
   describeMismatch,
@@ -11,12 +11,12 @@ import {
   type Restart,
   refuseMismatch,
 } from './claim-data/plan.ts';
-import { draftOf, extendDraft, volumesToMake } from './draft.ts';
+import { draftPlan, extendDraft, planVolumes } from './draft.ts';
 import { adviseAllowing, describeHeldBack } from './held-back.ts';
 import { listIgnoredOptions } from './ignored-options.ts';
-import type { RestoreFacts, RestoreWork } from './model.ts';
+import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { listGitOpsWarnings } from './pause-gitops.ts';
-import { apartFromVolumes, definitionsFirst, planWaves, separateClusterScoped, shareWaves } from './waves.ts';
+import { planWaves, prependCrdWave, separateClusterScoped, separateVolumes, splitBetweenEngines } from './waves.ts';
 
 /** Plans which objects are restored, and in which order. Pure. */
 export function decide(
@@ -24,8 +24,8 @@ export function decide(
   facts: RestoreFacts,
   now: number,
   restart: Restart = { slug: 'namespace-restore', input },
-): Verdict<RestoreWork> {
-  const refusal = refusalOf(input, facts);
+): Verdict<RestorePlanData> {
+  const refusal = findRefusal(input, facts);
   if (refusal !== null) return refusal;
   const { velero, survey } = facts;
   if (survey === null) return refuse('backup-not-usable', 'the backup could not be looked at');
@@ -33,7 +33,7 @@ export function decide(
   if (facts.missingRights?.length)
     return refuse(
       'precondition-unmet',
-      `verifyFiles: ${stagingAllowed(facts.missingRights).detail}`,
+      `verifyFiles: ${checkStagingPermissions(facts.missingRights).detail}`,
       'Apply deploy/rbac/claim-staging.yaml to the cluster, or start again without `verifyFiles`.',
     );
   const claimPlan = planClaimData(input.cluster, survey, facts);
@@ -52,7 +52,7 @@ export function decide(
   // Objects that cannot be restored must not be reported as "nothing to restore".
   const beyond = counts.conflict + counts.unserved;
   if (beyond > 0 && (changes === 0 || withoutKinds)) {
-    const message = `${beyond} objects of backup ${survey.backup.name} are lost or differ, and cannot be restored: ${fewOf(survey)}`;
+    const message = `${beyond} objects of backup ${survey.backup.name} are lost or differ, and cannot be restored: ${listSamples(survey)}`;
     return refuse('nothing-restorable', message);
   }
   if (all === counts.leave || withoutKinds) {
@@ -68,7 +68,7 @@ export function decide(
       const message = `no object of backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
       return { ...refuse('nothing-restorable', message), next };
     }
-    const differing = counts.keep === 0 ? '' : `; ${counts.keep} are not as they were saved: ${fewOf(survey)}`;
+    const differing = counts.keep === 0 ? '' : `; ${counts.keep} are not as they were saved: ${listSamples(survey)}`;
     const message = `${counts.same} objects are as in backup ${survey.backup.name}${differing}${held}`;
     const notes = [...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message: [message, ...notes].join('. ') };
@@ -76,25 +76,25 @@ export function decide(
   const wholeBackup = input.namespaces === undefined;
   const existing = input.existing ?? 'keep';
   const priorities = changes === 0 ? [] : planWaves(survey.namespaces, velero, { wholeBackup, changes });
-  const byVelero = definitionsFirst(
-    apartFromVolumes(priorities, {
+  const byVelero = prependCrdWave(
+    separateVolumes(priorities, {
       existing,
       includedResources: survey.includedResources,
       newClaims: survey.claimsWithData > 0 || survey.claims.some(({ code }) => code === 'no-data'),
     }),
     survey.definitions,
   );
-  const { waves, direct } = shareWaves({
+  const { waves, direct } = splitBetweenEngines({
     engines: survey.engines,
     waves: byVelero,
     namespaces: wholeBackup ? null : survey.namespaces.flatMap((one) => (one.changes > 0 ? one.from : [])),
     existing,
     onCancel: input.onCancel ?? 'take-back',
-    volumes: volumesToMake(input.cluster, survey, facts),
+    volumes: planVolumes(input.cluster, survey, facts),
   });
-  const separate = (some: RestoreWork['waves']) =>
+  const separate = (some: RestorePlanData['waves']) =>
     separateClusterScoped(some, createOnlyResources ?? [], survey.includedResources);
-  const work: RestoreWork = {
+  const work: RestorePlanData = {
     cluster: input.cluster,
     region: settings.region,
     artefactBucket: settings.artefactBucket,
@@ -109,8 +109,8 @@ export function decide(
     labelSelector: survey.labelSelector,
     namespaceMapping: input.namespaceMapping ?? {},
     existing,
-    modifiers: (input.modifiers ?? []) as RestoreWork['modifiers'],
-    ...nodePortsOf(input, survey),
+    modifiers: (input.modifiers ?? []) as RestorePlanData['modifiers'],
+    ...planNodePorts(input, survey),
     ...(survey.restoreStatus !== undefined && { restoreStatus: survey.restoreStatus }),
     list: survey.list,
     ...(survey.expectations !== undefined && { expectations: survey.expectations }),
@@ -133,7 +133,7 @@ export function decide(
     kind: 'proceed',
     reason: `${changes} of ${all} objects are not as in backup ${survey.backup.name}`,
     work,
-    draft: extendDraft(draftOf(work, survey, facts, now), claimPlan.approvalReasons, [
+    draft: extendDraft(draftPlan(work, survey, facts, now), claimPlan.approvalReasons, [
       ...mismatchedClaims.map(describeMismatch),
       ...claimPlan.warnings,
       ...listGitOpsWarnings(survey),
@@ -143,10 +143,11 @@ export function decide(
 }
 
 /** The first condition that prevents the whole restore, or null. */
-function refusalOf({ cluster, backup, namespaces }: RestoringInput, { health, found, survey }: RestoreFacts) {
+function findRefusal({ cluster, backup, namespaces }: RestoringInput, { health, found, survey }: RestoreFacts) {
   // An unhealthy Velero is acceptable only if no object needs it.
   const { velero = null } = survey?.engines ?? {};
-  if (health.kind === 'ill' && velero !== 0) return refuse(health.code, `${health.message}${neededFor(survey)}`);
+  if (health.kind === 'ill' && velero !== 0)
+    return refuse(health.code, `${health.message}${explainVeleroNeed(survey)}`);
   const chosen = found.backup;
   if (chosen === null) {
     const wanted =
@@ -167,10 +168,10 @@ function refusalOf({ cluster, backup, namespaces }: RestoringInput, { health, fo
       `backup ${chosen.name} is ${chosen.phase || 'New'}${chosen.failureReason === null ? '' : `: ${chosen.failureReason}`}`,
     );
   }
-  return stillTerminating(survey?.namespaces ?? []);
+  return refuseIfTerminating(survey?.namespaces ?? []);
 }
 
-export function stillTerminating(namespaces: RestoreSurvey['namespaces']) {
+export function refuseIfTerminating(namespaces: RestoreSurvey['namespaces']) {
   const ending = namespaces.find(({ state }) => state === 'terminating');
   if (ending !== undefined) {
     return refuse(
@@ -181,7 +182,7 @@ export function stillTerminating(namespaces: RestoreSurvey['namespaces']) {
   return null;
 }
 
-function neededFor(survey: RestoreSurvey | null): string {
+function explainVeleroNeed(survey: RestoreSurvey | null): string {
   const { whole = null, kinds = [] } = survey?.engines ?? {};
   const why = whole ?? kinds.map((kind) => `${kind.resource}: ${kind.why}`).join('; ');
   return why === '' ? '' : `; it is needed here (${why})`;
@@ -191,14 +192,14 @@ function neededFor(survey: RestoreSurvey | null): string {
  * Keeps the node ports if all are free, because external firewalls refer to them. Mapped or modified Services get new
  * ones. Pure.
  */
-function nodePortsOf(
+function planNodePorts(
   { modifiers = [], namespaceMapping = {} }: RestoringInput,
   { nodePorts: { services, taken } }: RestoreSurvey,
-): Pick<RestoreWork, 'keepNodePorts' | 'compareNodePorts'> {
+): Pick<RestorePlanData, 'keepNodePorts' | 'compareNodePorts'> {
   const same = services > 0 && modifiers.length === 0 && Object.keys(namespaceMapping).length === 0;
   return same ? { keepNodePorts: taken.length === 0, compareNodePorts: true } : {};
 }
 
-function fewOf({ samples }: RestoreSurvey): string {
+function listSamples({ samples }: RestoreSurvey): string {
   return [...samples.unserved, ...samples.conflict, ...samples.keep].slice(0, 3).join(', ');
 }

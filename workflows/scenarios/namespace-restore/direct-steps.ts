@@ -4,38 +4,44 @@ import { CancellationScope, CancelledFailure, condition } from '@temporalio/work
 import type { DirectInput } from '../../../activities/restore/core/contract.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { applyObjects, linkOwners, takeBackCreated } from '../../shared/velero/proxies.ts';
-import type { AppliedUntilNow, DirectWork, RestoredWork, RestoreMemory, RestoreWork } from './model.ts';
+import type {
+  ApplyProgress,
+  CommonRestorePlanData,
+  DirectPlanData,
+  RestorePlanData,
+  RestoreStepState,
+} from './model.ts';
 import { locateList } from './model.ts';
 import { directName } from './restore-object.ts';
 
 /** A few seconds of work: short enough to pause quickly, and about 100 history events for 100,000 objects. */
-const partSize = 2_000;
+const batchSize = 2_000;
 /** Measured on two cores shared with the API server. */
-const objectsASecond = 250;
+const objectsPerSecond = 250;
 
-export function listed(
-  { cluster, region, artefactBucket, list }: RestoredWork,
+export function buildListInput(
+  { cluster, region, artefactBucket, list }: CommonRestorePlanData,
   { recoveryId, workflowId }: ScenarioContext,
 ) {
   return { cluster, list, lists: { region, bucket: artefactBucket }, recoveryId, workflowId };
 }
 
 export function directInput(
-  work: RestoreWork,
-  { priorities }: Pick<DirectWork, 'priorities'>,
+  work: RestorePlanData,
+  { priorities }: Pick<DirectPlanData, 'priorities'>,
   context: ScenarioContext,
 ): DirectInput {
   const { veleroNamespace, backup, store, content = '', namespaceMapping } = work;
   return {
-    ...{ ...listed(work, context), veleroNamespace, backup, content, namespaceMapping, priorities },
+    ...{ ...buildListInput(work, context), veleroNamespace, backup, content, namespaceMapping, priorities },
     ...(store !== undefined && { store }),
   };
 }
 
 export function applyStep(
-  work: RestoreWork,
-  direct: DirectWork,
-  memory: RestoreMemory,
+  work: RestorePlanData,
+  direct: DirectPlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
 ): Step {
   return {
@@ -43,21 +49,21 @@ export function applyStep(
     title: 'Create what is missing, and change what differs',
     target: `${direct.objects} objects of ${work.cluster}`,
     effect: 'create',
-    expectedSeconds: 2 + Math.ceil(direct.objects / objectsASecond),
+    expectedSeconds: 2 + Math.ceil(direct.objects / objectsPerSecond),
     // Skipping would leave the objects that were deleted for recreation missing.
     skippable: work.recreated === 0,
-    undo: takeBack(work, direct, memory, context),
+    undo: createApplyUndo(work, direct, memory, context),
     run: () => applyAll(work, direct, memory, context),
   };
 }
 
 async function applyAll(
-  work: RestoreWork,
-  direct: DirectWork,
-  memory: RestoreMemory,
+  work: RestorePlanData,
+  direct: DirectPlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
 ): Promise<string> {
-  const applied: AppliedUntilNow = memory.applied ?? { position: 0, lists: [], created: 0, changed: 0, failed: 0 };
+  const applied: ApplyProgress = memory.applied ?? { position: 0, lists: [], created: 0, changed: 0, failed: 0 };
   memory.applied = applied;
   const { modifiers, existing, keepNodePorts = false, restoreStatus } = work;
   const began = { at: Date.now(), position: applied.position };
@@ -66,7 +72,7 @@ async function applyAll(
       context.report(`paused after ${applied.position} of ${direct.objects} objects`);
       await condition(() => !context.paused());
     }
-    const count = Math.min(partSize, direct.objects - applied.position);
+    const count = Math.min(batchSize, direct.objects - applied.position);
     const part = await applyObjects({
       ...directInput(work, direct, context),
       restoreName: directName(context.recoveryId),
@@ -83,15 +89,15 @@ async function applyAll(
     applied.failed += part.failed;
     if (part.done < count) throw new CancelledFailure(`cancelled after ${applied.position + part.done} objects`);
     applied.position += count;
-    context.report(progressOf(applied, direct.objects, began, Date.now()));
+    context.report(describeProgress(applied, direct.objects, began, Date.now()));
   }
   const { created, changed, failed } = applied;
   return `${created} created, ${changed} changed${failed === 0 ? '' : `, ${failed} refused: the judgement names them`}`;
 }
 
 /** Estimates the remaining time from the rate so far. Pure. */
-export function progressOf(
-  { position, failed }: Pick<AppliedUntilNow, 'position' | 'failed'>,
+export function describeProgress(
+  { position, failed }: Pick<ApplyProgress, 'position' | 'failed'>,
   objects: number,
   began: { readonly at: number; readonly position: number },
   now: number,
@@ -102,10 +108,10 @@ export function progressOf(
   return `${position} of ${objects} objects${refused}${position < objects ? `, about ${seconds} s left` : ''}`;
 }
 
-function takeBack(
-  work: RestoreWork,
-  { onCancel: way }: DirectWork,
-  memory: RestoreMemory,
+function createApplyUndo(
+  work: RestorePlanData,
+  { onCancel: way }: DirectPlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
 ): StepUndo {
   return {
@@ -114,7 +120,7 @@ function takeBack(
     run: async () => {
       const { applied } = memory;
       if (applied === undefined) return 'nothing was created';
-      const input = { ...listed(work, context), restoreName: directName(context.recoveryId), way };
+      const input = { ...buildListInput(work, context), restoreName: directName(context.recoveryId), way };
       const result = await takeBackCreated({ ...input, applied: applied.lists });
       const { removed, left, samples, silences, list } = result;
       applied.left = left;
@@ -130,13 +136,13 @@ function takeBack(
   };
 }
 
-export function ownersStep(work: RestoreWork, direct: DirectWork, context: ScenarioContext): Step {
+export function ownersStep(work: RestorePlanData, direct: DirectPlanData, context: ScenarioContext): Step {
   return {
     id: 'link-owners',
     title: 'Give objects back to their owners',
     target: `${direct.owned} objects of ${work.cluster}`,
     effect: 'change',
-    expectedSeconds: 1 + Math.ceil(direct.owned / objectsASecond),
+    expectedSeconds: 1 + Math.ceil(direct.owned / objectsPerSecond),
     skippable: true,
     undo: null,
     run: () => linkOwners(directInput(work, direct, context)),

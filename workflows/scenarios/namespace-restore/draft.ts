@@ -5,20 +5,20 @@ import type {
   SideEffects,
 } from '../../../activities/restore/core/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
-import { listVersionWarnings } from '../../shared/velero/judge-health.ts';
+import { listVersionWarnings } from '../../shared/velero/health.ts';
 import {
-  judgeSnapshots,
+  checkSnapshots,
+  type PlannedVolume,
+  planVolumeFromSnapshot,
   snapshotsFix,
   usableSnapshot,
-  type VolumeToMake,
-  volumeToMake,
 } from '../../shared/volumes/snapshot-volume.ts';
 import { summarizeClaimData } from './claim-data/plan.ts';
 import { listHeldBackWarnings, listWithRest } from './held-back.ts';
-import type { RestoreFacts, RestoreWork } from './model.ts';
+import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { locateList } from './model.ts';
 
-const verbs: Readonly<Record<PlannedAction, string>> = {
+const actionLabels: Readonly<Record<PlannedAction, string>> = {
   create: 'to be created',
   update: 'to be changed',
   recreate: 'to be deleted and created, because a field cannot be changed',
@@ -28,10 +28,18 @@ const verbs: Readonly<Record<PlannedAction, string>> = {
   unserved: 'of kinds that the cluster does not serve',
   leave: 'left out',
 };
-const shown: readonly PlannedAction[] = ['create', 'update', 'recreate', 'keep', 'conflict', 'unserved', 'leave'];
+const listedActions: readonly PlannedAction[] = [
+  'create',
+  'update',
+  'recreate',
+  'keep',
+  'conflict',
+  'unserved',
+  'leave',
+];
 
 /** The plan text, with counts and samples. The full object list is in S3. Pure. */
-export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: RestoreFacts, now: number): PlanDraft {
+export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: RestoreFacts, now: number): PlanDraft {
   const { found } = facts;
   const { backup, counts } = survey;
   const takenAt = backup.startedAt;
@@ -45,13 +53,13 @@ export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: Restore
           : `backup ${backup.name} was taken at ${takenAt}`,
     },
     preconditions: [
-      ...preconditionsOf(survey),
+      ...listClaimPreconditions(survey),
       ...volumePreconditions(survey, facts),
       ...dryRunPreconditions(survey),
       ...listVersionWarnings(facts.health),
     ],
     warnings: [
-      ...objectLines(survey),
+      ...describeObjectActions(survey),
       ...listHeldBackWarnings(work),
       ...listSideEffectWarnings(survey),
       ...(work.waves.length > 1
@@ -71,9 +79,9 @@ export function draftOf(work: RestoreWork, survey: RestoreSurvey, facts: Restore
           `Webhook ${webhook} of ${configuration} cannot answer (${why}): until the end nothing waits for it${blocksControllers ? '. Pods that start meanwhile bypass it: restart any pod that it should have mutated.' : ''}`,
       ),
       ...survey.claims.filter(({ code }) => code === 'no-data').map(({ claim, detail }) => `Claim ${claim}: ${detail}`),
-      ...enginesOf(work, survey),
+      ...describeEngines(work, survey),
     ],
-    ...askBecause(work, found),
+    ...findApprovalReason(work, found),
   };
 }
 
@@ -84,30 +92,30 @@ export function extendDraft(draft: PlanDraft, reasons: readonly string[], warnin
 }
 
 /** Counts and samples by action, and the location of the full list. Pure. */
-export function objectLines(
+export function describeObjectActions(
   { counts, samples, list }: Pick<RestoreSurvey, 'counts' | 'samples' | 'list'>,
-  words: Partial<typeof verbs> = {},
+  words: Partial<typeof actionLabels> = {},
 ): string[] {
-  const actionLines = shown
+  const actionLines = listedActions
     .filter((action) => counts[action] > 0)
     .map(
       (action) =>
-        `${counts[action]} ${words[action] ?? verbs[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
+        `${counts[action]} ${words[action] ?? actionLabels[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
     );
   return [...actionLines, `Every object with what is done with it: ${locateList(list)}`];
 }
 
 /** A drill leaves this warning out, because it deletes everything that it restored. */
-export const noCancel = 'Velero knows no cancel: what it has created by then stays.';
+export const noCancelWarning = 'Velero knows no cancel: what it has created by then stays.';
 
 /** Describes which engine restores which objects, and the effect of a cancel. */
-function enginesOf({ direct, waves }: RestoreWork, { engines }: RestoreSurvey): readonly string[] {
+function describeEngines({ direct, waves }: RestorePlanData, { engines }: RestoreSurvey): readonly string[] {
   if (direct === undefined && waves.length === 0) return [];
-  if (engines === undefined) return [noCancel];
+  if (engines === undefined) return [noCancelWarning];
   const { velero, whole, kinds } = engines;
   if (direct === undefined) {
     const because = whole ?? kinds.map(({ resource, why }) => `${resource}: ${why}`).join('; ');
-    return [`Velero restores everything: ${because}`, noCancel];
+    return [`Velero restores everything: ${because}`, noCancelWarning];
   }
   const back =
     direct.onCancel === 'take-back'
@@ -119,14 +127,14 @@ function enginesOf({ direct, waves }: RestoreWork, { engines }: RestoreSurvey): 
       ? []
       : [
           `${velero} are restored by Velero: ${kinds.map(({ resource, why }) => `${resource} (${why})`).join('; ')}`,
-          noCancel,
+          noCancelWarning,
         ]),
   ];
 }
 
 /** Requires approval if `latest` may restore less than an older backup. A named backup needs none. */
-function askBecause(
-  { emptyClaims, backup }: RestoreWork,
+function findApprovalReason(
+  { emptyClaims, backup }: RestorePlanData,
   found: RestoreFacts['found'],
 ): Pick<PlanDraft, 'approvalBecause'> {
   if (found.olderHoldsMore === undefined) return {};
@@ -136,7 +144,7 @@ function askBecause(
   return { approvalBecause: `${name}, and has no data of ${emptyClaims.slice(0, 5).join(', ')}: an older one may` };
 }
 
-function preconditionsOf({ claims, claimsWithData }: RestoreSurvey): Precondition[] {
+function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Precondition[] {
   const empty = claims.filter(({ code }) => code === 'no-data').length;
   const prefix = `none of ${claimsWithData + empty} new claims`;
   const make = (name: string, code: string, blocking: boolean, fine: string, fix: string): Precondition => {
@@ -219,26 +227,26 @@ export function listSideEffectWarnings({ sideEffects = {}, veleroExclusions }: R
   ];
 }
 
-type Asked = Pick<RestoreFacts, 'snapshots'>;
+type SnapshotLookups = Pick<RestoreFacts, 'snapshots'>;
 
 /** The volumes that the recovery creates itself. A precondition reports those with an unusable snapshot. Pure. */
-export function volumesToMake(
+export function planVolumes(
   cluster: string,
   { volumes = [] }: Pick<RestoreSurvey, 'volumes'>,
-  { snapshots = [] }: Asked,
-): readonly VolumeToMake[] {
+  { snapshots = [] }: SnapshotLookups,
+): readonly PlannedVolume[] {
   return volumes.flatMap((one, index) => {
     const snapshot = usableSnapshot(one, snapshots[index]);
-    return snapshot === null ? [] : [volumeToMake(cluster, one, snapshot)];
+    return snapshot === null ? [] : [planVolumeFromSnapshot(cluster, one, snapshot)];
   });
 }
 
 /** The precondition for creating volumes without Velero. Pure. */
 function volumePreconditions(
   { volumes = [], volumeCount = 0 }: Pick<RestoreSurvey, 'volumes' | 'volumeCount'>,
-  { snapshots = [] }: Asked,
+  { snapshots = [] }: SnapshotLookups,
 ): readonly Precondition[] {
   if (volumeCount === 0) return [];
-  const check = judgeSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
+  const check = checkSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
   return [{ name: 'volumes can be made from their snapshots', blocking: true, fix: snapshotsFix, ...check }];
 }

@@ -1,7 +1,7 @@
 /** How plans and checks report custom resources that are held back. */
 import type { HeldBack } from '../../../activities/restore/core/contract.ts';
 import type { Check } from '../../engine/scenario.ts';
-import type { RestoreWork } from './model.ts';
+import type { RestorePlanData } from './model.ts';
 
 export function listWithRest(samples: readonly string[], count: number): string {
   return `${samples.join(', ')}${count > samples.length ? ` and ${count - samples.length} more` : ''}`;
@@ -21,7 +21,7 @@ function describeDependents({ dependents, dependentCount }: HeldBack): string {
   return `${dependentCount} workloads depend on a held-back custom resource: ${listWithRest(dependents, dependentCount)}`;
 }
 
-export function listHeldBackWarnings({ cluster, heldBack }: RestoreWork): string[] {
+export function listHeldBackWarnings({ cluster, heldBack }: RestorePlanData): string[] {
   if (heldBack === undefined) return [];
   return [
     describeHeldBack(heldBack),
@@ -31,7 +31,7 @@ export function listHeldBackWarnings({ cluster, heldBack }: RestoreWork): string
 }
 
 /** An application whose operator has nothing to reconcile is not recovered, even if every restored object is as planned. */
-export function listDependentChecks({ cluster, heldBack }: RestoreWork): Check[] {
+export function listDependentChecks({ cluster, heldBack }: RestorePlanData): Check[] {
   if (heldBack === undefined || heldBack.dependentCount === 0) return [];
   const about = { claim: 'ready', target: `workloads of held-back custom resources in ${cluster}` } as const;
   return [

@@ -2,10 +2,10 @@
 import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { RestoringInput } from './assess.ts';
 import type { NamespaceRestoreInput } from './contract.ts';
-import type { KastenWork, RestoreWork } from './model.ts';
+import type { KastenPlanData, RestorePlanData } from './model.ts';
 
 /** Without `work` the restore changes nothing, and only options that match nothing in the backup are listed. */
-export function listIgnoredOptions(input: RestoringInput, survey: RestoreSurvey, work?: RestoreWork): string[] {
+export function listIgnoredOptions(input: RestoringInput, survey: RestoreSurvey, work?: RestorePlanData): string[] {
   const { emptyNamespaces, unusedOptions = [] } = survey;
   const unmatched = [
     ...warn(
@@ -35,7 +35,7 @@ export function listIgnoredOptions(input: RestoringInput, survey: RestoreSurvey,
   ];
 }
 
-export function listIgnoredByKasten(input: NamespaceRestoreInput, { points }: KastenWork): string[] {
+export function listIgnoredByKasten(input: NamespaceRestoreInput, { points }: KastenPlanData): string[] {
   const unmapped = Object.keys(input.namespaceMapping ?? {}).filter((name) => !input.namespaces?.includes(name));
   return [
     ...warn(unmapped.length > 0, 'namespaceMapping', `\`namespaces\` does not name ${unmapped.join(', ')}`),

@@ -4,19 +4,19 @@ import type { ActionState, ChosenPoint, KastenSurvey } from '../../../activities
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
 import type {
-  DeadWebhook,
   FoundBackup,
   HeldBack,
   ModifierRule,
   RestoreSurvey,
   StoredList,
+  UnreachableWebhook,
 } from '../../../activities/restore/core/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
-import type { HealthVerdict } from '../../shared/velero/judge-health.ts';
-import type { RevertMemory } from '../../shared/volumes/paused-workloads.ts';
-import type { VolumeToMake } from '../../shared/volumes/snapshot-volume.ts';
-import type { ClaimDataWork, MismatchProblem } from './claim-data/work.ts';
+import type { HealthVerdict } from '../../shared/velero/health.ts';
+import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
+import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
+import type { ClaimVolumesPlanData, MismatchProblem } from './claim-data/model.ts';
 
 /** Each list is in the order of the survey's `claimData`, and absent if it would be empty. */
 export interface ClaimDataFacts {
@@ -70,7 +70,7 @@ export interface RestoreWave {
 }
 
 /** The part of the restore that the direct engine applies. */
-export interface DirectWork {
+export interface DirectPlanData {
   readonly objects: number;
   /** Prioritised namespaces by their names in the backup, most urgent first. */
   readonly priorities: readonly (readonly string[])[];
@@ -80,11 +80,11 @@ export interface DirectWork {
   /** Velero Restores that run after the direct engine. */
   readonly later: readonly RestoreWave[];
   /** Volumes that are created from snapshots first; absent if there are none or Velero creates them. */
-  readonly volumes?: readonly VolumeToMake[];
+  readonly volumes?: readonly PlannedVolume[];
 }
 
 /** The JSON input of the steps. It must not change while the plan waits for approval. */
-export interface RestoreWork {
+export interface RestorePlanData {
   readonly cluster: string;
   readonly region: string;
   readonly artefactBucket: string;
@@ -97,7 +97,7 @@ export interface RestoreWork {
   /** What Velero restores. */
   readonly waves: readonly RestoreWave[];
   /** Absent: Velero restores everything. */
-  readonly direct?: DirectWork;
+  readonly direct?: DirectPlanData;
   readonly includedResources: readonly string[] | null;
   readonly excludedResources: readonly string[];
   /** Cluster-scoped kinds that are created where missing and never updated; absent: none. */
@@ -123,14 +123,14 @@ export interface RestoreWork {
   /** File-system backups that are read in full first; absent: none. */
   readonly files?: RestoreSurvey['files'];
   readonly recreated: number;
-  readonly webhooks: readonly DeadWebhook[];
+  readonly webhooks: readonly UnreachableWebhook[];
   /** The GitOps controllers that are paused while the restore writes, in that order; absent: none. */
   readonly reconcilers?: readonly Reconciler[];
   /** Names in the cluster; null for the whole cluster. */
   readonly targets: readonly string[] | null;
   readonly claimsWithData: number;
   /** Absent if no PV is reserved for a PVC. */
-  readonly claimData?: ClaimDataWork;
+  readonly claimData?: ClaimVolumesPlanData;
   /** PVCs that exist without the saved data; absent: none. */
   readonly mismatchedClaims?: readonly MismatchProblem[];
   /** When the backup started. */
@@ -148,8 +148,8 @@ export interface RestoreWork {
 }
 
 /** The plan data common to both tools: enough for scopes and readiness checks. */
-export type RestoredWork = Pick<
-  RestoreWork,
+export type CommonRestorePlanData = Pick<
+  RestorePlanData,
   | 'cluster'
   | 'region'
   | 'artefactBucket'
@@ -165,7 +165,7 @@ export type RestoredWork = Pick<
   | 'countedIn'
 >;
 
-export interface KastenWork extends RestoredWork {
+export interface KastenPlanData extends CommonRestorePlanData {
   /** One RestoreAction each. */
   readonly points: readonly ChosenPoint[];
   readonly transforms: readonly KastenTransform[];
@@ -176,18 +176,18 @@ export interface KastenWork extends RestoredWork {
 }
 
 /** State that the steps record. */
-export interface RestoreMemory extends RevertMemory {
+export interface RestoreStepState extends RevertStepState {
   /** The current attempt of each wave, from 1. */
   attempts: number[];
   /** Restore names, in order of creation. */
   restores: string[];
   saved: StoredList | null;
-  judgement: import('../../../activities/restore/core/contract.ts').Judgement | null;
+  judgement: import('../../../activities/restore/core/contract.ts').VerificationResult | null;
   /** The created EBS volume ids and the creation attempts, by PV name. */
   made?: Record<string, string>;
   volumeTries?: Record<string, number>;
   /** The progress of the direct engine. */
-  applied?: AppliedUntilNow;
+  applied?: ApplyProgress;
   /** PVCs restored with the backup's data, as `namespace/name` in the cluster. Set during verification. */
   filledClaims?: readonly string[];
   /** A PVC may be bound to a new PV, so an undo must keep the new PVs. */
@@ -198,7 +198,7 @@ export interface RestoreMemory extends RevertMemory {
   actions?: Record<string, ActionState>;
 }
 
-export interface AppliedUntilNow {
+export interface ApplyProgress {
   position: number;
   lists: StoredList[];
   created: number;

@@ -5,7 +5,7 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
 import type { NamespaceRestoreInput } from './contract.ts';
 import { kastenChecks, kastenSteps } from './kasten/steps.ts';
-import type { KastenWork, RestoreMemory, RestoreWork, ToolFacts } from './model.ts';
+import type { KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
 import { identifyPlan, restoredFromKasten, restoredFromVelero } from './plan-identity.ts';
 import { steps } from './steps.ts';
 import { assessTools } from './tools/assess.ts';
@@ -15,26 +15,27 @@ import { checks } from './verify.ts';
 export { assess, type RestoringInput } from './assess.ts';
 export { assessClaimData } from './claim-data/verify.ts';
 export { decide } from './decide.ts';
-export { noCancel } from './draft.ts';
-export type { ClaimDataFacts, RestoreFacts, RestoreMemory, RestoreWork } from './model.ts';
+export { noCancelWarning } from './draft.ts';
+export type { ClaimDataFacts, RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts';
 export { identifyVeleroRestore, restoredFromVelero } from './plan-identity.ts';
 export { directName } from './restore-object.ts';
 export { needsVelero, steps } from './steps.ts';
 export { checks } from './verify.ts';
 
-export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestoreWork | KastenWork, RestoreMemory> = {
-  slug: 'namespace-restore',
-  checkpointed: true,
-  target: (input) => restoreTarget(input, input.backup),
-  assess: assessTools,
-  decide: chooseTool,
-  identify: identifyPlan,
-  scopes: ({ targets }) => targets?.map((name) => `namespaces/${name}`) ?? [''],
-  memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),
-  steps: (work, ...rest) => ('points' in work ? kastenSteps(work, ...rest) : steps(work, ...rest)),
-  verify: (work, ...rest) => ('points' in work ? kastenChecks(work, ...rest) : checks(work, ...rest)),
-  outcomeScope: (input, { velero }, work) =>
-    getRestoreOutcomeScope(input, work !== null && 'points' in work ? null : (velero?.survey ?? null)),
-  restoredFrom: (work, memory) =>
-    'points' in work ? restoredFromKasten(work, memory) : restoredFromVelero(work, memory),
-};
+export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlanData | KastenPlanData, RestoreStepState> =
+  {
+    slug: 'namespace-restore',
+    checkpointed: true,
+    target: (input) => restoreTarget(input, input.backup),
+    assess: assessTools,
+    decide: chooseTool,
+    identify: identifyPlan,
+    scopes: ({ targets }) => targets?.map((name) => `namespaces/${name}`) ?? [''],
+    memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),
+    steps: (work, ...rest) => ('points' in work ? kastenSteps(work, ...rest) : steps(work, ...rest)),
+    verify: (work, ...rest) => ('points' in work ? kastenChecks(work, ...rest) : checks(work, ...rest)),
+    outcomeScope: (input, { velero }, work) =>
+      getRestoreOutcomeScope(input, work !== null && 'points' in work ? null : (velero?.survey ?? null)),
+    restoredFrom: (work, memory) =>
+      'points' in work ? restoredFromKasten(work, memory) : restoredFromVelero(work, memory),
+  };

@@ -7,7 +7,7 @@ import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeExternalManager, recordRevert } from '../../shared/volumes/paused-workloads.ts';
 import { endedHolders, findRevertedPauses, pauseReconcilers, resumeReconcilers } from '../../shared/volumes/proxies.ts';
 import { listWithRest } from './held-back.ts';
-import type { RestoreMemory, RestoreWork } from './model.ts';
+import type { RestorePlanData, RestoreStepState } from './model.ts';
 
 /** Each check adds events to the history, so the interval grows with the duration of the step. */
 const checkInterval = { minMs: 3_000, maxMs: 30_000, perElapsed: 0.05 } as const;
@@ -32,8 +32,8 @@ export function listGitOpsWarnings({ gitOps }: Pick<RestoreSurvey, 'gitOps'>): s
  * once, and makes the result partial.
  */
 export function withGitOpsPaused(
-  { cluster, reconcilers }: RestoreWork,
-  memory: RestoreMemory,
+  { cluster, reconcilers }: RestorePlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
   listSteps: (context: ScenarioContext) => readonly Step[],
 ): readonly Step[] {
@@ -74,7 +74,7 @@ async function resumeAll(input: PauseInput): Promise<string> {
 }
 
 /** Checks the pauses while the step runs, and once after it. */
-async function runWatched(step: Step, input: PauseInput, memory: RestoreMemory, context: ScenarioContext) {
+async function runWatched(step: Step, input: PauseInput, memory: RestoreStepState, context: ScenarioContext) {
   let finding: string | null = null;
   let hasEnded = false;
   const check = async () => {

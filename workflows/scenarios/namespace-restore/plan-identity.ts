@@ -1,9 +1,12 @@
 import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { kastenKey, veleroKey } from '../../../contracts/restore-point-key.ts';
-import type { KastenWork, RestoredWork, RestoreMemory, RestoreWork, ToolFacts } from './model.ts';
+import type { CommonRestorePlanData, KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: RestoreWork | KastenWork, { velero, veleroFailure, kasten }: ToolFacts): unknown {
+export function identifyPlan(
+  work: RestorePlanData | KastenPlanData,
+  { velero, veleroFailure, kasten }: ToolFacts,
+): unknown {
   const kastenPlan = kasten?.kind === 'planned' ? kasten : undefined;
   // A backup that is not restored may hold newer data than the one that is.
   const alternatives = {
@@ -27,7 +30,7 @@ export function identifyPlan(work: RestoreWork | KastenWork, { velero, veleroFai
 
 /** Counts the findings that activities return as sentences, to keep text out of the hash. Pure. */
 export function identifyVeleroRestore(
-  work: RestoreWork,
+  work: RestorePlanData,
   found: FoundBackup | null,
   survey: RestoreSurvey | null,
 ): unknown {
@@ -49,20 +52,20 @@ export function identifyVeleroRestore(
   };
 }
 
-function identifyMismatches({ mismatchedClaims }: RestoredWork) {
+function identifyMismatches({ mismatchedClaims }: CommonRestorePlanData) {
   return mismatchedClaims && { mismatchedClaims: mismatchedClaims.map(({ target }) => target) };
 }
 
 /** The list's key names the run, and its digest covers explanations. The digest is used only for a survey of release 0.1.0. */
 function identifyObjects(
-  { list }: RestoredWork,
+  { list }: CommonRestorePlanData,
   survey: Pick<RestoreSurvey, 'actionsSha256'> | null | undefined,
 ): string {
   return survey?.actionsSha256 ?? list.sha256;
 }
 
 /** Keys of the backup, if it was restored in full, and of each PVC that was restored with data. Pure. */
-export function restoredFromVelero(work: RestoreWork, { filledClaims = [] }: RestoreMemory): readonly string[] {
+export function restoredFromVelero(work: RestorePlanData, { filledClaims = [] }: RestoreStepState): readonly string[] {
   const { backup, includedResources, labelSelector, namespaceMapping } = work;
   const whole = includedResources === null && labelSelector === null && !work.claimData?.retainedCount;
   const claims = filledClaims.flatMap((path) => {
@@ -76,8 +79,8 @@ export function restoredFromVelero(work: RestoreWork, { filledClaims = [] }: Res
 
 /** Keys of each restore point that was restored in full, and of each PVC that was restored with data. Pure. */
 export function restoredFromKasten(
-  { points, narrowed }: KastenWork,
-  { filledClaims = [] }: RestoreMemory,
+  { points, narrowed }: KastenPlanData,
+  { filledClaims = [] }: RestoreStepState,
 ): readonly string[] {
   return points.flatMap(({ content, from, target }) => [
     ...(narrowed ? [] : [kastenKey(content)]),

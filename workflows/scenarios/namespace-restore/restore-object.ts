@@ -1,4 +1,4 @@
-import type { RestoreWave, RestoreWork } from './model.ts';
+import type { RestorePlanData, RestoreWave } from './model.ts';
 
 /**
  * Deterministic, so that a repeated activity finds its Restore. `wave` and `attempt` count from 1. At most 63
@@ -18,7 +18,10 @@ export function modifiersName(recoveryId: string): string {
 }
 
 /** The rules in the ConfigMap that Velero reads. */
-export function listVeleroModifiers({ modifiers, veleroExclusions = [] }: RestoreWork): RestoreWork['modifiers'] {
+export function listVeleroModifiers({
+  modifiers,
+  veleroExclusions = [],
+}: RestorePlanData): RestorePlanData['modifiers'] {
   return [...modifiers, ...veleroExclusions];
 }
 
@@ -30,7 +33,7 @@ export const definitionKind = 'customresourcedefinitions.apiextensions.k8s.io';
 
 /** The specification of a Velero Restore. Pure. */
 export function restoreSpec(
-  work: RestoreWork,
+  work: RestorePlanData,
   wave: RestoreWave,
   recoveryId: string,
 ): Readonly<Record<string, unknown>> {
@@ -46,7 +49,7 @@ export function restoreSpec(
       existing === 'keep' || wave.part === 'volumes' || wave.part === 'cluster-scoped' ? 'none' : 'update',
     ...(keepNodePorts && { preserveNodePorts: true }),
     ...(wave.namespaces !== null && { includedNamespaces: wave.namespaces }),
-    ...kindsOf(work, wave),
+    ...selectKinds(work, wave),
     ...(restoreStatus !== undefined && { restoreStatus: { includedResources: restoreStatus } }),
     ...(labelSelector !== null && { labelSelector }),
     ...(Object.keys(namespaceMapping).length > 0 && { namespaceMapping }),
@@ -57,8 +60,8 @@ export function restoreSpec(
 }
 
 /** Velero rejects a kind that is both included and excluded. */
-function kindsOf(
-  { includedResources, excludedResources, createOnlyResources = [] }: RestoreWork,
+function selectKinds(
+  { includedResources, excludedResources, createOnlyResources = [] }: RestorePlanData,
   { part, resources }: RestoreWave,
 ) {
   const only = resources ?? (part === 'volumes' ? volumeKinds : null);

@@ -4,23 +4,23 @@ import { failureDetails } from '../../../errors/advice.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
-import { makeVolume } from '../../shared/volumes/make-volume.ts';
+import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
 import { deleteRecoveryVolume, removeStaging } from '../../shared/volumes/proxies.ts';
-import type { VolumeToMake } from '../../shared/volumes/snapshot-volume.ts';
+import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
 import { stageOrRefuse, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
-import type { RestoreMemory, RestoreWave, RestoreWork } from './model.ts';
+import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.ts';
 
 /** Velero fails a running Restore when it restarts. This limits the automatic retries. */
-const mostAttempts = 3;
+const maxAttempts = 3;
 
 /**
  * Creates the Restore of a wave, waits for it, and retries under a new name if Velero restarted. Idempotent: each
  * attempt is recorded before its Restore is created, and a running one is found by name.
  */
 export async function runRestore(
-  work: RestoreWork,
-  memory: RestoreMemory,
+  work: RestorePlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
   index: number,
   wave: RestoreWave,
@@ -34,15 +34,15 @@ export async function runRestore(
     const name = restoreName(recoveryId, index + 1, attempt);
     if (!memory.restores.includes(name)) memory.restores.push(name);
     const spec = restoreSpec(work, wave, recoveryId);
-    await createRestore({ cluster, veleroNamespace, name, spec, ...approvedOf(work), recoveryId, workflowId });
-    const ended = await untilEnded(work, context, name, wave);
+    await createRestore({ cluster, veleroNamespace, name, spec, ...getApprovedContent(work), recoveryId, workflowId });
+    const ended = await waitForRestore(work, context, name, wave);
     if (ended.phase === 'Completed' || ended.phase === 'PartiallyFailed') {
       return `${name}: ${ended.phase}, ${ended.itemsRestored} items, ${ended.errors} errors, ${ended.warnings} warnings`;
     }
     // A failed Restore cannot be resumed, so a retry creates a new one.
     memory.attempts[index] = attempt + 1;
     failures += 1;
-    if (!ended.abandoned || failures >= mostAttempts) {
+    if (!ended.abandoned || failures >= maxAttempts) {
       throw failure(
         'restore-failed',
         `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero gives no reason'}`,
@@ -53,13 +53,13 @@ export async function runRestore(
   }
 }
 
-function approvedOf(work: RestoreWork) {
+function getApprovedContent(work: RestorePlanData) {
   const { backup, content } = work;
   return content === undefined ? {} : { approved: { backup, content, modifiers: listVeleroModifiers(work) } };
 }
 
-async function untilEnded(
-  { cluster, veleroNamespace }: RestoreWork,
+async function waitForRestore(
+  { cluster, veleroNamespace }: RestorePlanData,
   context: ScenarioContext,
   name: string,
   { changes }: RestoreWave,
@@ -99,7 +99,7 @@ export function failure(type: Code, message: string, advice?: string): Applicati
 }
 
 /** Kopia detects corruption only on read. Reads one PVC at a time into a temporary emptyDir. */
-export function verifyFileSteps({ cluster, files = [] }: RestoreWork, context: ScenarioContext): readonly Step[] {
+export function verifyFileSteps({ cluster, files = [] }: RestorePlanData, context: ScenarioContext): readonly Step[] {
   const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
   return files.map(({ claim, from }, index) => {
     const target = `files of claim ${from.namespace}/${claim}`;
@@ -123,9 +123,9 @@ export function verifyFileSteps({ cluster, files = [] }: RestoreWork, context: S
 
 /** Creates EBS volumes from snapshots in parallel, without Velero. Their PVs are restored with the other objects. */
 export function volumesStep(
-  { cluster, region }: RestoreWork,
-  volumes: readonly VolumeToMake[],
-  memory: RestoreMemory,
+  { cluster, region }: RestorePlanData,
+  volumes: readonly PlannedVolume[],
+  memory: RestoreStepState,
   context: ScenarioContext,
 ): Step {
   const { recoveryId, workflowId } = context;
@@ -134,13 +134,13 @@ export function volumesStep(
     memory.made ??= {};
     return memory.made;
   };
-  const makeOne = async (volume: VolumeToMake) => {
+  const makeOne = async (volume: PlannedVolume) => {
     const { pvName } = volume;
     if (made()[pvName] !== undefined) return;
     memory.volumeTries ??= {};
     const tries = { attempt: memory.volumeTries[pvName] ?? 1 };
     try {
-      made()[pvName] = (await makeVolume({ ...volume, ...holder }, tries, context)).volumeId;
+      made()[pvName] = (await createAvailableVolume({ ...volume, ...holder }, tries, context)).volumeId;
     } finally {
       memory.volumeTries[pvName] = tries.attempt;
     }

@@ -15,26 +15,26 @@ import {
   waitRestoredReady,
 } from '../../shared/velero/proxies.ts';
 import { listClaimDataSteps } from './claim-data/steps.ts';
-import { applyStep, listed, ownersStep } from './direct-steps.ts';
-import type { RestoreMemory, RestoreWave, RestoreWork } from './model.ts';
+import { applyStep, buildListInput, ownersStep } from './direct-steps.ts';
+import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { locateList } from './model.ts';
 import { withGitOpsPaused } from './pause-gitops.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
 import { runRestore, verifyFileSteps, volumesStep } from './run-restore.ts';
 
 /** Bypasses unreachable webhooks, deletes the objects to recreate, restores each wave, and compares the result. */
-export function steps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   return [
     ...verifyFileSteps(work, context),
-    ...(work.webhooks.length > 0 ? [holdStep(work, context)] : []),
+    ...(work.webhooks.length > 0 ? [bypassWebhooksStep(work, context)] : []),
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
     ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched)),
-    judgeStep(work, memory, context),
+    compareObjectsStep(work, memory, context),
     ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
   ];
 }
 
-function listWritingSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+function listWritingSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   return [
     ...listClaimDataSteps(work, memory, context),
     ...(work.recreated > 0 ? replaceSteps(work, memory, context) : []),
@@ -46,15 +46,15 @@ function listWritingSteps(work: RestoreWork, memory: RestoreMemory, context: Sce
   ];
 }
 
-export function needsVelero(work: RestoreWork): boolean {
+export function needsVelero(work: RestorePlanData): boolean {
   return work.waves.length + laterWaves(work).length > 0;
 }
 
-function laterWaves({ direct }: RestoreWork): readonly RestoreWave[] {
+function laterWaves({ direct }: RestorePlanData): readonly RestoreWave[] {
   return direct?.later ?? [];
 }
 
-function holdStep({ cluster, webhooks }: RestoreWork, { recoveryId, workflowId }: ScenarioContext): Step {
+function bypassWebhooksStep({ cluster, webhooks }: RestorePlanData, { recoveryId, workflowId }: ScenarioContext): Step {
   const input = { cluster, webhooks, recoveryId, workflowId };
   return {
     id: 'hold-webhooks',
@@ -69,7 +69,7 @@ function holdStep({ cluster, webhooks }: RestoreWork, { recoveryId, workflowId }
 }
 
 /** Webhooks are re-enabled after the last step. A webhook whose own pod does not exist by then would reject that pod for good. */
-function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expectations }: RestoreWork): Step {
+function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expectations }: RestorePlanData): Step {
   return {
     id: 'wait-for-pods',
     title: 'Wait for the pods to start before the admission webhooks are re-enabled',
@@ -87,7 +87,7 @@ function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expect
   };
 }
 
-function modifiersStep(work: RestoreWork, { recoveryId, workflowId }: ScenarioContext): Step {
+function modifiersStep(work: RestorePlanData, { recoveryId, workflowId }: ScenarioContext): Step {
   const { cluster, veleroNamespace } = work;
   const name = modifiersName(recoveryId);
   const input = { cluster, veleroNamespace, name, rules: listVeleroModifiers(work), recoveryId, workflowId };
@@ -103,7 +103,7 @@ function modifiersStep(work: RestoreWork, { recoveryId, workflowId }: ScenarioCo
   };
 }
 
-function replaceSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+function replaceSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   const target = `${work.recreated} objects of ${work.cluster}`;
   return [
     {
@@ -130,7 +130,7 @@ function replaceSteps(work: RestoreWork, memory: RestoreMemory, context: Scenari
         kind: 'revert',
         title: 'Make the deleted objects again',
         run: async () => {
-          const { detail, left } = await putBackReplaced({ ...listed(work, context), saved: memory.saved });
+          const { detail, left } = await putBackReplaced({ ...buildListInput(work, context), saved: memory.saved });
           if (left.length === 0) return detail;
           const where = memory.saved === null ? '' : `; their definitions: ${locateList(memory.saved)}`;
           return { left: `${detail}; not made again: ${left.slice(0, 10).join(', ')}${where}` };
@@ -139,17 +139,17 @@ function replaceSteps(work: RestoreWork, memory: RestoreMemory, context: Scenari
       run: async () => {
         const { saved } = memory;
         if (saved === null) return 'nothing was saved, nothing is deleted';
-        return removeReplaced({ ...listed(work, context), saved });
+        return removeReplaced({ ...buildListInput(work, context), saved });
       },
     },
   ];
 }
 
 /** The definitions are encrypted with the codec key, so no Secret value is readable in the history. */
-async function saveDefinitions(work: RestoreWork, context: ScenarioContext): Promise<StoredList> {
+async function saveDefinitions(work: RestorePlanData, context: ScenarioContext): Promise<StoredList> {
   const { bucketOutage } = context;
   for (;;) {
-    const saved = await saveReplaced(listed(work, context));
+    const saved = await saveReplaced(buildListInput(work, context));
     if (saved.inline === undefined) return saved;
     const failure = { code: 'unavailable', message: saved.inline.reason } as const;
     if (await bucketOutage.accept(failure, 'keep the encrypted definitions in the workflow history')) {
@@ -169,8 +169,8 @@ const partNames = {
 } as const;
 
 function restoreStep(
-  work: RestoreWork,
-  memory: RestoreMemory,
+  work: RestorePlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
   index: number,
   wave: RestoreWave,
@@ -184,19 +184,24 @@ function restoreStep(
     expectedSeconds: 10 + Math.ceil(wave.changes / 40),
     // Skipping would leave the objects that were deleted for recreation missing.
     skippable: work.recreated === 0,
-    undo: settle(work, memory, context, index),
+    undo: createRestoreUndo(work, memory, context, index),
     run: () => runRestore(work, memory, context, index, wave),
   };
 }
 
 /** A running Restore cannot be stopped, so the rollback lists its objects and leaves them in place. */
-function settle(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext, index: number): StepUndo {
+function createRestoreUndo(
+  work: RestorePlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+  index: number,
+): StepUndo {
   const { cluster, veleroNamespace } = work;
   return {
     kind: 'revert',
     title: 'Withdraw the restore, or name what it created',
     run: async () => {
-      const { lists, recoveryId, workflowId } = listed(work, context);
+      const { lists, recoveryId, workflowId } = buildListInput(work, context);
       const names = memory.restores.filter((name) => name.startsWith(`rekindle-${recoveryId}-${index + 1}-`));
       if (names.length === 0) return 'no restore was made';
       const limitSeconds = limits.settle;
@@ -218,7 +223,7 @@ function settle(work: RestoreWork, memory: RestoreMemory, context: ScenarioConte
   };
 }
 
-function judgeStep(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): Step {
+function compareObjectsStep(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step {
   const { veleroNamespace, backup, store, content, modifiers, compareNodePorts: nodePorts = false } = work;
   return {
     id: 'judge-objects',
@@ -231,7 +236,7 @@ function judgeStep(work: RestoreWork, memory: RestoreMemory, context: ScenarioCo
     run: async () => {
       const { restores } = memory;
       memory.judgement = await judgeRestored({
-        ...listed(work, context),
+        ...buildListInput(work, context),
         veleroNamespace,
         restores,
         backup,

@@ -3,21 +3,21 @@ import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
 import { listRevertChecks } from '../../shared/volumes/paused-workloads.ts';
-import { judgeClaimData, listMismatchChecks } from './claim-data/verify.ts';
+import { evaluateClaimData, listMismatchChecks } from './claim-data/verify.ts';
+import { evaluateBound, evaluateObjects, evaluateReady } from './evaluate-evidence.ts';
 import { describeHeldBack, listDependentChecks } from './held-back.ts';
-import { judgeBound, judgeObjects, judgeReady } from './judge-evidence.ts';
-import type { RestoredWork, RestoreMemory, RestoreWork } from './model.ts';
+import type { CommonRestorePlanData, RestorePlanData, RestoreStepState } from './model.ts';
 
 /** Timeouts in seconds if files are missing, because the pods that wait for them will never start. */
-const hopeless = { ready: 10, database: 10 };
+const shortTimeouts = { ready: 10, database: 10 };
 
 /** Checks each object, then the PVCs, workloads and databases. */
-export function checks(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
-  const patience = memory.judgement?.filesMissing ? hopeless : limits;
+export function checks(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Check[] {
+  const patience = memory.judgement?.filesMissing ? shortTimeouts : limits;
   return [
-    restored(work, memory),
-    ...failedObjects(memory),
-    ...known(work),
+    createRestoredCheck(work, memory),
+    ...listFailedObjectChecks(memory),
+    ...listBackupGapChecks(work),
     ...listRevertChecks(memory),
     ...listDependentChecks(work),
     ...runningChecks(work, memory, context, patience),
@@ -26,10 +26,10 @@ export function checks(work: RestoreWork, memory: RestoreMemory, context: Scenar
 
 /** The PVC, workload and database checks, which are the same for both tools. */
 export function runningChecks(
-  work: RestoredWork,
-  memory: RestoreMemory,
+  work: CommonRestorePlanData,
+  memory: RestoreStepState,
   context: ScenarioContext,
-  patience: typeof hopeless = limits,
+  patience: typeof shortTimeouts = limits,
 ): readonly Check[] {
   const state = once(async () => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData, expectations } = work;
@@ -44,9 +44,9 @@ export function runningChecks(
   const { claims, workloads } = work.expected;
   return [
     ...listMismatchChecks(work.mismatchedClaims),
-    ...(claims > 0 ? [bound(work, state)] : []),
-    ...(workloads > 0 || work.expectations !== undefined ? [ready(work, state)] : []),
-    ...(work.claimsWithData > 0 ? [consistent(work, state, context, patience.database)] : []),
+    ...(claims > 0 ? [createBoundCheck(work, state)] : []),
+    ...(workloads > 0 || work.expectations !== undefined ? [createReadyCheck(work, state)] : []),
+    ...(work.claimsWithData > 0 ? [createDataCheck(work, state, context, patience.database)] : []),
   ];
 }
 
@@ -60,7 +60,7 @@ function once(ask: State): State {
   };
 }
 
-function restored(work: RestoreWork, { judgement }: RestoreMemory): Check {
+function createRestoredCheck(work: RestorePlanData, { judgement }: RestoreStepState): Check {
   const about = {
     claim: 'restored',
     target: `${work.list.objects} objects of backup ${work.backup}`,
@@ -69,7 +69,7 @@ function restored(work: RestoreWork, { judgement }: RestoreMemory): Check {
   return {
     ...about,
     run: async () => {
-      const outcome = judgeObjects(judgement, work.list.objects);
+      const outcome = evaluateObjects(judgement, work.list.objects);
       const held = work.heldBack === undefined ? '' : `; ${describeHeldBack(work.heldBack)}`;
       return { ...about, ...outcome, detail: `${outcome.detail}${held}` };
     },
@@ -77,7 +77,7 @@ function restored(work: RestoreWork, { judgement }: RestoreMemory): Check {
 }
 
 /** One failed check for each object that differs from the plan. */
-function failedObjects({ judgement }: RestoreMemory): Check[] {
+function listFailedObjectChecks({ judgement }: RestoreStepState): Check[] {
   return (judgement?.failures ?? []).map(({ object, reason, next }) => ({
     claim: 'restored',
     target: object,
@@ -93,7 +93,7 @@ function failedObjects({ judgement }: RestoreMemory): Check[] {
 }
 
 /** Gaps in the backup fail verification even though the plan showed them. */
-function known({ emptyClaims, backupErrors, backup }: RestoreWork): Check[] {
+function listBackupGapChecks({ emptyClaims, backupErrors, backup }: RestorePlanData): Check[] {
   const disproved = (claim: Evidence['claim'], target: string, detail: string, next: string): Check => ({
     claim,
     target,
@@ -126,18 +126,18 @@ function known({ emptyClaims, backupErrors, backup }: RestoreWork): Check[] {
   ];
 }
 
-function bound(work: RestoredWork, state: State): Check {
+function createBoundCheck(work: CommonRestorePlanData, state: State): Check {
   const about = { claim: 'bound', target: `claims of ${work.cluster}`, source: 'GET persistentvolumeclaims' } as const;
   return {
     ...about,
     run: async () => {
       const { claims, data } = await state();
-      return { ...about, ...judgeClaimData(judgeBound(claims, work.expected.claims), data) };
+      return { ...about, ...evaluateClaimData(evaluateBound(claims, work.expected.claims), data) };
     },
   };
 }
 
-function ready(work: RestoredWork, state: State): Check {
+function createReadyCheck(work: CommonRestorePlanData, state: State): Check {
   const about = {
     claim: 'ready',
     target: `workloads of ${work.cluster}`,
@@ -147,13 +147,18 @@ function ready(work: RestoredWork, state: State): Check {
     ...about,
     run: async () => {
       const readiness = await state();
-      return { ...about, ...judgeReady(readiness.workloads, work.expected.workloads, readiness) };
+      return { ...about, ...evaluateReady(readiness.workloads, work.expected.workloads, readiness) };
     },
   };
 }
 
 /** One check for all restored data, with a result for each database. */
-function consistent(work: RestoredWork, state: State, { recoveryId }: ScenarioContext, limitSeconds: number): Check {
+function createDataCheck(
+  work: CommonRestorePlanData,
+  state: State,
+  { recoveryId }: ScenarioContext,
+  limitSeconds: number,
+): Check {
   const { cluster, region, artefactBucket: bucket, dataFrom, namespaceMapping } = work;
   const baselines = { ...(work.countedIn ?? { region, bucket }), namespaceMapping };
   const about = { claim: 'consistent', target: `restored data of ${cluster}`, source: 'exec in the pods' } as const;

@@ -1,6 +1,6 @@
-import type { EngineShare, NamespaceState } from '../../../activities/restore/core/contract.ts';
-import type { VolumeToMake } from '../../shared/volumes/snapshot-volume.ts';
-import type { DirectWork, RestoreWave, RestoreWork } from './model.ts';
+import type { EngineSplit, NamespaceState } from '../../../activities/restore/core/contract.ts';
+import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
+import type { DirectPlanData, RestorePlanData, RestoreWave } from './model.ts';
 import { definitionKind, volumeKinds } from './restore-object.ts';
 
 interface Priorities {
@@ -45,7 +45,7 @@ export function planWaves(
  * Splits volumes from each wave that updates existing objects. When Velero updates a PV it writes the PVC's old uid
  * into it, which unbinds the PVC. Pure.
  */
-export function apartFromVolumes(
+export function separateVolumes(
   waves: readonly RestoreWave[],
   { existing, newClaims, includedResources }: VolumeOptions,
 ): readonly RestoreWave[] {
@@ -79,7 +79,7 @@ export function separateClusterScoped(
 }
 
 /** Restores missing CRDs before everything else. Pure. */
-export function definitionsFirst(waves: readonly RestoreWave[], definitions: number): readonly RestoreWave[] {
+export function prependCrdWave(waves: readonly RestoreWave[], definitions: number): readonly RestoreWave[] {
   if (definitions === 0) return waves;
   return [{ priority: null, namespaces: null, changes: definitions, part: 'definitions' }, ...waves];
 }
@@ -90,16 +90,16 @@ interface VolumeOptions {
   readonly includedResources: readonly string[] | null;
 }
 
-export interface SharedPlan {
-  readonly engines: EngineShare | undefined;
+export interface EngineSplitInput {
+  readonly engines: EngineSplit | undefined;
   /** The waves if Velero restored everything. */
   readonly waves: readonly RestoreWave[];
   /** Namespaces with changes, by their names in the backup; null for the whole backup. */
   readonly namespaces: readonly string[] | null;
-  readonly existing: RestoreWork['existing'];
-  readonly onCancel: DirectWork['onCancel'];
+  readonly existing: RestorePlanData['existing'];
+  readonly onCancel: DirectPlanData['onCancel'];
   /** Volumes that the direct engine creates. */
-  readonly volumes: readonly VolumeToMake[];
+  readonly volumes: readonly PlannedVolume[];
 }
 
 /**
@@ -107,7 +107,7 @@ export interface SharedPlan {
  * worker may not grant), then the direct engine runs, then Velero restores the rest. Uses as few Restores as possible,
  * because each costs seconds. Pure.
  */
-export function shareWaves(plan: SharedPlan): Pick<RestoreWork, 'waves' | 'direct'> {
+export function splitBetweenEngines(plan: EngineSplitInput): Pick<RestorePlanData, 'waves' | 'direct'> {
   const { engines, waves, onCancel, volumes: made } = plan;
   if (engines === undefined || engines.direct === 0) return { waves };
   const priorities = waves.flatMap(({ priority, namespaces, part }) =>
@@ -116,9 +116,9 @@ export function shareWaves(plan: SharedPlan): Pick<RestoreWork, 'waves' | 'direc
   const first = engines.kinds.filter((kind) => kind.first).map(({ resource }) => resource);
   const later = engines.kinds.filter((kind) => !kind.first).map(({ resource }) => resource);
   return {
-    waves: wavesFor(plan, first),
+    waves: planVeleroWaves(plan, first),
     direct: {
-      ...{ objects: engines.direct, priorities, owned: engines.owned, onCancel, later: wavesFor(plan, later) },
+      ...{ objects: engines.direct, priorities, owned: engines.owned, onCancel, later: planVeleroWaves(plan, later) },
       ...(made.length > 0 && { volumes: made }),
     },
   };
@@ -128,7 +128,10 @@ export function shareWaves(plan: SharedPlan): Pick<RestoreWork, 'waves' | 'direc
  * CRDs get their own first Restore, because a namespaced Restore skips them. Volumes are never updated, because Velero
  * would write the PVC's old uid into the PV.
  */
-function wavesFor({ namespaces, existing, engines }: SharedPlan, resources: readonly string[]): readonly RestoreWave[] {
+function planVeleroWaves(
+  { namespaces, existing, engines }: EngineSplitInput,
+  resources: readonly string[],
+): readonly RestoreWave[] {
   const changes = engines?.velero ?? 0;
   const wave = (kinds: readonly string[], part?: RestoreWave['part']): readonly RestoreWave[] =>
     kinds.length === 0 ? [] : [{ priority: null, namespaces, changes, resources: kinds, ...(part && { part }) }];
@@ -144,5 +147,5 @@ function wavesFor({ namespaces, existing, engines }: SharedPlan, resources: read
             'rest',
           ),
         ];
-  return definitionsFirst(waves, others.length < resources.length ? changes : 0);
+  return prependCrdWave(waves, others.length < resources.length ? changes : 0);
 }

@@ -2,24 +2,24 @@ import { patched, sleep } from '@temporalio/workflow';
 import type { NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
+import {
+  type ClassifiedNode,
+  classifyExtent,
+  classifyNodes,
+  describeNodes,
+  type FailureExtent,
+  findSettlingNodes,
+  isKarpenterNode,
+} from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { findFenceCandidates, isFenceOnly } from './fence-plan.ts';
-import {
-  type Extent,
-  isKarpenterNode,
-  type JudgedNode,
-  judgeExtent,
-  judgeNodes,
-  namesOf,
-  settlingNodes,
-} from './judge.ts';
 import { findDeadKarpenterNodes } from './karpenter-plan.ts';
 import type { NodeFacts } from './model.ts';
 import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
-import { missingNodes } from './skipped-nodes.ts';
+import { describeMissingNodes } from './skipped-nodes.ts';
 
 /** Kubernetes marks a silent node NotReady after 50 s. Twice that lets Kubernetes and EC2 agree. */
-const looks = 10;
+const maxPolls = 10;
 const pauseMs = 10_000;
 const fenceOnlyPatch = 'fence-unreplaced-nodes';
 const nodeKindsPatch = 'karpenter-and-groupless-clusters';
@@ -30,13 +30,13 @@ const nodesPerRead = 100;
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
   for (let poll = 1; ; poll += 1) {
     const facts = await observe(admitted);
-    const classified = judgeNodes(facts);
-    const extent = judgeExtent(classified);
-    const launches = extent.kind === 'isolated' || extent.kind === 'zone-outage' || asksForMore(admitted.input);
-    const awaited = awaitedOf(admitted.input, facts, classified, extent, launches);
-    if (awaited === null || poll === looks) {
+    const classified = classifyNodes(facts);
+    const extent = classifyExtent(classified);
+    const launches = extent.kind === 'isolated' || extent.kind === 'zone-outage' || requestsLaunches(admitted.input);
+    const awaited = findReasonToWait(admitted.input, facts, classified, extent, launches);
+    if (awaited === null || poll === maxPolls) {
       const complete = await addWorkloads(admitted.input, facts, classified);
-      return launches ? { ...complete, quota: await quotaOf(admitted, facts) } : complete;
+      return launches ? { ...complete, quota: await readQuota(admitted, facts) } : complete;
     }
     context.report(awaited);
     await sleep(pauseMs);
@@ -44,19 +44,19 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
 }
 
 /** The reason to poll again, or null. Joining instances matter only if there is no other work. */
-function awaitedOf(
+function findReasonToWait(
   input: NodeReplacementInput,
   facts: NodeFacts,
-  classified: readonly JudgedNode[],
-  { kind }: Extent,
+  classified: readonly ClassifiedNode[],
+  { kind }: FailureExtent,
   launches: boolean,
 ): string | null {
   if (kind === 'observer') return null;
-  const settling = settlingNodes(classified).filter(
+  const settling = findSettlingNodes(classified).filter(
     (one) => one.group !== null || isKarpenterNode(one) || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
   );
-  if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${namesOf(settling)}`;
-  const missing = kind === 'none' && !launches ? missingNodes(facts, classified) : [];
+  if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${describeNodes(settling)}`;
+  const missing = kind === 'none' && !launches ? describeMissingNodes(facts, classified) : [];
   return missing.length === 0 ? null : missing.join('; ');
 }
 
@@ -88,7 +88,7 @@ function omitNodeClaims(cluster: NodesView): NodesView {
 async function addWorkloads(
   input: NodeReplacementInput,
   facts: NodeFacts,
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
 ): Promise<NodeFacts> {
   const { cluster } = input;
   const workloads: NodeWorkloads[] = [];
@@ -101,10 +101,10 @@ async function addWorkloads(
   return workloads.length === 0 ? facts : { ...facts, workloads };
 }
 
-function asksForMore({ desiredCapacity, drainNodes }: NodeReplacementInput): boolean {
+function requestsLaunches({ desiredCapacity, drainNodes }: NodeReplacementInput): boolean {
   return desiredCapacity !== undefined || drainNodes !== undefined;
 }
 
-function quotaOf({ settings: { region } }: Admitted<NodeReplacementInput>, { cloud }: NodeFacts) {
+function readQuota({ settings: { region } }: Admitted<NodeReplacementInput>, { cloud }: NodeFacts) {
   return readVcpuQuota({ region, groups: cloud.groups.map(({ name }) => name) });
 }

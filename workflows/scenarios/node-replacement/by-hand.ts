@@ -1,6 +1,6 @@
-import { quoted } from '../../../lib/shell-quote.ts';
+import { quoteAll } from '../../../lib/shell-quote.ts';
 import type { NamedCluster } from '../../shared/by-hand/procedure.ts';
-import { type ByHand, listed, type Procedure } from '../../shared/by-hand/procedure.ts';
+import { type ByHand, formatNames, type Procedure } from '../../shared/by-hand/procedure.ts';
 
 const outOfService = 'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
 
@@ -15,15 +15,15 @@ export const procedure: Procedure = {
       input: {},
     },
   ],
-  byHand: (cluster) => [deadNode(cluster), fenceOnlyNode(cluster), karpenterNode(cluster)],
+  byHand: (cluster) => [describeDeadNodeRepair(cluster), describeFencing(cluster), describeKarpenterRepair(cluster)],
 };
 
-function deadNode({ kubectl, aws, facts }: NamedCluster): ByHand {
+function describeDeadNodeRepair({ kubectl, aws, facts }: NamedCluster): ByHand {
   const groups = facts.autoScalingGroups;
   return {
     title: 'a dead worker node',
     before:
-      `Auto Scaling groups of this cluster: ${listed(groups, 'none in the inventory')}. ` +
+      `Auto Scaling groups of this cluster: ${formatNames(groups, 'none in the inventory')}. ` +
       (facts.kind === 'self-managed'
         ? 'For a control-plane host see the next procedure and “etcd-restore”. '
         : 'Managed node groups work the same way, unless `aws eks describe-nodegroup` shows UPDATING; EKS drains their nodes for up to 15 minutes. ') +
@@ -50,7 +50,7 @@ ${aws} ec2 describe-instance-status --include-all-instances --instance-ids "\${I
         what: 'Look at its group: nothing may be suspended, and there must be room for a new instance.',
         commands: `
 GROUP=$(${aws} autoscaling describe-auto-scaling-instances --instance-ids "\${INSTANCE:?}" --query 'AutoScalingInstances[0].AutoScalingGroupName' --output text)
-${aws} autoscaling describe-auto-scaling-groups${groups.length === 0 ? '' : ` --auto-scaling-group-names ${quoted(groups)}`} \\
+${aws} autoscaling describe-auto-scaling-groups${groups.length === 0 ? '' : ` --auto-scaling-group-names ${quoteAll(groups)}`} \\
   --query 'AutoScalingGroups[].[AutoScalingGroupName,MinSize,DesiredCapacity,MaxSize,length(Instances),SuspendedProcesses[].ProcessName]' --output json`,
         note:
           'With `Launch` suspended the instance would be ended and not replaced: `aws autoscaling resume-processes --auto-scaling-group-name GROUP ' +
@@ -86,7 +86,7 @@ ${kubectl} get pods --all-namespaces --field-selector status.phase=Pending`,
   };
 }
 
-function fenceOnlyNode({ kubectl, aws }: NamedCluster): ByHand {
+function describeFencing({ kubectl, aws }: NamedCluster): ByHand {
   return {
     title: 'pods on a stopped node that is not replaced',
     before:
@@ -129,7 +129,7 @@ ${kubectl} taint nodes "\${NODE:?}" ${outOfService}-`,
   };
 }
 
-function karpenterNode({ kubectl, aws }: NamedCluster): ByHand {
+function describeKarpenterRepair({ kubectl, aws }: NamedCluster): ByHand {
   return {
     title: 'a dead node of Karpenter or EKS Auto Mode',
     before:

@@ -2,14 +2,21 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
+import { type ClassifiedNode, classifyExtent, classifyNodes, describeNodes, type FailureExtent } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
-import { draftOf } from './draft.ts';
+import { draftPlan } from './draft.ts';
 import { formatNames, planFencing } from './fence-plan.ts';
-import { type Extent, type JudgedNode, judgeExtent, judgeNodes, namesOf } from './judge.ts';
 import { planKarpenter } from './karpenter-plan.ts';
-import type { GroupPlan, NodeFacts, ReplacementWork } from './model.ts';
+import type { GroupPlan, NodeFacts, ReplacementPlanData } from './model.ts';
 import { listDeadInstances } from './model.ts';
-import { findLeftAlone, findUnreplaceable, leftAlone, missingNodes, reports, tally } from './skipped-nodes.ts';
+import {
+  describeMissingNodes,
+  describeSkippedNodes,
+  findSkippedNodes,
+  findUnreplaceable,
+  listKubeletMessages,
+  summarizeStates,
+} from './skipped-nodes.ts';
 import { type Candidate, planWaves } from './waves.ts';
 
 const defaults = {
@@ -25,7 +32,7 @@ const defaults = {
 const startingShare = 0.1;
 
 /** Plans which nodes are replaced or fenced. Pure. */
-export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFacts): Verdict<ReplacementWork> {
+export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFacts): Verdict<ReplacementPlanData> {
   const verdict = planReplacement(admitted, facts);
   const { waves = [], groups = [], fenced = [], karpenter } = verdict.kind === 'proceed' ? verdict.work : {};
   const replacesDead = waves.some(({ kind }) => kind === 'dead') || karpenter !== undefined;
@@ -51,9 +58,9 @@ export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFact
 function planReplacement(
   { input, settings }: Admitted<NodeReplacementInput>,
   facts: NodeFacts,
-): Verdict<ReplacementWork> {
+): Verdict<ReplacementPlanData> {
   const { cloud } = facts;
-  const classified = judgeNodes(facts);
+  const classified = classifyNodes(facts);
   const fenced = planFencing(facts, classified, input);
   const podsPerWave = input.maxPodsPerWave ?? defaults.maxPodsPerWave;
   const waveLimits = { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave };
@@ -67,18 +74,18 @@ function planReplacement(
   }
   if (lacksGroups && facts.requiresGroups) {
     const message = `no Auto Scaling group is named for cluster ${input.cluster}`;
-    return refuse('group-unknown', [message, ...leftAlone(classified, new Set(), 'cluster')].join('; '));
+    return refuse('group-unknown', [message, ...describeSkippedNodes(classified, new Set(), 'cluster')].join('; '));
   }
   const held = cloud.groups.find(({ heldBy }) => heldBy !== null);
   if (held !== undefined) return refuse('scope-held', `group ${held.name} is held by recovery ${held.heldBy}`);
-  const extent = judgeExtent(classified);
+  const extent = classifyExtent(classified);
   if (extent.kind === 'observer') return refuse('observer-suspected', extent.reason);
-  const refused = undrainable(facts, classified, input.drainNodes ?? []);
+  const refused = findDrainRefusal(facts, classified, input.drainNodes ?? []);
   if (refused !== null) return refuse(refused.code, refused.message);
-  const drained = drainedNodes(classified, input.drainNodes ?? []);
-  const dead = deadNodes(classified, cloud.groups, outsideGroups.length > 0);
+  const drained = findNodesToDrain(classified, input.drainNodes ?? []);
+  const dead = findDeadNodes(classified, cloud.groups, outsideGroups.length > 0);
   const replaced = [...dead, ...drained];
-  const groups = groupPlans(facts, classified, replaced, input.desiredCapacity ?? null);
+  const groups = planGroups(facts, classified, replaced, input.desiredCapacity ?? null);
   const names = groups.map(({ name }) => name).join(', ');
   const shrunk = groups.find(({ grownTo, desired }) => grownTo !== null && grownTo < desired);
   if (shrunk !== undefined) {
@@ -91,23 +98,29 @@ function planReplacement(
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
   const aside = [
     ...(cloud.unknown.length === 0 ? [] : [`${unknown}: correct the inventory`]),
-    ...leftAlone(classified, new Set([...replaced, ...outsideGroups].map(({ instanceId }) => instanceId)), scope),
+    ...describeSkippedNodes(
+      classified,
+      new Set([...replaced, ...outsideGroups].map(({ instanceId }) => instanceId)),
+      scope,
+    ),
   ];
-  const missing = [...missingNodes(facts, classified), ...checkHasNodes(facts, classified)];
+  const missing = [...describeMissingNodes(facts, classified), ...checkHasNodes(facts, classified)];
   if (replaced.length === 0 && outsideGroups.length === 0 && !growing) {
-    const overview = `${tally(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
-    return idle(extent, [...aside, ...missing, ...reports(classified)], overview);
+    const overview = `${summarizeStates(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
+    return decideWithoutWork(extent, [...aside, ...missing, ...listKubeletMessages(classified)], overview);
   }
   const involved = groups.filter(
     ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
   );
-  const stopped = cloud.groups.filter((group) => involved.some(({ name }) => name === group.name) && isStopped(group));
+  const stopped = cloud.groups.filter(
+    (group) => involved.some(({ name }) => name === group.name) && isSuspended(group),
+  );
   if (stopped.length > 0) {
     const processes = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
     return refuse('launch-suspended', `processes are suspended that a replacement needs: ${processes}`);
   }
   const unreplaceable = findUnreplaceable(classified, scope);
-  const work: ReplacementWork = {
+  const work: ReplacementPlanData = {
     cluster: input.cluster,
     region: settings.region,
     groups: involved,
@@ -122,15 +135,15 @@ function planReplacement(
     startingPods: Math.ceil(podsPerWave * startingShare),
   };
   const maxUnhealthyPercent = input.maxUnhealthyPercent ?? defaults.maxUnhealthyPercent;
-  const draft = draftOf({ work, facts, classified, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
+  const draft = draftPlan({ work, facts, classified, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
   const fallback =
     fenced.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : 'no node is dead';
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
-  return { kind: 'proceed', reason: [reason, tally(classified), ...missing].join('; '), work, draft };
+  return { kind: 'proceed', reason: [reason, summarizeStates(classified), ...missing].join('; '), work, draft };
 }
 
 /** Without groups and nodes nothing shows that the cluster is healthy, unless Karpenter has scaled it to zero. */
-function checkHasNodes({ cluster, cloud }: NodeFacts, classified: readonly JudgedNode[]): readonly string[] {
+function checkHasNodes({ cluster, cloud }: NodeFacts, classified: readonly ClassifiedNode[]): readonly string[] {
   const isScaledToZero = cluster.nodePools !== undefined && cluster.pending.length === 0;
   if (classified.length > 0 || cloud.groups.length > 0 || isScaledToZero) return [];
   return [
@@ -139,16 +152,20 @@ function checkHasNodes({ cluster, cloud }: NodeFacts, classified: readonly Judge
 }
 
 /** The verdict if there is no work. The cluster is healthy only if every node and group member is accounted for. */
-function idle({ kind }: Extent, open: readonly string[], overview: string): Verdict<ReplacementWork> {
+function decideWithoutWork(
+  { kind }: FailureExtent,
+  open: readonly string[],
+  overview: string,
+): Verdict<ReplacementPlanData> {
   if (open.length === 0)
     return { kind: 'nothing-to-do', code: 'nodes-healthy', message: `no node is dead; ${overview}` };
   const code = kind === 'partition' ? 'nodes-partitioned' : kind === 'settling' ? 'nodes-settling' : 'nodes-unhealthy';
   return refuse(code, `nothing can be replaced; ${open.join('; ')}; ${overview}`);
 }
 
-function groupPlans(
+function planGroups(
   { cloud }: NodeFacts,
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
   replaced: readonly Candidate[],
   grownTo: number | null,
 ): readonly GroupPlan[] {
@@ -170,27 +187,27 @@ function groupPlans(
  * Dead workers with their groups. Control-plane and etcd nodes are never replaced, because this scenario does not
  * check quorum. Nodes of a suspended, refreshing or updating group are skipped if the run has other work.
  */
-function deadNodes(
-  classified: readonly JudgedNode[],
+function findDeadNodes(
+  classified: readonly ClassifiedNode[],
   groups: NodeFacts['cloud']['groups'],
   hasOtherWork: boolean,
 ): readonly Candidate[] {
-  const all = classified.flatMap((one) => (one.state === 'dead' ? (candidateOf(one) ?? []) : []));
+  const all = classified.flatMap((one) => (one.state === 'dead' ? (toCandidate(one) ?? []) : []));
   const busy = new Set(
-    groups.filter((one) => isStopped(one) || one.refresh !== null || one.busyNodeGroup).map(({ name }) => name),
+    groups.filter((one) => isSuspended(one) || one.refresh !== null || one.busyNodeGroup).map(({ name }) => name),
   );
   const free = all.filter(({ group }) => !busy.has(group));
   return free.length > 0 || hasOtherWork ? free : all;
 }
 
-function isStopped({ suspended }: NodeFacts['cloud']['groups'][number]): boolean {
+function isSuspended({ suspended }: NodeFacts['cloud']['groups'][number]): boolean {
   return suspended.includes('Launch') || suspended.includes('Terminate');
 }
 
 /** Why the named nodes cannot be drained, or null. An unresponsive kubelet would never stop the evicted pods. Pure. */
-function undrainable(
+function findDrainRefusal(
   { cluster }: NodeFacts,
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
   named: readonly string[],
 ): { readonly code: RefusalCode; readonly message: string } | null {
   const unknown = cluster.unknown.filter((name) => named.includes(name));
@@ -205,34 +222,34 @@ function undrainable(
       return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
     return group === null ? 'of no named group' : (lifecycle ?? state);
   });
-  return { code: 'node-not-drainable', message: `${namesOf(unfit)}: ${[...new Set(why)].join(', ')}` };
+  return { code: 'node-not-drainable', message: `${describeNodes(unfit)}: ${[...new Set(why)].join(', ')}` };
 }
 
 /** The named nodes that are alive. A named node that is dead is replaced as a dead node. */
-function drainedNodes(classified: readonly JudgedNode[], named: readonly string[]): readonly Candidate[] {
+function findNodesToDrain(classified: readonly ClassifiedNode[], named: readonly string[]): readonly Candidate[] {
   return classified.flatMap((one) =>
-    named.includes(one.node.name ?? '') && isDrainable(one) ? (candidateOf(one) ?? []) : [],
+    named.includes(one.node.name ?? '') && isDrainable(one) ? (toCandidate(one) ?? []) : [],
   );
 }
 
-function isDrainable(one: JudgedNode): boolean {
-  return (one.state === 'alive' || one.state === 'ill') && one.lifecycle === null && candidateOf(one) !== null;
+function isDrainable(one: ClassifiedNode): boolean {
+  return (one.state === 'alive' || one.state === 'ill') && one.lifecycle === null && toCandidate(one) !== null;
 }
 
 /** Null for control-plane and etcd nodes, and for nodes outside the named groups. */
-function candidateOf({ node, machine, group }: JudgedNode): Candidate | null {
+function toCandidate({ node, machine, group }: ClassifiedNode): Candidate | null {
   const { name, uid, zone, pods = 0 } = node;
   if (name === undefined || uid === undefined || machine === null || group === null || node.controlPlane) return null;
   return { node: name, nodeUid: uid, instanceId: machine.instanceId, group, zone, pods, ready: node.ready === 'True' };
 }
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: ReplacementWork, facts: NodeFacts, input: NodeReplacementInput): unknown {
-  const classified = judgeNodes(facts);
+export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input: NodeReplacementInput): unknown {
+  const classified = classifyNodes(facts);
   const dead = new Set(listDeadInstances(work));
   const planned = [...work.waves.flatMap(({ nodes }) => nodes), ...(work.fenced ?? [])];
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
-  const leftAlone = findLeftAlone(
+  const describeSkippedNodes = findSkippedNodes(
     classified,
     new Set([...dead, ...planned.map(({ instanceId }) => instanceId)]),
     scope,
@@ -245,7 +262,7 @@ export function identifyPlan(work: ReplacementWork, facts: NodeFacts, input: Nod
       .filter(
         ({ instanceId, statefulPods, attachments }) => dead.has(instanceId ?? '') && statefulPods + attachments > 0,
       ),
-    leftAlone: leftAlone.map(({ node, state }) => ({ node: node.name, instanceId: node.instanceId, state })),
+    leftAlone: describeSkippedNodes.map(({ node, state }) => ({ node: node.name, instanceId: node.instanceId, state })),
     hasLostQuorum: controlPlane.members > 0 && controlPlane.ready * 2 <= controlPlane.members,
     repairers,
     ...(shiftedZones !== undefined && { shiftedZones }),

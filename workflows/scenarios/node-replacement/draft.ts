@@ -1,15 +1,15 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
+import type { ClassifiedNode } from './classify.ts';
 import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
-import type { JudgedNode } from './judge.ts';
 import { listKarpenterWarnings, summarizeKarpenter } from './karpenter-plan.ts';
 import type { NodeFacts, Wave } from './model.ts';
-import { listDeadInstances, nodesOf, type ReplacementWork } from './model.ts';
+import { listDeadInstances, listWaveNodes, type ReplacementPlanData } from './model.ts';
 
 export interface DraftParts {
-  readonly work: ReplacementWork;
+  readonly work: ReplacementPlanData;
   readonly facts: NodeFacts;
-  readonly classified: readonly JudgedNode[];
+  readonly classified: readonly ClassifiedNode[];
   /** One sentence for each set of unhealthy nodes that is not replaced. */
   readonly leftAlone: readonly string[];
   readonly maxUnhealthyPercent: number;
@@ -17,21 +17,21 @@ export interface DraftParts {
 }
 
 /** Limits the per-node warnings, so that the plan for a mass failure stays readable. */
-const mostToldNodes = 20;
+const maxListedNodes = 20;
 
 /** The plan text. Pure. */
-export function draftOf(parts: DraftParts): PlanDraft {
+export function draftPlan(parts: DraftParts): PlanDraft {
   const { work, classified } = parts;
   const { members, ready } = parts.facts.cluster.controlPlane;
-  const dead = nodesOf(work, 'dead');
-  const drained = nodesOf(work, 'drained');
+  const dead = listWaveNodes(work, 'dead');
+  const drained = listWaveNodes(work, 'drained');
   const replaced = new Set(listDeadInstances(work));
   const { repairers, shiftedZones = [] } = parts.facts.cluster;
   const paused = work.karpenter?.nodePools.map((name) => `Karpenter NodePool ${name}`) ?? [];
   const ours = classified.filter(({ node }) => replaced.has(node.instanceId ?? ''));
   return {
     summary: [
-      ...summaryOf(work, dead.length, drained.length),
+      ...summarizeWaves(work, dead.length, drained.length),
       ...(work.karpenter === undefined ? [] : [summarizeKarpenter(work.karpenter)]),
       ...(work.fenced === undefined ? [] : [summarizeFencing(work.fenced)]),
     ].join('. '),
@@ -39,9 +39,9 @@ export function draftOf(parts: DraftParts): PlanDraft {
       seconds: 0,
       basis: 'volumes stay; what pods of dead nodes held in memory or on local disks is lost',
     },
-    preconditions: preconditionsOf(parts),
+    preconditions: listPreconditions(parts),
     warnings: [
-      ...(work.fenced ?? []).slice(0, mostToldNodes).flatMap(listFenceWarnings),
+      ...(work.fenced ?? []).slice(0, maxListedNodes).flatMap(listFenceWarnings),
       ...(work.karpenter === undefined ? [] : listKarpenterWarnings(work.karpenter)),
       ...shiftedZones.map(
         (zone) =>
@@ -50,7 +50,7 @@ export function draftOf(parts: DraftParts): PlanDraft {
       ...parts.leftAlone.map((line) => `left alone: ${line}`),
       ...ours
         .filter(({ node: { statefulPods = 0, attachments = 0 } }) => statefulPods + attachments > 0)
-        .slice(0, mostToldNodes)
+        .slice(0, maxListedNodes)
         .map(
           ({ node }) =>
             `${node.name}: ${node.statefulPods} StatefulSet pods, ${node.attachments} attached volumes; moved only after EC2 proved the instance dead`,
@@ -75,7 +75,7 @@ export function draftOf(parts: DraftParts): PlanDraft {
   };
 }
 
-function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: number): readonly string[] {
+function summarizeWaves({ waves, groups }: ReplacementPlanData, dead: number, drained: number): readonly string[] {
   const grown = groups.filter(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
   const growth = grown.map(({ name, desired, grownTo }) => `${name} from ${desired} to ${grownTo}`).join(', ');
   const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} living`] : [])].join(' and ');
@@ -84,7 +84,7 @@ function summaryOf({ waves, groups }: ReplacementWork, dead: number, drained: nu
   return [growth === '' ? replace : `${replace}, then add nodes: ${growth}`];
 }
 
-function preconditionsOf({ work, facts, classified, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
+function listPreconditions({ work, facts, classified, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
   const dead = listDeadInstances(work);
   const groups = facts.cloud.groups.filter(({ name }) => work.groups.some((one) => one.name === name));
   const refreshed = groups.filter(({ refresh }) => refresh !== null);
@@ -123,13 +123,13 @@ function preconditionsOf({ work, facts, classified, maxUnhealthyPercent, approva
 const code = 'L-1216C47A';
 const name = `the vCPU quota ${code} covers the launches`;
 
-type Known = Exclude<VcpuQuota, { readonly unread: string }>;
+type KnownQuota = Exclude<VcpuQuota, { readonly unread: string }>;
 
 /**
  * Checks that the launches fit within the vCPU quota. Blocks only if the first wave does not fit; a later wave stops
  * with `quota-exceeded` until the quota is raised. Pure.
  */
-function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): Precondition {
+function vcpuPrecondition(work: ReplacementPlanData, { quota, cloud }: NodeFacts): Precondition {
   if (quota === null) return { name, blocking: false, met: true, detail: 'nothing is launched' };
   if ('unread' in quota)
     return {
@@ -139,7 +139,7 @@ function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): P
       met: false,
       detail: `not read: ${quota.unread}`,
     };
-  const unknown = work.groups.map((group) => group.name).filter((group) => eachOf(quota, group) === null);
+  const unknown = work.groups.map((group) => group.name).filter((group) => getVcpusPerInstance(quota, group) === null);
   const unknownNote =
     unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to judge by`;
   const running = new Set(
@@ -147,18 +147,21 @@ function vcpuPrecondition(work: ReplacementWork, { quota, cloud }: NodeFacts): P
   );
   let used = quota.used;
   for (const [index, wave] of work.waves.entries()) {
-    const needed = used + launchedBy(wave, work, quota);
+    const needed = used + countLaunchedVcpus(wave, work, quota);
     if (needed > quota.limit)
-      return tooMuch(quota, needed, `wave ${index + 1} of ${work.waves.length}`, index === 0, unknownNote);
-    used = needed - endedBy(wave, quota, running);
+      return quotaExceeded(quota, needed, `wave ${index + 1} of ${work.waves.length}`, index === 0, unknownNote);
+    used = needed - countFreedVcpus(wave, quota, running);
   }
-  const needed = used + work.groups.reduce((sum, group) => sum + grownBy(group) * (eachOf(quota, group.name) ?? 0), 0);
-  if (needed > quota.limit) return tooMuch(quota, needed, 'the added nodes', work.waves.length === 0, unknownNote);
+  const needed =
+    used +
+    work.groups.reduce((sum, group) => sum + countAddedNodes(group) * (getVcpusPerInstance(quota, group.name) ?? 0), 0);
+  if (needed > quota.limit)
+    return quotaExceeded(quota, needed, 'the added nodes', work.waves.length === 0, unknownNote);
   return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs run${unknownNote}` };
 }
 
-function tooMuch(
-  { used, limit }: Known,
+function quotaExceeded(
+  { used, limit }: KnownQuota,
   needed: number,
   what: string,
   blocking: boolean,
@@ -175,24 +178,24 @@ function tooMuch(
   };
 }
 
-function launchedBy(wave: Wave, work: ReplacementWork, quota: Known): number {
+function countLaunchedVcpus(wave: Wave, work: ReplacementPlanData, quota: KnownQuota): number {
   return wave.groups.reduce((sum, { name: group, desired }) => {
     const before = work.groups.find((one) => one.name === group)?.desired ?? desired;
-    return sum + (desired - before) * (eachOf(quota, group) ?? 0);
+    return sum + (desired - before) * (getVcpusPerInstance(quota, group) ?? 0);
   }, 0);
 }
 
 /** Only instances that still run (drained or impaired) free quota when they are terminated. */
-function endedBy({ kind, nodes }: Wave, quota: Known, running: ReadonlySet<string>): number {
+function countFreedVcpus({ kind, nodes }: Wave, quota: KnownQuota, running: ReadonlySet<string>): number {
   return nodes
     .filter(({ instanceId }) => kind === 'drained' || running.has(instanceId))
-    .reduce((sum, { group }) => sum + (eachOf(quota, group) ?? 0), 0);
+    .reduce((sum, { group }) => sum + (getVcpusPerInstance(quota, group) ?? 0), 0);
 }
 
-function grownBy({ grownTo, desired }: ReplacementWork['groups'][number]): number {
+function countAddedNodes({ grownTo, desired }: ReplacementPlanData['groups'][number]): number {
   return grownTo === null ? 0 : grownTo - desired;
 }
 
-function eachOf({ each }: Known, group: string): number | null {
+function getVcpusPerInstance({ each }: KnownQuota, group: string): number | null {
   return each.find((one) => one.group === group)?.vcpus ?? null;
 }

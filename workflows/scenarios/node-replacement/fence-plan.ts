@@ -1,6 +1,7 @@
 /** Plans the fencing of dead nodes that this scenario does not replace. Pure. */
+
+import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
-import { isKarpenterNode, type JudgedNode } from './judge.ts';
 import type { FencedNode, NodeFacts } from './model.ts';
 
 /** Names in one sentence; the plan of a mass failure must stay readable. */
@@ -10,14 +11,14 @@ const maxNames = 5;
  * Whether the node is in scope but never replaced: a control-plane node, or a node with neither a known Auto Scaling group nor a NodeClaim. A run that
  * names `autoScalingGroups` touches no node outside them.
  */
-export function isFenceOnly(one: JudgedNode, { autoScalingGroups }: NodeReplacementInput): boolean {
+export function isFenceOnly(one: ClassifiedNode, { autoScalingGroups }: NodeReplacementInput): boolean {
   if (one.group !== null) return one.node.controlPlane === true;
   return autoScalingGroups === undefined && !isKarpenterNode(one);
 }
 
 /** Only `stopped` and `terminated` prove that nothing writes to the volumes. An impaired or unknown instance may still run. */
 export function findFenceCandidates(
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
   input: NodeReplacementInput,
 ): readonly FencedNode[] {
   return classified.flatMap((one) => {
@@ -42,7 +43,7 @@ export function findFenceCandidates(
 /** The candidates on which the out-of-service taint frees at least one pod that a controller recreates. */
 export function planFencing(
   { workloads = [] }: NodeFacts,
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
   input: NodeReplacementInput,
 ): readonly FencedNode[] {
   const byNode = new Map(workloads.map((one) => [one.node, one]));

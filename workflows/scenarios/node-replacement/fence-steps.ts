@@ -3,14 +3,14 @@ import type { RescheduledNode, WorkloadStatus } from '../../../activities/kubern
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeRepair, formatNames } from './fence-plan.ts';
-import type { FencedNode, ReplacementWork } from './model.ts';
+import type { FencedNode, ReplacementPlanData } from './model.ts';
 import { clearNodes, fenceNodes, limits, unfenceNodes, waitPodsRescheduled } from './proxies.ts';
 import { identityOf } from './wave-steps.ts';
 
 /** Workloads that one check lists; unavailable ones come first. */
 const maxWorkloads = 10;
 
-export function createFenceSteps(work: ReplacementWork, context: ScenarioContext): readonly Step[] {
+export function createFenceSteps(work: ReplacementPlanData, context: ScenarioContext): readonly Step[] {
   if (work.fenced === undefined) return [];
   const nodes = work.fenced.map(({ node, nodeUid, instanceId }) => ({ node, nodeUid, instanceId }));
   const input = { ...identityOf(work, context), nodes };
@@ -41,7 +41,7 @@ export function createFenceSteps(work: ReplacementWork, context: ScenarioContext
   ];
 }
 
-export function createRescheduleSteps(work: ReplacementWork): readonly Step[] {
+export function createRescheduleSteps(work: ReplacementPlanData): readonly Step[] {
   if (work.fenced === undefined) return [];
   return [
     {
@@ -62,7 +62,7 @@ export function createRescheduleSteps(work: ReplacementWork): readonly Step[] {
 }
 
 /** One check for each fenced node; all of them share one scan of the cluster. */
-export function createRescheduleChecks(work: ReplacementWork): readonly Check[] {
+export function createRescheduleChecks(work: ReplacementPlanData): readonly Check[] {
   let scan: Promise<readonly RescheduledNode[]> | null = null;
   return (work.fenced ?? []).map((fenced): Check => {
     const about = {
@@ -103,7 +103,7 @@ export function describeWorkloads(workloads: readonly WorkloadStatus[]): string 
 }
 
 function waitForWorkloads(
-  { cluster, fenced = [] }: ReplacementWork,
+  { cluster, fenced = [] }: ReplacementPlanData,
   limitSeconds: number,
 ): Promise<readonly RescheduledNode[]> {
   const nodes = fenced.map(({ node, notReadySince, workloads }) => ({ node, notReadySince, workloads }));

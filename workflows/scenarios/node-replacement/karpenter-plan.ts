@@ -1,10 +1,10 @@
 /** Plans the replacement of dead nodes that Karpenter or EKS Auto Mode launched. Pure. */
 import type { DisplacedWorkload, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
-import { grouped } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { formatNames } from './fence-plan.ts';
-import { isKarpenterNode, type JudgedNode } from './judge.ts';
-import type { KarpenterNode, KarpenterWork, NodeFacts } from './model.ts';
+import type { KarpenterNode, KarpenterPlanData, NodeFacts } from './model.ts';
 import { splitIntoWaves, type WaveLimits } from './waves.ts';
 
 /** Controllers that later waves depend on: one launches the new nodes, the other detaches and attaches the volumes. */
@@ -12,7 +12,7 @@ const essentialController = /karpenter|ebs-csi-controller/;
 
 /** A run that names `autoScalingGroups` touches no node outside them. */
 export function findDeadKarpenterNodes(
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
   { autoScalingGroups }: NodeReplacementInput,
 ): readonly KarpenterNode[] {
   if (autoScalingGroups !== undefined) return [];
@@ -27,10 +27,10 @@ export function findDeadKarpenterNodes(
 /** Null if no Karpenter node is dead. */
 export function planKarpenter(
   { cluster, workloads = [] }: NodeFacts,
-  classified: readonly JudgedNode[],
+  classified: readonly ClassifiedNode[],
   input: NodeReplacementInput,
   limits: WaveLimits,
-): KarpenterWork | null {
+): KarpenterPlanData | null {
   const dead = findDeadKarpenterNodes(classified, input);
   if (dead.length === 0) return null;
   const names = new Set(dead.map(({ node }) => node));
@@ -58,7 +58,7 @@ function runsEssentialController({ workloads }: NodeWorkloads): boolean {
 /** One entry for each controller. Deployments and ReplicaSets are checked by replica count, so their pod names are dropped. */
 function mergeWorkloads(displaced: readonly NodeWorkloads[]): readonly DisplacedWorkload[] {
   const all = displaced.flatMap(({ workloads }) => workloads);
-  return [...grouped(all, ({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)]
+  return [...groupBy(all, ({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)]
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .flatMap(([, same]) => {
       const [first] = same;
@@ -68,13 +68,13 @@ function mergeWorkloads(displaced: readonly NodeWorkloads[]): readonly Displaced
     });
 }
 
-export function summarizeKarpenter({ waves }: KarpenterWork): string {
+export function summarizeKarpenter({ waves }: KarpenterPlanData): string {
   const count = waves.flat().length;
   const nodes = `${count} dead Karpenter ${count === 1 ? 'node' : 'nodes'}`;
   return `Replace ${nodes} in ${waves.length} ${waves.length === 1 ? 'wave' : 'waves'}`;
 }
 
-export function listKarpenterWarnings({ workloads, unmanagedPods }: KarpenterWork): readonly string[] {
+export function listKarpenterWarnings({ workloads, unmanagedPods }: KarpenterPlanData): readonly string[] {
   const controllers = workloads.filter(({ kind, name }) => kind === 'Deployment' && name.includes('karpenter'));
   return [
     'Karpenter launches nodes only for pending pods, within the NodePool limits, so the number of nodes may change',

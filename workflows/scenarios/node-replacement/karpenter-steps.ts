@@ -5,7 +5,7 @@ import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { formatNames } from './fence-plan.ts';
 import { describeWorkloads } from './fence-steps.ts';
-import type { KarpenterWork, ReplacementWork } from './model.ts';
+import type { KarpenterPlanData, ReplacementPlanData } from './model.ts';
 import {
   clearNodes,
   deleteNodeClaims,
@@ -26,7 +26,7 @@ import { identityOf } from './wave-steps.ts';
 /** Saved definitions are stored by namespace and name. NodeClaims are cluster-scoped, so they share this folder. */
 const definitionsFolder = { namespace: 'kube-system', name: 'nodeclaims.karpenter.sh' } as const;
 
-export function createPauseSteps({ cluster, karpenter }: ReplacementWork, { recoveryId }: ScenarioContext): Step[] {
+export function createPauseSteps({ cluster, karpenter }: ReplacementPlanData, { recoveryId }: ScenarioContext): Step[] {
   if (karpenter === undefined || karpenter.nodePools.length === 0) return [];
   const { nodePools } = karpenter;
   return [
@@ -51,7 +51,7 @@ export function createPauseSteps({ cluster, karpenter }: ReplacementWork, { reco
  * No wave waits for Karpenter, whose own pod may be on a node of a later wave. NodeClaims are deleted before any pod is awaited, because
  * dead nodes count toward a NodePool's limits until then.
  */
-export function createKarpenterSteps(work: ReplacementWork, context: ScenarioContext): readonly Step[] {
+export function createKarpenterSteps(work: ReplacementPlanData, context: ScenarioContext): readonly Step[] {
   const { karpenter } = work;
   if (karpenter === undefined) return [];
   const { waves } = karpenter;
@@ -63,7 +63,7 @@ export function createKarpenterSteps(work: ReplacementWork, context: ScenarioCon
 }
 
 function createWaveSteps(
-  work: ReplacementWork,
+  work: ReplacementPlanData,
   nodes: readonly NodeClaimRef[],
   number: number,
   count: number,
@@ -117,7 +117,7 @@ function createWaveSteps(
 }
 
 async function saveNodeClaims(
-  work: ReplacementWork,
+  work: ReplacementPlanData,
   nodes: readonly NodeClaimRef[],
   context: ScenarioContext,
 ): Promise<string> {
@@ -135,7 +135,7 @@ async function saveNodeClaims(
 }
 
 /** A NodeClaim that outlasts the wait does not block the run: the pods may be running already. The verification reports it. */
-function createRemovalStep(work: ReplacementWork, nodes: readonly NodeClaimRef[], context: ScenarioContext): Step {
+function createRemovalStep(work: ReplacementPlanData, nodes: readonly NodeClaimRef[], context: ScenarioContext): Step {
   return {
     id: 'wait-nodeclaims',
     title: 'Wait until Karpenter has terminated the instances and removed the NodeClaims',
@@ -157,7 +157,7 @@ function createRemovalStep(work: ReplacementWork, nodes: readonly NodeClaimRef[]
   };
 }
 
-function createRescheduleSteps(cluster: string, karpenter: KarpenterWork): readonly Step[] {
+function createRescheduleSteps(cluster: string, karpenter: KarpenterPlanData): readonly Step[] {
   if (karpenter.workloads.length === 0) return [];
   return [
     {
@@ -178,7 +178,7 @@ function createRescheduleSteps(cluster: string, karpenter: KarpenterWork): reado
 }
 
 /** Karpenter launches nodes for pending pods, not for deleted NodeClaims, so the number of nodes is not checked. */
-export function createKarpenterChecks({ cluster, region, karpenter }: ReplacementWork): readonly Check[] {
+export function createKarpenterChecks({ cluster, region, karpenter }: ReplacementPlanData): readonly Check[] {
   if (karpenter === undefined) return [];
   const nodes = karpenter.waves.flat();
   const removed = { claim: 'restored', target: 'NodeClaims of the dead nodes', source: 'GET nodeclaims' } as const;
@@ -210,7 +210,7 @@ export function createKarpenterChecks({ cluster, region, karpenter }: Replacemen
 /** The workloads are merged across nodes, so one entry stands for all dead nodes. */
 async function waitForWorkloads(
   cluster: string,
-  { waves, workloads, notReadySince }: KarpenterWork,
+  { waves, workloads, notReadySince }: KarpenterPlanData,
   limitSeconds: number,
 ): Promise<readonly WorkloadStatus[]> {
   const nodes = (waves[0] ?? []).slice(0, 1).map(({ node }) => ({ node, notReadySince, workloads }));
@@ -218,7 +218,7 @@ async function waitForWorkloads(
 }
 
 function clear(
-  work: ReplacementWork,
+  work: ReplacementPlanData,
   nodes: readonly NodeClaimRef[],
   which: 'unreplaced' | 'all',
   context: ScenarioContext,

@@ -60,7 +60,7 @@ export interface KarpenterNode extends NodeClaimRef {
   readonly pods: number;
 }
 
-export interface KarpenterWork {
+export interface KarpenterPlanData {
   /** All NodePools of the cluster: displaced pods may go to any of them. */
   readonly nodePools: readonly string[];
   readonly waves: readonly (readonly NodeClaimRef[])[];
@@ -79,7 +79,7 @@ export interface UnreplaceableNode {
 }
 
 /** The JSON input of the steps. It must not change while the plan waits for approval. */
-export interface ReplacementWork {
+export interface ReplacementPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly groups: readonly GroupPlan[];
@@ -87,7 +87,7 @@ export interface ReplacementWork {
   /** Absent when there are none. */
   readonly fenced?: readonly FencedNode[];
   /** Absent when no Karpenter node is dead. */
-  readonly karpenter?: KarpenterWork;
+  readonly karpenter?: KarpenterPlanData;
   /** Absent when there are none. */
   readonly unreplaceable?: readonly UnreplaceableNode[];
   readonly joinTimeoutSeconds: number;
@@ -99,16 +99,19 @@ export interface ReplacementWork {
 }
 
 /** State that the steps record. */
-export interface ReplacementMemory {
+export interface ReplacementStepState {
   /** The requested capacity was reached, so releasing the groups keeps it. */
   grown: boolean;
 }
 
 /** Instances of the dead nodes that are replaced, by their groups or by Karpenter. */
-export function listDeadInstances(work: ReplacementWork): readonly string[] {
-  return [...nodesOf(work, 'dead'), ...(work.karpenter?.waves.flat() ?? [])].map(({ instanceId }) => instanceId);
+export function listDeadInstances(work: ReplacementPlanData): readonly string[] {
+  return [...listWaveNodes(work, 'dead'), ...(work.karpenter?.waves.flat() ?? [])].map(({ instanceId }) => instanceId);
 }
 
-export function nodesOf({ waves }: Pick<ReplacementWork, 'waves'>, kind: Wave['kind']): readonly PlannedNode[] {
+export function listWaveNodes(
+  { waves }: Pick<ReplacementPlanData, 'waves'>,
+  kind: Wave['kind'],
+): readonly PlannedNode[] {
   return waves.flatMap((wave) => (wave.kind === kind ? wave.nodes : []));
 }

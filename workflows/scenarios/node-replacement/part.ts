@@ -3,11 +3,11 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { NodeFacts, ReplacementMemory, ReplacementWork } from './model.ts';
+import type { NodeFacts, ReplacementPlanData, ReplacementStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks, getOutcomeScope } from './verify.ts';
 
-export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementWork, ReplacementMemory> = {
+export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementPlanData, ReplacementStepState> = {
   slug: 'node-replacement',
   checkpointed: true,
   target: ({ autoScalingGroups, cluster }) => autoScalingGroups?.join(', ') ?? `nodes of ${cluster}`,

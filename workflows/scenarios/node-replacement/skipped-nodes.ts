@@ -1,5 +1,5 @@
 import { instanceStates, memberState } from '../../../contracts/aws-states.ts';
-import { isKarpenterNode, type JudgedNode, namesOf } from './judge.ts';
+import { type ClassifiedNode, describeNodes, isKarpenterNode } from './classify.ts';
 import type { NodeFacts, UnreplaceableNode } from './model.ts';
 
 /** The problem of a node that is not replaced, and its fix. Equal remarks are listed once, with all their nodes. */
@@ -25,7 +25,10 @@ export const unreplaceableRemarks: Readonly<Record<UnreplaceableNode['computeTyp
 };
 
 /** The nodes in scope that are down and that this scenario cannot replace because of their kind. Pure. */
-export function findUnreplaceable(classified: readonly JudgedNode[], scope: 'cluster' | 'groups'): UnreplaceableNode[] {
+export function findUnreplaceable(
+  classified: readonly ClassifiedNode[],
+  scope: 'cluster' | 'groups',
+): UnreplaceableNode[] {
   if (scope === 'groups') return [];
   return classified.flatMap((one) => {
     const { name, uid, computeType, ready } = one.node;
@@ -39,13 +42,13 @@ export function findUnreplaceable(classified: readonly JudgedNode[], scope: 'clu
  * Describes each unhealthy node in scope that is not replaced. A node without an instance may belong to any group, so
  * it is always in scope. Pure, and stable while the nodes keep their state.
  */
-export function leftAlone(
-  classified: readonly JudgedNode[],
+export function describeSkippedNodes(
+  classified: readonly ClassifiedNode[],
   replaced: ReadonlySet<string>,
   scope: 'cluster' | 'groups',
 ): readonly string[] {
-  const lines = new Map<string, { readonly remark: Remark; readonly nodes: JudgedNode[] }>();
-  for (const one of findLeftAlone(classified, replaced, scope)) {
+  const lines = new Map<string, { readonly remark: Remark; readonly nodes: ClassifiedNode[] }>();
+  for (const one of findSkippedNodes(classified, replaced, scope)) {
     const remark = remarkOn(one);
     if (remark === null) continue;
     const key = `${remark.what} ${remark.next}`;
@@ -53,15 +56,15 @@ export function leftAlone(
     line.nodes.push(one);
     lines.set(key, line);
   }
-  return [...lines.values()].map(({ remark, nodes }) => `${remark.what}: ${namesOf(nodes)}; ${remark.next}`);
+  return [...lines.values()].map(({ remark, nodes }) => `${remark.what}: ${describeNodes(nodes)}; ${remark.next}`);
 }
 
 /** The unhealthy nodes in scope that are not replaced. Pure. */
-export function findLeftAlone(
-  classified: readonly JudgedNode[],
+export function findSkippedNodes(
+  classified: readonly ClassifiedNode[],
   replaced: ReadonlySet<string>,
   scope: 'cluster' | 'groups',
-): readonly JudgedNode[] {
+): readonly ClassifiedNode[] {
   return classified
     .filter(({ machine }) => !replaced.has(machine?.instanceId ?? ''))
     .filter(
@@ -70,7 +73,7 @@ export function findLeftAlone(
     .filter((one) => remarkOn(one) !== null);
 }
 
-function remarkOn(one: JudgedNode): Remark | null {
+function remarkOn(one: ClassifiedNode): Remark | null {
   const { node, machine, lifecycle, group, state } = one;
   const troubles = node.troubles?.join(', ') || 'without a reason';
   const replace = isKarpenterNode(one) ? '`kubectl delete node`' : '`drainNodes`';
@@ -128,7 +131,7 @@ function remarkOnUnlisted(group: string | null): Remark {
   };
 }
 
-function remarkOnSettling({ machine }: JudgedNode): Remark {
+function remarkOnSettling({ machine }: ClassifiedNode): Remark {
   const state = machine?.state ?? 'unknown';
   if (state === 'running') return { what: 'NotReady while its instance starts', next: 'wait until it has joined' };
   if (state === 'unknown') {
@@ -150,7 +153,7 @@ function remarkOnSettling({ machine }: JudgedNode): Remark {
  * Members without a Node, and groups below their desired capacity: launches in progress, or instances that never join.
  * Pure.
  */
-export function missingNodes({ cloud }: NodeFacts, classified: readonly JudgedNode[]): readonly string[] {
+export function describeMissingNodes({ cloud }: NodeFacts, classified: readonly ClassifiedNode[]): readonly string[] {
   const joined = new Set(classified.flatMap(({ machine }) => machine?.instanceId ?? []));
   const machines = new Map(cloud.machines.map((machine) => [machine.instanceId, machine.state]));
   return cloud.groups.flatMap(({ name, memberIds, desired, lastFailure, busyNodeGroup }) => {
@@ -172,19 +175,19 @@ export function missingNodes({ cloud }: NodeFacts, classified: readonly JudgedNo
 }
 
 /** Maximum number of distinct kubelet messages. */
-const mostReports = 3;
+const maxKubeletMessages = 3;
 
 /** Distinct kubelet messages. They are not part of the plan, because they change between polls. Pure. */
-export function reports(classified: readonly JudgedNode[]): readonly string[] {
+export function listKubeletMessages(classified: readonly ClassifiedNode[]): readonly string[] {
   const messages = new Map<string, string>();
   for (const { node, state } of classified) {
     if (!node.message || (state !== 'ill' && state !== 'alive') || messages.has(node.message)) continue;
     messages.set(node.message, `${node.name} reports: ${node.message}`);
   }
-  return [...messages.values()].slice(0, mostReports);
+  return [...messages.values()].slice(0, maxKubeletMessages);
 }
 
-const words: Readonly<Record<JudgedNode['state'], string>> = {
+const stateLabels: Readonly<Record<ClassifiedNode['state'], string>> = {
   alive: 'Ready',
   dead: 'dead',
   partitioned: 'cut off',
@@ -196,11 +199,11 @@ const words: Readonly<Record<JudgedNode['state'], string>> = {
 };
 
 /** The number of nodes in each state. Pure. */
-export function tally(classified: readonly JudgedNode[]): string {
-  const states = Object.keys(words) as JudgedNode['state'][];
+export function summarizeStates(classified: readonly ClassifiedNode[]): string {
+  const states = Object.keys(stateLabels) as ClassifiedNode['state'][];
   const counts = states.flatMap((state) => {
     const count = classified.filter((one) => one.state === state).length;
-    return count === 0 ? [] : [`${count} ${words[state]}`];
+    return count === 0 ? [] : [`${count} ${stateLabels[state]}`];
   });
   return `${classified.length} nodes seen${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
 }

@@ -1,9 +1,9 @@
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
 import { createKarpenterSteps, createPauseSteps } from './karpenter-steps.ts';
-import { nodesOf, type ReplacementMemory, type ReplacementWork, type Wave } from './model.ts';
+import { listWaveNodes, type ReplacementPlanData, type ReplacementStepState, type Wave } from './model.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
-import { identityOf, waitFor, waveSteps } from './wave-steps.ts';
+import { identityOf, waitForReplacements, waveSteps } from './wave-steps.ts';
 
 /**
  * Suspends the groups' own replacement. Each wave then launches capacity, fences or drains the old nodes, and only
@@ -12,22 +12,26 @@ import { identityOf, waitFor, waveSteps } from './wave-steps.ts';
  * PodDisruptionBudget would block while those pods are down. Karpenter's nodes are the last of the dead ones, because
  * its controller usually runs on the others.
  */
-export function steps(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): readonly Step[] {
+export function steps(
+  work: ReplacementPlanData,
+  memory: ReplacementStepState,
+  context: ScenarioContext,
+): readonly Step[] {
   const listWaveSteps = (kind: Wave['kind']): readonly Step[] =>
     work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, context) : []));
   return [
-    ...(work.groups.length === 0 ? [] : [holdStep(work, memory, context)]),
+    ...(work.groups.length === 0 ? [] : [suspendGroupsStep(work, memory, context)]),
     ...createPauseSteps(work, context),
     ...listWaveSteps('dead'),
     ...createFenceSteps(work, context),
     ...createKarpenterSteps(work, context),
     ...listWaveSteps('drained'),
-    ...growStep(work, memory, context),
+    ...scaleUpSteps(work, memory, context),
     ...createRescheduleSteps(work),
   ];
 }
 
-function holdStep(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): Step {
+function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepState, context: ScenarioContext): Step {
   const identity = identityOf(work, context);
   const target = work.groups.map(({ name }) => name).join(', ');
   return {
@@ -51,7 +55,7 @@ function holdStep(work: ReplacementWork, memory: ReplacementMemory, context: Sce
               nodes.filter(({ group }) => group === name).map(({ instanceId }) => instanceId),
             ),
           })),
-          dead: nodesOf(work, 'dead'),
+          dead: listWaveNodes(work, 'dead'),
         }),
     },
     run: () =>
@@ -62,11 +66,15 @@ function holdStep(work: ReplacementWork, memory: ReplacementMemory, context: Sce
   };
 }
 
-function growStep(work: ReplacementWork, memory: ReplacementMemory, context: ScenarioContext): readonly Step[] {
+function scaleUpSteps(
+  work: ReplacementPlanData,
+  memory: ReplacementStepState,
+  context: ScenarioContext,
+): readonly Step[] {
   const growing = work.groups.flatMap(({ name, desired, grownTo, ready, members }) => {
     if (grownTo === null || grownTo <= desired) return [];
     // Do not wait for NotReady members that are not replaced, such as partitioned ones.
-    const replaced = nodesOf(work, 'dead').filter(
+    const replaced = listWaveNodes(work, 'dead').filter(
       (dead) => dead.group === name && members.includes(dead.instanceId),
     ).length;
     return [{ name, desired: grownTo, ready: ready + replaced + grownTo - desired }];
@@ -87,7 +95,7 @@ function growStep(work: ReplacementWork, memory: ReplacementMemory, context: Sce
           groups: growing.map(({ name, desired }) => ({ name, desired })),
           absolute: true,
         });
-        const line = await waitFor(work, growing, context);
+        const line = await waitForReplacements(work, growing, context);
         memory.grown = true;
         return line;
       },

@@ -6,7 +6,7 @@ import { formatNames } from './fence-plan.ts';
 import { createRescheduleChecks } from './fence-steps.ts';
 import { createKarpenterChecks } from './karpenter-steps.ts';
 import type { NodeFacts } from './model.ts';
-import { type GroupPlan, nodesOf, type ReplacementMemory, type ReplacementWork } from './model.ts';
+import { type GroupPlan, listWaveNodes, type ReplacementPlanData, type ReplacementStepState } from './model.ts';
 import { readGroups, readNodes } from './proxies.ts';
 import { unreplaceableRemarks } from './skipped-nodes.ts';
 
@@ -14,15 +14,18 @@ import { unreplaceableRemarks } from './skipped-nodes.ts';
  * Runs after the groups are released. Checks capacity, node readiness, and that dead nodes are empty. The group checks
  * share one read.
  */
-export function checks(work: ReplacementWork, memory: ReplacementMemory): readonly Check[] {
-  let cached: Promise<Seen> | null = null;
+export function checks(work: ReplacementPlanData, memory: ReplacementStepState): readonly Check[] {
+  let cached: Promise<ClusterState> | null = null;
   const readState = () => {
-    cached ??= lookAt(work);
+    cached ??= readClusterState(work);
     return cached;
   };
   return [
-    ...work.groups.flatMap((group) => [capacity(memory, group, readState), ...bystanders(work, group, readState)]),
-    ...(work.groups.length === 0 ? [] : [left(work, readState)]),
+    ...work.groups.flatMap((group) => [
+      createCapacityCheck(memory, group, readState),
+      ...createOtherMembersChecks(work, group, readState),
+    ]),
+    ...(work.groups.length === 0 ? [] : [createDeadNodesEmptyCheck(work, readState)]),
     ...createKarpenterChecks(work),
     ...createRescheduleChecks(work),
     ...createUnreplaceableChecks(work),
@@ -30,7 +33,7 @@ export function checks(work: ReplacementWork, memory: ReplacementMemory): readon
 }
 
 /** Replacing the other nodes does not make the run `recovered` while one of these is down. */
-function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementWork): readonly Check[] {
+function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementPlanData): readonly Check[] {
   if (unreplaceable === undefined) return [];
   const about = { claim: 'ready', target: 'nodes that Rekindle cannot replace', source: 'GET nodes' } as const;
   const run = async (): Promise<Evidence> => {
@@ -66,16 +69,20 @@ export function getOutcomeScope({ autoScalingGroups }: NodeReplacementInput, { c
   };
 }
 
-type Seen = Awaited<ReturnType<typeof lookAt>>;
+type ClusterState = Awaited<ReturnType<typeof readClusterState>>;
 
-async function lookAt(work: ReplacementWork) {
+async function readClusterState(work: ReplacementPlanData) {
   const { cluster, region } = work;
   const names = work.groups.map(({ name }) => name);
   const { groups } = await readGroups({ cluster, region, groups: names, instanceIds: [] });
   return { groups, nodes: await readNodes({ cluster, named: [] }) };
 }
 
-function capacity(memory: ReplacementMemory, planned: GroupPlan, readState: () => Promise<Seen>): Check {
+function createCapacityCheck(
+  memory: ReplacementStepState,
+  planned: GroupPlan,
+  readState: () => Promise<ClusterState>,
+): Check {
   const { name } = planned;
   const about = {
     claim: 'restored',
@@ -100,10 +107,10 @@ function capacity(memory: ReplacementMemory, planned: GroupPlan, readState: () =
 }
 
 /** Checks that the members that were not replaced are still Ready. */
-function bystanders(
-  work: ReplacementWork,
+function createOtherMembersChecks(
+  work: ReplacementPlanData,
   { name, members, leftAlone, desired }: GroupPlan,
-  readState: () => Promise<Seen>,
+  readState: () => Promise<ClusterState>,
 ): readonly Check[] {
   const replaced = new Set(work.waves.flatMap(({ nodes }) => nodes.map(({ instanceId }) => instanceId)));
   const others = members.filter((id) => !replaced.has(id) && !leftAlone.includes(id));
@@ -132,12 +139,12 @@ function bystanders(
 }
 
 /** Nodes that report a problem are listed in full, Ready or not. */
-function readyIds({ ready, nodes }: Seen['nodes']): readonly string[] {
+function readyIds({ ready, nodes }: ClusterState['nodes']): readonly string[] {
   const inFull = nodes.filter((node) => node.ready === 'True').map(({ instanceId }) => instanceId);
   return [...ready.map(([instanceId]) => instanceId), ...inFull].flatMap((id) => id ?? []);
 }
 
-function left(work: ReplacementWork, readState: () => Promise<Seen>): Check {
+function createDeadNodesEmptyCheck(work: ReplacementPlanData, readState: () => Promise<ClusterState>): Check {
   const about = {
     claim: 'ready',
     target: `cluster ${work.cluster}`,
@@ -147,7 +154,7 @@ function left(work: ReplacementWork, readState: () => Promise<Seen>): Check {
     ...about,
     run: async (): Promise<Evidence> => {
       const { nodes, pending } = (await readState()).nodes;
-      const dead = new Set(nodesOf(work, 'dead').map(({ nodeUid }) => nodeUid));
+      const dead = new Set(listWaveNodes(work, 'dead').map(({ nodeUid }) => nodeUid));
       const busy = nodes.filter(({ uid, pods, attachments }) => dead.has(uid) && pods + attachments > 0);
       const waiting = pending.map(({ cause, count, examples }) => `${count} for ${cause} (${examples.join(', ')})`);
       const rest =

@@ -1,5 +1,5 @@
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import type { ReplacementWork, Wave } from './model.ts';
+import type { ReplacementPlanData, Wave } from './model.ts';
 import {
   clearNodes,
   drainNodes,
@@ -14,7 +14,7 @@ import {
 } from './proxies.ts';
 
 interface WaveContext {
-  readonly work: ReplacementWork;
+  readonly work: ReplacementPlanData;
   readonly wave: Wave;
   readonly context: ScenarioContext;
   /** From 1. */
@@ -24,7 +24,7 @@ interface WaveContext {
   readonly target: string;
 }
 
-export function waveSteps(work: ReplacementWork, index: number, context: ScenarioContext): readonly Step[] {
+export function waveSteps(work: ReplacementPlanData, index: number, context: ScenarioContext): readonly Step[] {
   const wave = work.waves[index];
   if (wave === undefined) return [];
   const number = index + 1;
@@ -34,14 +34,14 @@ export function waveSteps(work: ReplacementWork, index: number, context: Scenari
     context,
     number,
     title: `Wave ${number} of ${work.waves.length}`,
-    target: targetOf(wave),
+    target: describeWaveNodes(wave),
   };
   return wave.kind === 'dead'
-    ? [launchStep(about), fenceStep(about), retireStep(about), emptyStep(about)]
-    : [launchStep(about), drainStep(about), retireStep(about)];
+    ? [launchStep(about), fenceStep(about), terminateStep(about), emptyStep(about)]
+    : [launchStep(about), drainStep(about), terminateStep(about)];
 }
 
-export function identityOf({ cluster, region }: ReplacementWork, { recoveryId, workflowId }: ScenarioContext) {
+export function identityOf({ cluster, region }: ReplacementPlanData, { recoveryId, workflowId }: ScenarioContext) {
   return { cluster, region, recoveryId, workflowId };
 }
 
@@ -58,7 +58,7 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
     run: async () => {
       const groups = wave.groups.map(({ name, desired }) => ({ name, desired }));
       await raiseCapacity({ ...identityOf(work, context), groups });
-      return waitFor(work, wave.groups, context);
+      return waitForReplacements(work, wave.groups, context);
     },
   };
 }
@@ -77,7 +77,7 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
       run: () => unfenceNodes({ cluster: work.cluster, recoveryId: context.recoveryId }),
     },
     run: async () => {
-      const fenced = await fenceNodes({ ...identityOf(work, context), nodes: refsOf(wave) });
+      const fenced = await fenceNodes({ ...identityOf(work, context), nodes: toNodeRefs(wave) });
       // Clear before terminating: the taint is deleted with the Node, and volumes would then detach only after six
       // minutes.
       return `${fenced}; ${await clear(work, wave, context, 'fenced')}`;
@@ -100,12 +100,12 @@ function drainStep({ work, wave, context, number, title, target }: WaveContext):
     },
     run: () => {
       const { region: _region, ...identity } = identityOf(work, context);
-      return drainNodes({ ...identity, nodes: refsOf(wave), limitSeconds: work.drainTimeoutSeconds });
+      return drainNodes({ ...identity, nodes: toNodeRefs(wave), limitSeconds: work.drainTimeoutSeconds });
     },
   };
 }
 
-function retireStep({ work, wave, context, number, title, target }: WaveContext): Step {
+function terminateStep({ work, wave, context, number, title, target }: WaveContext): Step {
   const { kind, nodes } = wave;
   return {
     id: `retire-${number}`,
@@ -120,7 +120,7 @@ function retireStep({ work, wave, context, number, title, target }: WaveContext)
       const identity = identityOf(work, context);
       const ended = await retireMachines({ ...identity, nodes, as: kind, limitSeconds: limits.terminated });
       // Instances that were only impaired are terminated by now, so their nodes can be fenced.
-      if (kind === 'dead') await fenceNodes({ ...identity, nodes: refsOf(wave) });
+      if (kind === 'dead') await fenceNodes({ ...identity, nodes: toNodeRefs(wave) });
       return ended;
     },
   };
@@ -147,18 +147,23 @@ function emptyStep({ work, wave, context, number, title, target }: WaveContext):
   };
 }
 
-function clear(work: ReplacementWork, wave: Wave, context: ScenarioContext, which: 'fenced' | 'all'): Promise<string> {
+function clear(
+  work: ReplacementPlanData,
+  wave: Wave,
+  context: ScenarioContext,
+  which: 'fenced' | 'all',
+): Promise<string> {
   return clearNodes({
     ...identityOf(work, context),
-    nodes: refsOf(wave),
+    nodes: toNodeRefs(wave),
     which,
     patienceSeconds: work.stuckPodSeconds,
     limitSeconds: work.stuckPodSeconds + limits.empty,
   });
 }
 
-export function waitFor(
-  work: ReplacementWork,
+export function waitForReplacements(
+  work: ReplacementPlanData,
   groups: Wave['groups'],
   { recoveryId }: ScenarioContext,
 ): Promise<string> {
@@ -176,11 +181,11 @@ export function waitFor(
   });
 }
 
-function refsOf({ nodes }: Wave) {
+function toNodeRefs({ nodes }: Wave) {
   return nodes.map(({ node, nodeUid, instanceId }) => ({ node, nodeUid, instanceId }));
 }
 
-function targetOf({ nodes }: Wave): string {
+function describeWaveNodes({ nodes }: Wave): string {
   const names = nodes.slice(0, 5).map(({ node }) => node);
   return nodes.length > 5 ? `${names.join(', ')} and ${nodes.length - 5} more` : names.join(', ');
 }

@@ -13,13 +13,16 @@ export interface Candidate extends PlannedNode {
   readonly ready: boolean;
 }
 
-type Placed = Pick<Candidate, 'instanceId' | 'zone' | 'pods'>;
+type ZonedNode = Pick<Candidate, 'instanceId' | 'zone' | 'pods'>;
 
 /** Splits nodes into waves within the limits, round-robin across zones so that no zone waits for another. Pure. */
-export function splitIntoWaves<T extends Placed>(nodes: readonly T[], limits: WaveLimits): readonly (readonly T[])[] {
+export function splitIntoWaves<T extends ZonedNode>(
+  nodes: readonly T[],
+  limits: WaveLimits,
+): readonly (readonly T[])[] {
   const waves: T[][] = [];
   let pods = 0;
-  for (const node of inTurn(nodes)) {
+  for (const node of interleaveZones(nodes)) {
     const last = waves.at(-1);
     if (last === undefined || last.length >= limits.nodes || pods + node.pods > limits.pods) {
       waves.push([node]);
@@ -32,7 +35,7 @@ export function splitIntoWaves<T extends Placed>(nodes: readonly T[], limits: Wa
   return waves;
 }
 
-function inTurn<T extends Placed>(nodes: readonly T[]): readonly T[] {
+function interleaveZones<T extends ZonedNode>(nodes: readonly T[]): readonly T[] {
   const zones = [...new Set(nodes.map(({ zone }) => zone))].sort();
   const queues = zones.map((zone) =>
     nodes.filter((one) => one.zone === zone).sort((left, right) => left.instanceId.localeCompare(right.instanceId)),
@@ -67,7 +70,7 @@ export function planWaves(
       const most = kind === 'dead' ? group.desired : group.desired + launched;
       return [{ name, desired: group.desired + launched, ready: Math.min(most, group.ready + before + own.length) }];
     });
-    return { kind, nodes: nodes.map(plannedOf), groups: parts };
+    return { kind, nodes: nodes.map(toPlannedNode), groups: parts };
   };
   return [
     ...splitIntoWaves(dead, limits).map((nodes) => plan('dead', nodes)),
@@ -75,6 +78,6 @@ export function planWaves(
   ];
 }
 
-function plannedOf({ pods: _pods, ready: _ready, ...planned }: Candidate): PlannedNode {
+function toPlannedNode({ pods: _pods, ready: _ready, ...planned }: Candidate): PlannedNode {
   return planned;
 }

@@ -8,12 +8,12 @@ import { failureFacts } from '../../engine/failure.ts';
 import { admitRecovery } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
-import { isUsable } from '../../shared/velero/newest-holding.ts';
+import { isUsable } from '../../shared/velero/find-backup.ts';
 import type { CrossClusterRestoreInput } from '../cross-cluster-restore/contract.ts';
-import { type CrossFacts, type CrossWork, scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
+import { type CrossFacts, type CrossPlanData, scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
 import type { RecoveryDrillInput } from './contract.ts';
 
-import { checkClusterIsolation } from './judge-ground.ts';
+import { checkClusterIsolation } from './isolation.ts';
 import type { DrillFacts } from './model.ts';
 import { newRecord } from './model.ts';
 import {
@@ -51,7 +51,7 @@ export function namesInDrill(namespaces: readonly string[], taken: readonly stri
  */
 export async function assess(admitted: Admitted<RecoveryDrillInput>, context: ScenarioContext): Promise<DrillFacts> {
   try {
-    return await look(admitted, context);
+    return await collectFacts(admitted, context);
   } catch (error) {
     const { ends, code, message, next } = failureFacts(error);
     if (isCancellation(error) || ends) throw error;
@@ -70,7 +70,10 @@ export async function assess(admitted: Admitted<RecoveryDrillInput>, context: Sc
 }
 
 /** Checks first that the two clusters are distinct, and plans the restore only then. */
-async function look({ input, settings }: Admitted<RecoveryDrillInput>, context: ScenarioContext): Promise<DrillFacts> {
+async function collectFacts(
+  { input, settings }: Admitted<RecoveryDrillInput>,
+  context: ScenarioContext,
+): Promise<DrillFacts> {
   const { cluster: source, drillCluster: cluster } = input;
   const { criticalNamespaces } = await readVeleroSettings({ cluster: source });
   const store = await readBackupStore({ cluster: source });
@@ -113,7 +116,7 @@ async function planRestore(
   { names, store, recoveryId }: Wanted,
   context: ScenarioContext,
   empty: readonly string[] = [],
-): Promise<{ restore: Verdict<CrossWork>; restoreFacts: CrossFacts }> {
+): Promise<{ restore: Verdict<CrossPlanData>; restoreFacts: CrossFacts }> {
   const { cluster: fromCluster, drillCluster: toCluster } = input;
   const namespaces = Object.keys(names);
   const renamed = Object.fromEntries(Object.entries(names).filter(([from, to]) => from !== to));
@@ -122,7 +125,7 @@ async function planRestore(
     ...{ cluster: toCluster, fromCluster, toCluster, namespaces },
     backup: drawn ?? input.backup ?? 'latest',
     ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
-    modifiers: heldBack,
+    modifiers: isolationModifiers,
   };
   const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };
   const admitted = (await admitRecovery(request)) as Admitted<CrossClusterRestoreInput>;
@@ -172,7 +175,7 @@ function rule(groupResource: string, patch: object): Rule {
  * Changes in addition to those of every cross-cluster restore (CronJobs, load balancers, Ingresses, DNS records).
  * NetworkPolicies are additive, so restored ones must select no pod, or they could reopen egress.
  */
-export const heldBack: readonly Rule[] = [
+export const isolationModifiers: readonly Rule[] = [
   rule('serviceaccounts', { metadata: { annotations: { 'eks.amazonaws.com/role-arn': null } } }),
   rule('networkpolicies.networking.k8s.io', {
     spec: { podSelector: { matchLabels: { 'rekindle.io/drill': 'none' } } },

@@ -1,12 +1,12 @@
 import { sleep } from '@temporalio/workflow';
-import type { DrillRemains } from '../../../activities/drills/contract.ts';
+import type { DrillResources } from '../../../activities/drills/contract.ts';
 import type { SettledRestores } from '../../../activities/restore/core/contract.ts';
 import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { settleRestores, limits as velero } from '../../shared/velero/proxies.ts';
 import { releaseSnapshots } from '../cross-cluster-restore/part.ts';
 import { directName } from '../namespace-restore/part.ts';
-import type { DrillMemory, DrillWork } from './model.ts';
+import type { DrillPlanData, DrillStepState } from './model.ts';
 import { findDrillRemains, limits, removeDrillRemains } from './proxies.ts';
 
 /**
@@ -23,8 +23,8 @@ const pause = '3 seconds';
  * after any step, because it finds resources by label and tag.
  */
 export async function cleanUp(
-  work: DrillWork,
-  memory: DrillMemory,
+  work: DrillPlanData,
+  memory: DrillStepState,
   context: ScenarioContext,
 ): Promise<string | { readonly left: string }> {
   let settled = await settle(work, memory, context);
@@ -36,10 +36,10 @@ export async function cleanUp(
   // PVCs are deleted.
   const all = [own];
   for (const child of memory.children) all.push((await remove(work, child, memory.volumeIds, context)).remains);
-  const remains = together(all);
+  const remains = mergeRemains(all);
   const listed = await settle(work, memory, context);
   const restored = restoreNames(memory, context.recoveryId).length > 0;
-  const cleanup = judgeCleanup(work, remains, restored ? listed : null, memory.volumeIds);
+  const cleanup = checkCleanup(work, remains, restored ? listed : null, memory.volumeIds);
   memory.record = { ...memory.record, cleanup };
   context.record(memory.record);
   const left = cleanup.filter(({ outcome }) => outcome !== 'proved');
@@ -51,7 +51,7 @@ export async function cleanUp(
  * Cleans up after drills that were terminated or could not reach their cluster. The lease guarantees that none is
  * running.
  */
-export async function removeLeftovers(work: DrillWork, context: ScenarioContext): Promise<string> {
+export async function removeLeftovers(work: DrillPlanData, context: ScenarioContext): Promise<string> {
   for (const recoveryId of work.leftovers) {
     context.report(`Taking away what drill ${recoveryId} left`);
     await remove(work, recoveryId, [], context);
@@ -62,11 +62,11 @@ export async function removeLeftovers(work: DrillWork, context: ScenarioContext)
 
 /** Appends the volumes that it finds to `volumeIds`. */
 async function remove(
-  { cluster, store, restore: { restore } }: DrillWork,
+  { cluster, store, restore: { restore } }: DrillPlanData,
   recoveryId: string,
   volumeIds: string[],
   context: ScenarioContext,
-): Promise<{ readonly remains: DrillRemains; readonly told: string }> {
+): Promise<{ readonly remains: DrillResources; readonly told: string }> {
   const { region, veleroNamespace } = restore;
   const find = async () => {
     const found = await findDrillRemains({ cluster, region, veleroNamespace, recoveryId, volumeIds, store });
@@ -93,7 +93,7 @@ async function remove(
   return { remains, told };
 }
 
-function together(all: readonly DrillRemains[]): DrillRemains {
+function mergeRemains(all: readonly DrillResources[]): DrillResources {
   return {
     namespaces: all.flatMap(({ namespaces }) => namespaces),
     volumes: all.flatMap(({ volumes }) => volumes),
@@ -108,18 +108,18 @@ function together(all: readonly DrillRemains[]): DrillRemains {
 }
 
 /** Objects in the source bucket are not counted, because the drill cannot delete them. */
-function countOf({ bucketObjects: _beyond, ...ours }: DrillRemains): number {
+function countOf({ bucketObjects: _beyond, ...ours }: DrillResources): number {
   return Object.values(ours).reduce((sum, list) => sum + list.length, 0);
 }
 
 /** The restore names that Velero or Rekindle put in the labels of restored objects. */
-function restoreNames({ restore: { restores, applied } }: DrillMemory, recoveryId: string): string[] {
+function restoreNames({ restore: { restores, applied } }: DrillStepState, recoveryId: string): string[] {
   return [...restores, ...(applied === undefined ? [] : [directName(recoveryId)])];
 }
 
 function settle(
-  { restore: { restore } }: DrillWork,
-  memory: DrillMemory,
+  { restore: { restore } }: DrillPlanData,
+  memory: DrillStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): Promise<SettledRestores> {
   const { cluster, veleroNamespace, region, artefactBucket: bucket } = restore;
@@ -140,9 +140,9 @@ function settle(
  * One finding for each kind of resource, from the listing after the clean-up. `listed` is null if no restore began;
  * restored objects are then not reported.
  */
-function judgeCleanup(
-  { cluster, store, restore }: Pick<DrillWork, 'cluster' | 'store' | 'restore'>,
-  remains: DrillRemains,
+function checkCleanup(
+  { cluster, store, restore }: Pick<DrillPlanData, 'cluster' | 'store' | 'restore'>,
+  remains: DrillResources,
   listed: SettledRestores | null,
   volumeIds: readonly string[],
 ): readonly DrillFinding[] {

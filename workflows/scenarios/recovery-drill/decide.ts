@@ -3,14 +3,14 @@ import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import { medians } from '../../engine/eta.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { identifyCrossRestore } from '../cross-cluster-restore/part.ts';
-import { noCancel } from '../namespace-restore/part.ts';
+import { noCancelWarning } from '../namespace-restore/part.ts';
 import { chaosOf } from './chaos/victim.ts';
 import type { RecoveryDrillInput } from './contract.ts';
-import { checkClusterIsolation } from './judge-ground.ts';
-import type { DrillFacts, DrillWork } from './model.ts';
+import { checkClusterIsolation } from './isolation.ts';
+import type { DrillFacts, DrillPlanData } from './model.ts';
 
 /** Plans the drill, or refuses if the drill cluster is unsuitable. Pure. */
-export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFacts): Verdict<DrillWork> {
+export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFacts): Verdict<DrillPlanData> {
   const { cluster: source, drillCluster: cluster } = input;
   const { ground, names, store, restore, earlier, silence } = facts;
   if (silence !== null)
@@ -53,7 +53,7 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   }
   // A drill is never promoted.
   const { followUp: _followUp, ...rehearsal } = restore.work;
-  const work: DrillWork = {
+  const work: DrillPlanData = {
     ...{ source, cluster, names, isolation },
     store: { region: store.region, bucket, ...(store.prefix !== undefined && { prefix: store.prefix }) },
     restore: rehearsal,
@@ -66,7 +66,7 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
 }
 
 function draftOf(
-  { source, cluster, names, restore, leftovers, previous, chaos }: DrillWork,
+  { source, cluster, names, restore, leftovers, previous, chaos }: DrillPlanData,
   base: PlanDraft,
   { store, earlier }: DrillFacts,
 ): PlanDraft {
@@ -102,13 +102,13 @@ function draftOf(
       ...(leftovers.length === 0 ? [] : [`First what earlier drills left is taken away: ${leftovers.join(', ')}`]),
       ...earlier.skipped.map((why) => `Not compared with an earlier drill: ${why}`),
       ...(previous.length === 0 ? ['There is no earlier drill to compare with'] : []),
-      ...base.warnings.filter((warning) => warning !== noCancel),
+      ...base.warnings.filter((warning) => warning !== noCancelWarning),
     ],
   };
 }
 
 /** What the plan hash covers. Earlier drills only give estimates and a comparison, and a plan exists only if every isolation check passed. Pure. */
-export function identifyPlan(work: DrillWork, { restoreFacts }: DrillFacts): unknown {
+export function identifyPlan(work: DrillPlanData, { restoreFacts }: DrillFacts): unknown {
   const { isolation: _isolation, previous: _previous, expected: _expected, chaos, restore, ...rest } = work;
   return {
     ...rest,

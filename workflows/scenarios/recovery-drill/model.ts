@@ -1,10 +1,10 @@
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
-import type { DrillGround, EarlierDrills, NamesInDrill } from '../../../activities/drills/contract.ts';
+import type { DrillClusterFacts, EarlierDrills, NamesInDrill } from '../../../activities/drills/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { DrillFinding, DrillRecord, EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
-import type { CrossFacts, CrossMemory, CrossWork } from '../cross-cluster-restore/part.ts';
+import type { CrossFacts, CrossPlanData, CrossStepState } from '../cross-cluster-restore/part.ts';
 import type { DrillKind } from './contract.ts';
 
 /** The input of `decide`. */
@@ -14,12 +14,12 @@ export interface DrillFacts {
   readonly store: BackupStoreFacts;
   readonly earlier: EarlierDrills;
   /** Null if no namespace is selected. */
-  readonly ground: DrillGround | null;
+  readonly ground: DrillClusterFacts | null;
   /** The control-plane hosts of the drill cluster, for `kind: etcd`. */
   readonly etcdHosts: readonly string[];
   readonly names: NamesInDrill;
   /** The restore's verdict; null if an earlier check rules out the drill. */
-  readonly restore: Verdict<CrossWork> | null;
+  readonly restore: Verdict<CrossPlanData> | null;
   /** The facts behind `restore`; absent if that is null. */
   readonly restoreFacts?: CrossFacts;
   /** Why the assessment failed; null if it succeeded. */
@@ -27,13 +27,13 @@ export interface DrillFacts {
 }
 
 /** The plan data that the steps need. JSON. */
-export interface DrillWork {
+export interface DrillPlanData {
   readonly source: string;
   readonly cluster: string;
   readonly names: NamesInDrill;
   /** The source cluster's Velero backup store. */
   readonly store: BackupStore;
-  readonly restore: CrossWork & { readonly kind: 'restore' };
+  readonly restore: CrossPlanData & { readonly kind: 'restore' };
   /** Ids of drills that ended without cleaning up. */
   readonly leftovers: readonly string[];
   /** The isolation checks that ran during the assessment. */
@@ -64,8 +64,8 @@ export interface LostVolume {
   readonly snapshotId: string | null;
 }
 
-export interface DrillMemory {
-  readonly restore: CrossMemory;
+export interface DrillStepState {
+  readonly restore: CrossStepState;
   record: DrillRecord;
   evidence: Evidence[];
   /** Ids of the drill's child recoveries. */

@@ -2,44 +2,44 @@ import { isCancellation } from '@temporalio/workflow';
 import type { CheckedData } from '../../../activities/drills/contract.ts';
 import type { DrillFinding, DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
-import { asRehearsed } from '../../engine/eta.ts';
+import { withMeasuredDuration } from '../../engine/eta.ts';
 import { EndedByStep, failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { verifyAll } from '../../engine/verify.ts';
-import { judgeAgainst, noBaseline, searchBaseline } from '../../shared/database-checks/check-recovered.ts';
+import { evaluateAgainstBaseline, noBaseline, searchBaseline } from '../../shared/database-checks/check-recovered.ts';
 import { scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
 import { chaosSteps } from './chaos/steps.ts';
 import { cleanUp, removeLeftovers } from './clean-up.ts';
-import { judgeProbe } from './judge-ground.ts';
-import type { DrillMemory, DrillWork } from './model.ts';
+import { evaluateProbe } from './isolation.ts';
+import type { DrillPlanData, DrillStepState } from './model.ts';
 import { checkDrillData, isolateNamespaces, limits, probeProduction } from './proxies.ts';
 
 /**
  * Creates isolated namespaces and verifies the isolation, runs the steps of a real cross-cluster restore, then checks
  * the result.
  */
-export function steps(work: DrillWork, memory: DrillMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): readonly Step[] {
   const restore = crossClusterRestore.steps(work.restore, memory.restore, context);
   const asDrilled = (step: Step): Step => ({
-    ...asRehearsed(step, work.expected),
+    ...withMeasuredDuration(step, work.expected),
     skippable: false,
-    run: () => endingDrill(step, memory, step.run),
+    run: () => endDrillOnFailure(step, memory, step.run),
   });
   return [
     prepareStep(work, memory, context),
-    proveStep(work, memory, context),
+    checkIsolationStep(work, memory, context),
     ...restore.map((step, index) => ({
       ...step,
       // The clean-up deletes everything, so the restore's own `revert` rollbacks are not needed.
       undo: step.undo?.kind === 'put-back' ? step.undo : null,
       run: () => {
-        if (index === 0) declare(memory, context);
+        if (index === 0) startRecoveryClock(memory, context);
         return step.run();
       },
     })),
     checkStep(work, memory, context),
     dataStep(work, memory, context),
-    outsideStep(work, memory, context),
+    recheckIsolationStep(work, memory, context),
     ...chaosSteps(work, memory, context),
   ].map(asDrilled);
 }
@@ -48,7 +48,7 @@ export function steps(work: DrillWork, memory: DrillMemory, context: ScenarioCon
  * A drill is unattended. A failure that would make a recovery wait for an operator ends the drill and triggers the
  * clean-up.
  */
-async function endingDrill(step: Step, memory: DrillMemory, run: () => Promise<string>): Promise<string> {
+async function endDrillOnFailure(step: Step, memory: DrillStepState, run: () => Promise<string>): Promise<string> {
   try {
     return await run();
   } catch (error) {
@@ -63,13 +63,13 @@ async function endingDrill(step: Step, memory: DrillMemory, run: () => Promise<s
 }
 
 /** Starts the recovery time clock. The earlier steps exist only in a drill. */
-function declare(memory: DrillMemory, context: ScenarioContext): void {
+function startRecoveryClock(memory: DrillStepState, context: ScenarioContext): void {
   if (memory.record.declaredAt !== null) return;
   memory.record = { ...memory.record, declaredAt: new Date(Date.now()).toISOString() };
   context.record(memory.record);
 }
 
-function prepareStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+function prepareStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   const { source, cluster, names, leftovers } = work;
   const { recoveryId, workflowId } = context;
   return {
@@ -87,13 +87,13 @@ function prepareStep(work: DrillWork, memory: DrillMemory, context: ScenarioCont
     run: async () => {
       context.record(memory.record);
       const before = await removeLeftovers(work, context);
-      const told = await isolateNamespaces({ source, cluster, namespaces: names, recoveryId, workflowId });
-      return `${before}${told}`;
+      const countPassed = await isolateNamespaces({ source, cluster, namespaces: names, recoveryId, workflowId });
+      return `${before}${countPassed}`;
     },
   };
 }
 
-function proveStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+function checkIsolationStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   const { source, cluster, names } = work;
   return {
     id: 'prove-isolation',
@@ -118,7 +118,7 @@ function proveStep(work: DrillWork, memory: DrillMemory, context: ScenarioContex
 }
 
 async function probe(
-  { source, cluster, names }: DrillWork,
+  { source, cluster, names }: DrillPlanData,
   { recoveryId, workflowId }: ScenarioContext,
   from: 'probe' | 'restored',
   limitSeconds: number,
@@ -127,19 +127,19 @@ async function probe(
     Object.values(names).map(async (namespace) => {
       const asked = { source, cluster, namespace, from, limitSeconds, recoveryId, workflowId };
       const when = from === 'probe' ? 'before anything is restored' : 'for what came back';
-      return judgeProbe(`production is out of reach of ${namespace} ${when}`, await probeProduction(asked));
+      return evaluateProbe(`production is out of reach of ${namespace} ${when}`, await probeProduction(asked));
     }),
   );
 }
 
-function note(memory: DrillMemory, context: ScenarioContext, findings: readonly DrillFinding[]): void {
+function note(memory: DrillStepState, context: ScenarioContext, findings: readonly DrillFinding[]): void {
   const asked = findings.map(({ question }) => question);
   const before = memory.record.isolation.filter(({ question }) => !asked.includes(question));
   memory.record = { ...memory.record, isolation: [...before, ...findings] };
   context.record(memory.record);
 }
 
-function checkStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+function checkStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'check-restored',
     title: 'Check what came back as the recovery itself does',
@@ -152,12 +152,12 @@ function checkStep(work: DrillWork, memory: DrillMemory, context: ScenarioContex
       const checks = crossClusterRestore.verify(work.restore, memory.restore, context);
       const evidence = await verifyAll(checks);
       memory.evidence = [...evidence];
-      return told(evidence);
+      return countPassed(evidence);
     },
   };
 }
 
-function dataStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+function dataStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'check-data',
     title: 'Ask the data by the checks of the inventory, and how old its newest row is',
@@ -173,13 +173,13 @@ function dataStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext
       const since = declaredAt === null ? null : (Date.now() - Date.parse(declaredAt)) / 1000;
       memory.record = { ...memory.record, recoveryTimeSeconds: since, ...recoveryPoint };
       context.record(memory.record);
-      return `${told(evidence)}; ${recoveryPoint.recoveryPointBasis}`;
+      return `${countPassed(evidence)}; ${recoveryPoint.recoveryPointBasis}`;
     },
   };
 }
 
 /** A restored policy or a privileged pod may have reopened egress. */
-function outsideStep(work: DrillWork, memory: DrillMemory, context: ScenarioContext): Step {
+function recheckIsolationStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'prove-still-isolated',
     title: 'Try to reach production from what came back',
@@ -208,7 +208,7 @@ function outsideStep(work: DrillWork, memory: DrillMemory, context: ScenarioCont
   };
 }
 
-function told(evidence: readonly Evidence[]): string {
+function countPassed(evidence: readonly Evidence[]): string {
   const proved = evidence.filter(({ outcome }) => outcome === 'proved').length;
   return `${proved} of ${evidence.length} claims proved`;
 }
@@ -223,8 +223,8 @@ export interface NamedData {
 
 /** Runs the source's checks on the restored data, against the source's last baseline before the backup. */
 async function checkNamedData(
-  { source, cluster, names: namespaces, restore: { restore } }: DrillWork,
-  { record: { declaredAt } }: DrillMemory,
+  { source, cluster, names: namespaces, restore: { restore } }: DrillPlanData,
+  { record: { declaredAt } }: DrillStepState,
   { recoveryId, settings }: ScenarioContext,
 ): Promise<NamedData> {
   const { dataFrom } = restore;
@@ -239,7 +239,7 @@ async function checkNamedData(
       claim: 'consistent',
       target: `check ${check.name} of ${check.namespace}`,
       source: check.kind,
-      ...judgeAgainst(check, answer, found),
+      ...evaluateAgainstBaseline(check, answer, found),
     };
   });
   return { evidence, recoveryPoint: recoveryPointOf(checked, dataFrom, declaredAt) };

@@ -2,20 +2,26 @@ import type { DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
-import type { DrillMemory, DrillWork } from './model.ts';
+import type { DrillPlanData, DrillStepState } from './model.ts';
 
 /** The evidence that the steps collected, the comparison with the targets, and the clean-up check. */
-export function verify({ cluster }: DrillWork, memory: DrillMemory, { settings }: ScenarioContext): readonly Check[] {
+export function verify(
+  { cluster }: DrillPlanData,
+  memory: DrillStepState,
+  { settings }: ScenarioContext,
+): readonly Check[] {
   const { record } = memory;
-  return [...memory.evidence, ...inTime(record, settings), cleanedUp(cluster, record.cleanup)].map((evidence) => ({
-    claim: evidence.claim,
-    target: evidence.target,
-    run: async () => evidence,
-  }));
+  return [...memory.evidence, ...checkTargets(record, settings), toCleanupEvidence(cluster, record.cleanup)].map(
+    (evidence) => ({
+      claim: evidence.claim,
+      target: evidence.target,
+      run: async () => evidence,
+    }),
+  );
 }
 
 /** One check for each target that the inventory sets. */
-export function inTime(measures: DrillMeasures, { targets }: Pick<RunSettings, 'targets'>): readonly Evidence[] {
+export function checkTargets(measures: DrillMeasures, { targets }: Pick<RunSettings, 'targets'>): readonly Evidence[] {
   const judged = (target: string, measured: number | null, wanted: number | null, source: string): Evidence[] => {
     if (wanted === null) return [];
     const outcome = measured === null ? 'unknown' : measured <= wanted ? 'proved' : 'disproved';
@@ -34,7 +40,7 @@ export function inTime(measures: DrillMeasures, { targets }: Pick<RunSettings, '
   ];
 }
 
-function cleanedUp(cluster: string, cleanup: DrillMemory['record']['cleanup']): Evidence {
+function toCleanupEvidence(cluster: string, cleanup: DrillStepState['record']['cleanup']): Evidence {
   const left = cleanup.filter(({ outcome }) => outcome !== 'proved');
   const outcome = cleanup.length === 0 ? 'unknown' : (left[0]?.outcome ?? 'proved');
   const shown = left.length === 0 ? cleanup : left;

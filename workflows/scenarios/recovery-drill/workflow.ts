@@ -7,11 +7,11 @@ import { assess } from './assess.ts';
 import type { RecoveryDrillInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import type { DrillFacts } from './model.ts';
-import { type DrillMemory, type DrillWork, newRecord } from './model.ts';
+import { type DrillPlanData, type DrillStepState, newRecord } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
-const scenario: Scenario<RecoveryDrillInput, DrillFacts, DrillWork, DrillMemory> = {
+const scenario: Scenario<RecoveryDrillInput, DrillFacts, DrillPlanData, DrillStepState> = {
   slug: 'recovery-drill',
   target: ({ cluster, drillCluster }) => `${cluster} in ${drillCluster}`,
   actsOn: ({ drillCluster }) => drillCluster,

@@ -15,23 +15,23 @@ import {
 } from '../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { decide } from './decide.ts';
-import { everyVolume } from './ebs/every-volume.ts';
+import { findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
 import { toSiblingRequest } from './lineage/siblings.ts';
 import type { RebindFacts } from './model.ts';
-import { orWithout, trySource, withOtherSources } from './sources/assess.ts';
-import { believed, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
+import { dryRunSource, readOptional, withOtherSources } from './sources/assess.ts';
+import { dropStaleVolume, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
 
 /**
  * Reads the input of `decide` without changing anything. Dry-runs the resulting changes in EC2 and the cluster, so
  * that the plan shows a missing permission, an unusable zone, a policy or a quota before approval.
  */
 export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
-  const facts = await withSiblings(admitted, await withOtherSources(admitted, await look(admitted)));
+  const facts = await withSiblings(admitted, await withOtherSources(admitted, await readFacts(admitted)));
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;
   const { work } = verdict;
-  const tried = await trySource(work, facts, context);
+  const tried = await dryRunSource(work, facts, context);
   // Runs that started before this patch skip the dry run.
   if (!patched('volume-rebind-dry-run')) return { ...facts, ...tried };
   const dryRun = await dryRunChanges(dryRunInput(work, context));
@@ -59,12 +59,14 @@ async function withSiblings(admitted: Admitted<VolumeRebindInput>, facts: Rebind
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed' || verdict.work.source.kind === 'ebs-volume') return facts;
   const unread = [...(facts.unread ?? [])];
-  const read = async (claim: string) => [{ claim, facts: await look(toSiblingRequest(admitted, claim)) }];
-  const siblings = await Promise.all(claims.map((claim) => orWithout(`PVC ${claim}`, () => read(claim), [], unread)));
+  const read = async (claim: string) => [{ claim, facts: await readFacts(toSiblingRequest(admitted, claim)) }];
+  const siblings = await Promise.all(
+    claims.map((claim) => readOptional(`PVC ${claim}`, () => read(claim), [], unread)),
+  );
   return { ...facts, siblings: siblings.flat(), unread };
 }
 
-async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts> {
+async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts> {
   const { input, settings } = admitted;
   const { cluster: name, namespace, pvc } = input;
   const { region, artefactBucket: bucket } = settings;
@@ -77,7 +79,7 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
   ];
   const unread: string[] = [];
   const definitions: ReadDefinitionsResult = incomplete
-    ? await orWithout(
+    ? await readOptional(
         'saved definitions',
         () => readDefinitions({ region, bucket, cluster: name, claim, preferKinds }),
         { found: null },
@@ -86,7 +88,7 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
     : { found: null };
   const kept = definitions.found;
   unread.push(...(definitions.skipped ?? []));
-  const saved = believed(kept?.definitions ?? [], cluster.claim);
+  const saved = dropStaleVolume(kept?.definitions ?? [], cluster.claim);
   const savedAt = kept?.savedAt ?? null;
   const doubt = saved.length > 0 && kept?.authenticity === 'unsigned' ? { savedByAnybody: kept.uri } : {};
   const none = { saved, savedAt, ...doubt, unread, ec2Volume: null, volumeIdBasis: null, ec2Snapshots: null } as const;
@@ -106,7 +108,7 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
     });
   // VolumeSnapshots are optional for EBS, because EC2 lists the snapshots itself.
   const clusterSnapshots =
-    route.kind === 'csi' ? await list() : await orWithout('VolumeSnapshots', list, noSnapshots, unread);
+    route.kind === 'csi' ? await list() : await readOptional('VolumeSnapshots', list, noSnapshots, unread);
   unread.push(...(clusterSnapshots.skipped ?? []));
   if (route.kind === 'csi') return { cluster, ...none, clusterSnapshots };
 
@@ -124,13 +126,13 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
   });
   const askShared = async () => (await findMoreSnapshots({ region, sharedBy: accounts })).shared ?? [];
   const shared =
-    accounts.length === 0 ? [] : await orWithout('snapshots that other accounts share', askShared, [], unread);
+    accounts.length === 0 ? [] : await readOptional('snapshots that other accounts share', askShared, [], unread);
   const ec2Snapshots = { ...found, shared };
   const copies: SnapshotSearchResult[] = [];
   for (const other of regions.filter((one) => one !== region)) {
     const nothing = { vantage: { ...ec2Snapshots.vantage, region: other }, candidates: [], missing: [] };
     const ask = () => findMoreSnapshots({ region: other, ...search, snapshotId: input.snapshotId ?? null });
-    copies.push(await orWithout(`snapshots in ${other}`, ask, nothing, unread));
+    copies.push(await readOptional(`snapshots in ${other}`, ask, nothing, unread));
   }
   // A snapshot records its volume id even if every object that named it was deleted. A copy has a dummy id.
   const remembered = ec2Snapshots.candidates.find(
@@ -150,5 +152,5 @@ async function look(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts>
     ec2Volume: volumeId === null ? null : await readVolume({ region, volumeId }),
     volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
   };
-  return { ...facts, ...(await everyVolume(admitted, facts)) };
+  return { ...facts, ...(await findRelatedVolumes(admitted, facts)) };
 }

@@ -1,6 +1,6 @@
 import type { NamedCluster } from '../../shared/by-hand/procedure.ts';
-import { type ByHand, listed, type Procedure } from '../../shared/by-hand/procedure.ts';
-import { makeClaim, makeVolume } from '../../shared/volumes/by-hand.ts';
+import { type ByHand, formatNames, type Procedure } from '../../shared/by-hand/procedure.ts';
+import { createClaimStep, createVolumeStep } from '../../shared/volumes/by-hand.ts';
 
 export const procedure: Procedure = {
   repairs: true,
@@ -37,7 +37,7 @@ ${kubectl} get pv "\${PV:?}" -o json > volume.json
 VOLUME=$(jq -r '.spec.csi.volumeHandle // .spec.awsElasticBlockStore.volumeID // empty | sub("^aws://[^/]*/"; "")' volume.json)
 echo "PersistentVolume $PV, EBS volume $VOLUME"`,
         note:
-          `Critical namespaces here: ${listed(namesOf(cluster), 'none in the inventory')}. If \`VOLUME\` does not begin with \`vol-\`, the volume is ` +
+          `Critical namespaces here: ${formatNames(listCriticalNamespaces(cluster), 'none in the inventory')}. If \`VOLUME\` does not begin with \`vol-\`, the volume is ` +
           'not EBS: restore it from a VolumeSnapshot of its own driver instead.',
       },
       {
@@ -98,7 +98,7 @@ ${kubectl} get nodes -L topology.kubernetes.io/zone`,
           `A zone of ${facts.region} in which the pod can run: if the old one has no ready node, set \`ZONE\` to another. \`SIZE\` is in GiB, and never less than ` +
           'that of the snapshot.',
       },
-      makeVolume(cluster),
+      createVolumeStep(cluster),
       {
         what: 'Write the new definition of the PersistentVolume, and read it.',
         commands: `
@@ -164,12 +164,12 @@ SIZE=`,
           'Snapshots without these tags name the PersistentVolume or the old volume; a Velero backup that holds the claim names them: ' +
           '`velero backup describe NAME --details`. `ZONE` is one in which the pod can run, `SIZE` is in GiB, not less than the snapshot’s.',
       },
-      makeVolume(cluster),
-      makeClaim(cluster),
+      createVolumeStep(cluster),
+      createClaimStep(cluster),
     ],
   };
 }
 
-function namesOf({ priorities }: NamedCluster): string[] {
+function listCriticalNamespaces({ priorities }: NamedCluster): string[] {
   return priorities.flatMap(({ namespaces }) => namespaces);
 }

@@ -4,13 +4,13 @@ import type {
   PersistentVolumeClaim,
 } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
-import { claimFromNothing, claimFromVolume } from '../../shared/volumes/claim-object.ts';
-import type { RebindFacts, RebindWork } from './model.ts';
+import { buildMinimalClaim, claimFromVolume } from '../../shared/volumes/claim-object.ts';
+import type { RebindFacts, RebindPlanData } from './model.ts';
 
 /** `going` means terminating, and `gone` deleted. */
-export type ClaimStanding = 'bound' | 'never-bound' | 'going' | 'gone';
+export type ClaimLifecycle = 'bound' | 'never-bound' | 'going' | 'gone';
 
-export function standingOf(claim: ClaimFacts['claim']): ClaimStanding {
+export function getClaimLifecycle(claim: ClaimFacts['claim']): ClaimLifecycle {
   if (claim === null) return 'gone';
   if (claim.terminating) return 'going';
   return claim.volumeName === null ? 'never-bound' : 'bound';
@@ -23,7 +23,7 @@ export interface FoundDefinition {
 }
 
 /** The most reliable remaining definition of the PVC, or null. Pure. */
-export function claimDefinition(
+export function findClaimDefinition(
   namespace: string,
   name: string,
   facts: ClaimFacts,
@@ -42,7 +42,7 @@ export function claimDefinition(
     return { definition: claimFromVolume(volume, namespace, name), basis: `PersistentVolume ${facts.volume.name}` };
   }
   if (snapshotSizeGiB === null) return null;
-  const definition = claimFromNothing(namespace, name, {
+  const definition = buildMinimalClaim(namespace, name, {
     accessModes: ['ReadWriteOnce'],
     storage: `${snapshotSizeGiB}Gi`,
     ...(facts.storageClass && { storageClassName: facts.storageClass.name }),
@@ -54,7 +54,7 @@ export function claimDefinition(
  * Warns that a recreated PVC has no ownerReferences: with a deleted owner it would be garbage-collected at once. A
  * StatefulSet restores its own reference. Null if there are no other owners.
  */
-export function ownersLeftOut({ metadata }: PersistentVolumeClaim): string | null {
+export function warnOfDroppedOwners({ metadata }: PersistentVolumeClaim): string | null {
   const lasting = (metadata.ownerReferences ?? []).filter(({ kind }) => kind !== 'StatefulSet');
   const owners = lasting.map(({ kind, name }) => `${kind} ${name}`);
   if (owners.length === 0) return null;
@@ -66,17 +66,17 @@ function asClaim(definition: unknown): PersistentVolumeClaim {
 }
 
 /** The PVC, then its PV: the order in which they would be reapplied. */
-export function definitionsToSave({ cluster, saved }: RebindFacts): RebindWork['save'] {
+export function definitionsToSave({ cluster, saved }: RebindFacts): RebindPlanData['save'] {
   const live = [cluster.claim?.definition, cluster.volume?.definition].filter((definition) => definition !== undefined);
-  return live.length > 0 ? (live as unknown as RebindWork['save']) : saved;
+  return live.length > 0 ? (live as unknown as RebindPlanData['save']) : saved;
 }
 
-export function databaseOf({ cluster }: RebindFacts): RebindWork['database'] {
+export function findDatabase({ cluster }: RebindFacts): RebindPlanData['database'] {
   const found = cluster.consumers.find(({ database }) => database !== null)?.database ?? null;
   return found === null ? null : { kind: found.kind, container: found.container };
 }
 
-export function oldVolumeOf({ volume }: ClaimFacts): RebindWork['oldVolume'] {
+export function getOldVolume({ volume }: ClaimFacts): RebindPlanData['oldVolume'] {
   if (volume === null) return null;
   const { name, uid, reclaimPolicy, definition } = volume;
   return { name, uid, reclaimPolicy, definition: definition as unknown as PersistentVolume };

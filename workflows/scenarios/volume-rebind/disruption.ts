@@ -18,11 +18,11 @@ export function findDisruptions(
   return workloads.flatMap((held) => {
     const consumer = consumers.find(({ uid }) => uid === held.workload.uid);
     if (consumer === undefined) return [];
-    return held.pod === undefined ? ofScaleDown(consumer, force) : ofPodRestart(consumer, held.pod.name);
+    return held.pod === undefined ? findScaleDownRisks(consumer, force) : findRestartRisks(consumer, held.pod.name);
   });
 }
 
-function ofPodRestart({ blockingBudgets = [], member, pods }: Consumer, pod: string): Disruption[] {
+function findRestartRisks({ blockingBudgets = [], member, pods }: Consumer, pod: string): Disruption[] {
   const found = blockingBudgets.map((budget) => ({
     key: `budget/${budget}`,
     message: `PodDisruptionBudget ${budget} does not allow the eviction of pod ${pod}, which is Ready; approving deletes the pod regardless`,
@@ -35,7 +35,7 @@ function ofPodRestart({ blockingBudgets = [], member, pods }: Consumer, pod: str
   return [...found, { key: isServing ? `predecessor/${pod}` : '', message, needsApproval: isServing }];
 }
 
-function ofScaleDown(consumer: Consumer, force: boolean): Disruption[] {
+function findScaleDownRisks(consumer: Consumer, force: boolean): Disruption[] {
   const {
     kind,
     namespace,

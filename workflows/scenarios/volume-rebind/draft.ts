@@ -1,13 +1,17 @@
-import type { CreationRehearsal } from '../../../activities/aws/ec2/contract.ts';
+import type { Ec2DryRunResult } from '../../../activities/aws/ec2/contract.ts';
 import type { ClaimState, DryRunOutcome, VolumeState } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
-import { claimGuards, releaseOf, volumeGuards } from '../../../contracts/finalizers.ts';
+import {
+  getFinalizerAdvice,
+  listBlockingPvcFinalizers,
+  listBlockingPvFinalizers,
+} from '../../../contracts/finalizers.ts';
 import type { PlanDraft, Precondition, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
 import { type Code, entryOf } from '../../../errors/codes.ts';
 import type { HeldWorkloadPlan, RebindFacts } from './model.ts';
 
 /** The time of the failure is unknown, so the data loss is at most the age of the snapshot. */
-export function recoveryPointOf(snapshot: string, startedAt: string | null, now: number): RecoveryPoint {
+export function computeRecoveryPoint(snapshot: string, startedAt: string | null, now: number): RecoveryPoint {
   if (startedAt === null) return { seconds: null, basis: `it is not known when ${snapshot} was taken` };
   const seconds = Math.max(0, Math.round((now - Date.parse(startedAt)) / 1000));
   return { seconds, basis: `${snapshot} was begun at ${startedAt}; what was written after that is lost` };
@@ -24,7 +28,7 @@ export interface DraftParts {
   /** Null if no CSI driver is required. */
   readonly driver: { readonly name: string; readonly installed: boolean } | null;
   /** The EC2 dry run; absent if no EBS volume is created. */
-  readonly rehearsal?: CreationRehearsal | undefined;
+  readonly rehearsal?: Ec2DryRunResult | undefined;
   /** Whether the dry run was of the snapshot fetch, which must precede the creation. */
   readonly fetches?: boolean;
   readonly dryRun: DryRunOutcome | undefined;
@@ -37,21 +41,21 @@ export interface DraftParts {
 }
 
 /** The plan text. Preconditions may contain values that change over time; warnings may not. Pure. */
-export function draftOf(parts: DraftParts): PlanDraft {
+export function draftPlan(parts: DraftParts): PlanDraft {
   const { summary, recoveryPoint, workloads, consumers, formerPolicy, doubts } = parts;
   return {
     summary,
     recoveryPoint,
-    preconditions: preconditionsOf(parts),
+    preconditions: listPreconditions(parts),
     warnings: [
       ...workloads.map(stopWarning),
-      ...consumers.filter(needsRest).map(({ kind, name, idleAutoscalers }) => {
+      ...consumers.filter(hasIdleAutoscaler).map(({ kind, name, idleAutoscalers }) => {
         return `autoscaler ${idleAutoscalers.join(', ')} of ${kind} ${name} rests while replicas are 0, and goes on afterwards`;
       }),
       formerPolicy === null || formerPolicy === 'Retain'
         ? null
         : `the new PersistentVolume is Retain; the old one was ${formerPolicy}: put that back once the data is judged good`,
-      notChecked(workloads, consumers),
+      warnOfUncheckedData(workloads, consumers),
       ...parts.warnings,
     ].filter((warning) => warning !== null),
     ...(doubts.length > 0 && { approvalBecause: doubts.join('; ') }),
@@ -59,7 +63,7 @@ export function draftOf(parts: DraftParts): PlanDraft {
 }
 
 /** Warns about checks that verification cannot make. */
-function notChecked(workloads: readonly HeldWorkloadPlan[], consumers: readonly Consumer[]): string | null {
+function warnOfUncheckedData(workloads: readonly HeldWorkloadPlan[], consumers: readonly Consumer[]): string | null {
   if (workloads.every(({ minimumReady }) => minimumReady === 0)) {
     return 'no pod will run on the claim: neither its mount nor the data on it is checked, so the recovery ends as partial';
   }
@@ -70,7 +74,7 @@ function notChecked(workloads: readonly HeldWorkloadPlan[], consumers: readonly 
     : `only the database of ${databases[0]} is checked, not of ${databases.slice(1).join(', ')}`;
 }
 
-function needsRest({ idleAutoscalers, means, member }: Consumer): boolean {
+function hasIdleAutoscaler({ idleAutoscalers, means, member }: Consumer): boolean {
   return idleAutoscalers.length > 0 && means.kind === 'scale' && (member === undefined || member.refusal !== undefined);
 }
 
@@ -84,7 +88,7 @@ function stopWarning({ workload, reconcilers, replicas, pod }: HeldWorkloadPlan)
     : `${target} is scaled to 0 and back to ${replicas}${also}`;
 }
 
-function preconditionsOf(parts: DraftParts): Precondition[] {
+function listPreconditions(parts: DraftParts): Precondition[] {
   const { recoveryPoint, targetSeconds, conditions = [], driver, rehearsal, dryRun, consumers, deleted } = parts;
   const held = consumers.flatMap(({ kind, name, heldBy, member }) => {
     const holders = [...heldBy, ...(member?.heldBy ?? [])];
@@ -125,10 +129,10 @@ function preconditionsOf(parts: DraftParts): Precondition[] {
             detail:
               rehearsal.outcome === 'accepted'
                 ? 'it accepts a dry run'
-                : `${rehearsal.code}: ${rehearsal.message}. ${adviceOf(rehearsal.code)}`,
+                : `${rehearsal.code}: ${rehearsal.message}. ${getAdvice(rehearsal.code)}`,
           },
         ]),
-    unguarded(deleted),
+    checkFinalizers(deleted),
     ...dryRunConditions(dryRun),
     {
       name: 'no other recovery holds the workload',
@@ -141,12 +145,17 @@ function preconditionsOf(parts: DraftParts): Precondition[] {
 }
 
 /** A finalizer that blocks a deletion would leave the workload stopped for nothing. */
-function unguarded({ volume, claim }: DraftParts['deleted']): Precondition {
+function checkFinalizers({ volume, claim }: DraftParts['deleted']): Precondition {
   const guards = [
-    ...volumeGuards(volume?.finalizers ?? []).map((finalizer) => ({ target: 'the old PersistentVolume', finalizer })),
-    ...claimGuards(claim?.finalizers ?? []).map((finalizer) => ({ target: 'the old claim', finalizer })),
+    ...listBlockingPvFinalizers(volume?.finalizers ?? []).map((finalizer) => ({
+      target: 'the old PersistentVolume',
+      finalizer,
+    })),
+    ...listBlockingPvcFinalizers(claim?.finalizers ?? []).map((finalizer) => ({ target: 'the old claim', finalizer })),
   ];
-  const lines = guards.map(({ target, finalizer }) => `${target} carries ${finalizer} (${releaseOf(finalizer)})`);
+  const lines = guards.map(
+    ({ target, finalizer }) => `${target} carries ${finalizer} (${getFinalizerAdvice(finalizer)})`,
+  );
   return {
     name: 'no unknown finalizer on what is deleted',
     blocking: true,
@@ -162,19 +171,19 @@ export function unreadWarnings({ unread = [] }: Pick<RebindFacts, 'unread'>): re
 }
 
 /** Maximum number of distinct rejections listed. */
-const mostTold = 3;
+const maxListedReasons = 3;
 
 /** Turns the server-side dry run into preconditions. Pure. */
 export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Precondition[] {
   if (dryRun === undefined) return [];
   const { asked, refused, unanswered } = dryRun;
   // A change and its rollback are often rejected for the same reason.
-  const reasons = [...new Set(refused.map(({ code, message }) => `${message}. ${adviceOf(code)}`))];
-  const lines = reasons.slice(0, mostTold).map((reason) => {
-    const changes = refused.filter(({ code, message }) => reason === `${message}. ${adviceOf(code)}`);
+  const reasons = [...new Set(refused.map(({ code, message }) => `${message}. ${getAdvice(code)}`))];
+  const lines = reasons.slice(0, maxListedReasons).map((reason) => {
+    const changes = refused.filter(({ code, message }) => reason === `${message}. ${getAdvice(code)}`);
     return `${changes.map(({ change }) => change).join('; ')}: ${reason}`;
   });
-  if (reasons.length > mostTold) lines.push(`and ${reasons.length - mostTold} more reasons`);
+  if (reasons.length > maxListedReasons) lines.push(`and ${reasons.length - maxListedReasons} more reasons`);
   const accepted = `it accepts ${asked} changes as a dry run, those of the undo included; that the workload starts again is not tried`;
   return [
     {
@@ -199,6 +208,6 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
 }
 
 /** The registry's advice assumes a blocked step, so the part about `decide` is removed. */
-function adviceOf(code: Code): string {
+function getAdvice(code: Code): string {
   return entryOf(code).next.replace(/, then decide [^.]{1,60}\.$/, '.');
 }

@@ -3,7 +3,7 @@ import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
 import { volumeObject, zoneOfTemplate } from '../../shared/volumes/volume-object.ts';
 import { withLineage } from './lineage/record.ts';
-import type { EbsWork, HeldWorkloadPlan, RebindWork } from './model.ts';
+import type { EbsPlanData, HeldWorkloadPlan, RebindPlanData } from './model.ts';
 import { identityOf } from './model.ts';
 
 /**
@@ -16,12 +16,12 @@ export function holdInput({ workload, reconcilers, pod }: HeldWorkloadPlan): Dry
 }
 
 /** A PVC from a volumeClaimTemplate belongs to one pod, so there is at most one. */
-export function findHeldPod({ workloads }: RebindWork): { readonly heldPod?: string } {
+export function findHeldPod({ workloads }: RebindPlanData): { readonly heldPod?: string } {
   const heldPod = workloads.find(({ pod }) => pod !== undefined)?.pod?.name;
   return heldPod === undefined ? {} : { heldPod };
 }
 
-export function retainInput(work: RebindWork, context: RecoveryIdentity): DryRunInput['retain'] {
+export function retainInput(work: RebindPlanData, context: RecoveryIdentity): DryRunInput['retain'] {
   const { oldVolume } = work;
   if (oldVolume === null || oldVolume.reclaimPolicy === 'Retain') return null;
   return { ...identityOf(work, context), name: oldVolume.name, uid: oldVolume.uid };
@@ -29,7 +29,7 @@ export function retainInput(work: RebindWork, context: RecoveryIdentity): DryRun
 
 /** The name of the VolumeSnapshot is known only after the import. */
 export function recreateClaimInput(
-  work: RebindWork,
+  work: RebindPlanData,
   context: RecoveryIdentity,
   snapshotName: string | null,
 ): DryRunInput['recreateClaim'] {
@@ -45,7 +45,7 @@ export function recreateClaimInput(
 }
 
 export function restoreClaimInput(
-  work: RebindWork,
+  work: RebindPlanData,
   context: RecoveryIdentity,
 ): NonNullable<DryRunInput['restoreClaim']> {
   const { namespace, claim: name, undoClaim } = work;
@@ -58,7 +58,7 @@ export interface VolumeAndClaim {
 }
 
 export function swapInput(
-  work: EbsWork,
+  work: EbsPlanData,
   context: RecoveryIdentity,
   known: VolumeAndClaim,
 ): NonNullable<DryRunInput['swap']> {
@@ -74,7 +74,7 @@ export function swapInput(
 }
 
 export function restoreVolumeInput(
-  work: EbsWork,
+  work: EbsPlanData,
   context: RecoveryIdentity,
 ): NonNullable<DryRunInput['restoreVolume']> {
   const { oldVolume, volumeObject: plan, namespace, claim: name } = work;
@@ -82,7 +82,7 @@ export function restoreVolumeInput(
   return { ...identityOf(work, context), name: plan.name, original, claim: { namespace, name } };
 }
 
-function importInput(work: RebindWork, context: RecoveryIdentity): DryRunInput['importSnapshot'] {
+function importInput(work: RebindPlanData, context: RecoveryIdentity): DryRunInput['importSnapshot'] {
   const { source, namespace, claim } = work;
   return source.kind === 'csi-snapshot' ? { ...identityOf(work, context), namespace, claim, ...source.snapshot } : null;
 }
@@ -91,7 +91,7 @@ function importInput(work: RebindWork, context: RecoveryIdentity): DryRunInput['
 const unknownVolume = 'vol-00000000000000000';
 const unknownClaim = '00000000-0000-4000-8000-000000000000';
 
-export function dryRunInput(work: RebindWork, context: RecoveryIdentity): DryRunInput {
+export function dryRunInput(work: RebindPlanData, context: RecoveryIdentity): DryRunInput {
   const volumeId = work.source.kind === 'ebs-volume' ? work.source.volumeId : unknownVolume;
   return {
     ...identityOf(work, context),

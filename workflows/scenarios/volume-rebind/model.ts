@@ -1,6 +1,6 @@
 import type {
   CreateVolumeInput,
-  CreationRehearsal,
+  Ec2DryRunResult,
   SnapshotFetch,
   SnapshotSearchResult,
   VolumeFacts,
@@ -18,7 +18,7 @@ import type { PodHold, Reconciler, WorkloadRef } from '../../../activities/kuber
 import type { ClaimCopies, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
-import type { RevertMemory } from '../../shared/volumes/paused-workloads.ts';
+import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
 import type { Lineage } from './lineage/record.ts';
 
@@ -59,7 +59,7 @@ export interface RebindFacts {
   /** Sources that could not be read, one line each. */
   readonly unread?: readonly string[];
   /** The EC2 dry run of the planned creation; absent if none is planned. */
-  readonly rehearsal?: CreationRehearsal;
+  readonly rehearsal?: Ec2DryRunResult;
   /** The server-side dry run of the planned changes; absent if there is no plan. */
   readonly dryRun?: DryRunOutcome;
 }
@@ -97,7 +97,7 @@ export interface DatabasePlan {
   readonly container: string;
 }
 
-interface CommonWork {
+interface CommonPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly bucket: string;
@@ -139,7 +139,7 @@ interface NewClaim {
 }
 
 /** The recovery binds the PVC to an EBS volume through a new PV. */
-export interface EbsWork extends CommonWork {
+export interface EbsPlanData extends CommonPlanData {
   /** Null if the PVC is kept. */
   readonly newClaim: NewClaim | null;
   readonly volumeObject: VolumeObjectPlan;
@@ -147,28 +147,28 @@ export interface EbsWork extends CommonWork {
 }
 
 /** A new PVC names a VolumeSnapshot, and the driver provisions the volume and PV. */
-export interface SnapshotWork extends CommonWork {
+export interface CsiPlanData extends CommonPlanData {
   readonly newClaim: NewClaim;
   readonly volumeObject: null;
   readonly source: Extract<DataSource, { kind: 'csi-snapshot' }>;
 }
 
 /** A backup tool fills a volume in a scratch namespace, and a new PVC takes it over. */
-export interface CopyWork extends Omit<SnapshotWork, 'source'> {
+export interface CopyPlanData extends Omit<CsiPlanData, 'source'> {
   readonly source: Extract<DataSource, { kind: 'tool-copy' }>;
   /** The old PV, if EC2 confirms that its volume is lost. */
   readonly lostVolume: string | null;
 }
 
-export function isCopyWork(work: RebindWork): work is CopyWork {
+export function isCopyPlan(work: RebindPlanData): work is CopyPlanData {
   return work.source.kind === 'tool-copy';
 }
 
 /** The JSON input of the steps. It must not change while the plan waits for approval. */
-export type RebindWork = EbsWork | SnapshotWork | CopyWork;
+export type RebindPlanData = EbsPlanData | CsiPlanData | CopyPlanData;
 
 /** State that the steps record. */
-export interface RebindMemory extends RevertMemory {
+export interface RebindStepState extends RevertStepState {
   /** Incremented after a failed creation, whose client token cannot be reused. */
   attempt: number;
   /** The EBS id or CSI handle of the recovered volume; for a local volume, its PV name. */
@@ -187,11 +187,11 @@ export interface RebindMemory extends RevertMemory {
 }
 
 /** Identifies the recovery in every change to the cluster. */
-export function identityOf({ cluster }: RebindWork, { recoveryId, workflowId }: RecoveryIdentity) {
+export function identityOf({ cluster }: RebindPlanData, { recoveryId, workflowId }: RecoveryIdentity) {
   return { cluster, recoveryId, workflowId };
 }
 
-export function claimTarget({ namespace, claim }: RebindWork): string {
+export function claimTarget({ namespace, claim }: RebindPlanData): string {
   return `claim ${namespace}/${claim}`;
 }
 

@@ -2,8 +2,8 @@
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatStartCommand } from '../../../contracts/runbook.ts';
 import type { VolumeRebindInput } from './contract.ts';
-import type { RebindFacts, RebindWork } from './model.ts';
-import { amended } from './sources/offer.ts';
+import type { RebindFacts, RebindPlanData } from './model.ts';
+import { amendPlan } from './sources/offer.ts';
 
 /** Every option that says how to restore. */
 const options = ['snapshotId', 'volumeId', 'backup', 'prefer', 'zone', 'initializationRateMiBps'] as const;
@@ -17,10 +17,10 @@ export function formatCommand({
 }
 
 export function checkOptions(
-  verdict: Verdict<RebindWork>,
+  verdict: Verdict<RebindPlanData>,
   input: VolumeRebindInput,
   facts: RebindFacts,
-): Verdict<RebindWork> {
+): Verdict<RebindPlanData> {
   if (verdict.kind === 'refuse') return verdict;
   const given = options.filter((name) => input[name] !== undefined);
   if (verdict.kind === 'nothing-to-do') {
@@ -35,7 +35,7 @@ export function checkOptions(
   });
   // These two decide which data the PVC gets and where its pod runs. `backup` has its own rule.
   const material = unused.filter(({ name }) => name === 'snapshotId' || name === 'zone');
-  return amended(verdict, {
+  return amendPlan(verdict, {
     warnings: unused.map(({ message }) => message),
     doubts: material.map(({ message }) => message),
   });
@@ -46,7 +46,7 @@ function refuseIgnored(
   ignored: readonly Option[],
   input: VolumeRebindInput,
   facts: RebindFacts,
-): Verdict<RebindWork> {
+): Verdict<RebindPlanData> {
   const { cluster, namespace, pvc } = input;
   const values = Object.fromEntries(ignored.map((name) => [name, input[name]]));
   const { volume, zones } = facts.cluster;
@@ -65,7 +65,7 @@ function refuseIgnored(
   };
 }
 
-function findUnusedReason(name: Option, input: VolumeRebindInput, { source }: RebindWork): string | null {
+function findUnusedReason(name: Option, input: VolumeRebindInput, { source }: RebindPlanData): string | null {
   if (source.kind === 'ebs-volume') {
     const fix =
       input.volumeId === undefined

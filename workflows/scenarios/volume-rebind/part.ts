@@ -3,19 +3,19 @@ import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts'
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { VolumeRebindInput } from './contract.ts';
-import { approvedIfDoubtful, decide, identifyPlan } from './decide.ts';
-import type { RebindFacts, RebindMemory, RebindWork } from './model.ts';
+import { decide, identifyPlan, requireApprovalIfUnsigned } from './decide.ts';
+import type { RebindFacts, RebindPlanData, RebindStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
 export { quiesce } from './quiesce.ts';
 
-export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindWork, RebindMemory> = {
+export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, RebindStepState> = {
   slug: 'volume-rebind',
   checkpointed: true,
   target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
   assess,
-  decide: (admitted, facts, now) => approvedIfDoubtful(decide(admitted, facts, now), facts),
+  decide: (admitted, facts, now) => requireApprovalIfUnsigned(decide(admitted, facts, now), facts),
   identify: identifyPlan,
   // Two PVCs of one workload can be recovered in parallel, and share its scale-down.
   scopes: ({ namespace, claim }) => [`namespaces/${namespace}/claims/${claim}`],
@@ -33,7 +33,7 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindWork, Rebi
   restoredFrom,
 };
 
-function restoredFrom({ source, namespace, claim }: RebindWork): readonly string[] {
+function restoredFrom({ source, namespace, claim }: RebindPlanData): readonly string[] {
   switch (source.kind) {
     case 'ebs-volume':
       return [];

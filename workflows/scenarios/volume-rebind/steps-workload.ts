@@ -14,11 +14,11 @@ import {
   waitWorkloadReady,
 } from '../../shared/volumes/proxies.ts';
 import { findHeldPod, holdInput } from './effects.ts';
-import type { HeldWorkloadPlan, RebindMemory, RebindWork } from './model.ts';
+import type { HeldWorkloadPlan, RebindPlanData, RebindStepState } from './model.ts';
 import { claimTarget, identityOf } from './model.ts';
 
 /** Stops each workload. Replicas and paused controllers are restored however the run ends. */
-export function holdSteps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+export function holdSteps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   return work.workloads.map((held, index) => {
     const { replicas, pod } = held;
     const input = { ...identityOf(work, context), ...holdInput(held) };
@@ -54,7 +54,7 @@ export function holdSteps(work: RebindWork, memory: RebindMemory, context: Scena
   });
 }
 
-export function waitQuiet(work: RebindWork, memory: RebindMemory, context: ScenarioContext): Step {
+export function waitQuiet(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): Step {
   return {
     id: 'wait-quiet',
     title: 'Wait until nothing uses the claim',
@@ -67,7 +67,7 @@ export function waitQuiet(work: RebindWork, memory: RebindMemory, context: Scena
   };
 }
 
-async function ensureQuiet(work: RebindWork, memory: RebindMemory, context: ScenarioContext): Promise<string> {
+async function ensureQuiet(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): Promise<string> {
   const { cluster, namespace, claim, oldVolume, newClaim, workloads } = work;
   const { heldPod } = findHeldPod(work);
   if (memory.isStopUnsure) {
@@ -92,7 +92,12 @@ async function ensureQuiet(work: RebindWork, memory: RebindMemory, context: Scen
 }
 
 /** For steps that need the PVC unused. After a failure or a reverted stop, such a step first stops the workloads again. */
-export function whileStopped(step: Step, work: RebindWork, memory: RebindMemory, context: ScenarioContext): Step {
+export function whileStopped(
+  step: Step,
+  work: RebindPlanData,
+  memory: RebindStepState,
+  context: ScenarioContext,
+): Step {
   const run = async () => {
     if (memory.isStopUnsure) await ensureQuiet(work, memory, context);
     try {
@@ -107,7 +112,11 @@ export function whileStopped(step: Step, work: RebindWork, memory: RebindMemory,
 }
 
 /** The point of no return. The workload stays stopped until other recoveries that stopped it have finished. */
-export function startWorkloads(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+export function startWorkloads(
+  work: RebindPlanData,
+  memory: RebindStepState,
+  context: ScenarioContext,
+): readonly Step[] {
   if (work.workloads.length === 0) return [];
   return [
     {
@@ -137,7 +146,7 @@ export function startWorkloads(work: RebindWork, memory: RebindMemory, context: 
   ];
 }
 
-export function waitReady(work: RebindWork, { recoveryId }: ScenarioContext): readonly Step[] {
+export function waitReady(work: RebindPlanData, { recoveryId }: ScenarioContext): readonly Step[] {
   if (work.workloads.length === 0) return [];
   return [
     {
@@ -166,7 +175,7 @@ export function waitReady(work: RebindWork, { recoveryId }: ScenarioContext): re
   ];
 }
 
-export function readyInput(work: RebindWork, recoveryId: string) {
+export function readyInput(work: RebindPlanData, recoveryId: string) {
   const { cluster, namespace, claim, workloads } = work;
   return {
     cluster,
@@ -193,7 +202,7 @@ function idOf({ workload, pod }: HeldWorkloadPlan): string {
  * workflow ids.
  */
 async function releaseEnded(
-  { cluster }: RebindWork,
+  { cluster }: RebindPlanData,
   held: HeldWorkloadPlan,
   others: readonly RecoveryIdentity[] = [],
 ): Promise<readonly string[]> {

@@ -11,7 +11,7 @@ import { importSnapshot, replaceClaim } from './csi/steps.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
 import { withLineage } from './lineage/record.ts';
-import { claimTarget, identityOf, isCopyWork, type RebindMemory, type RebindWork } from './model.ts';
+import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { holdSteps, startWorkloads, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
 
@@ -20,7 +20,7 @@ import { holdSteps, startWorkloads, waitQuiet, waitReady, whileStopped } from '.
  * is set to Retain. Starting the workload is the point of no return, because the new volume then holds writes that
  * exist nowhere else.
  */
-export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+export function steps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   // The saved copy of the lineage outlives the PVC, the PV and the new volume.
   const save = work.save.map((definition) => withLineage(definition, work.lineage));
   const before = [...saveObjects({ ...work, save }, memory, context), ...retainOldVolume(work, context)];
@@ -29,7 +29,7 @@ export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioC
   const start = startWorkloads(work, memory, context);
   const ready = waitReady(work, context);
   const bound = waitBound(work, memory);
-  if (isCopyWork(work)) {
+  if (isCopyPlan(work)) {
     return [
       stageStep(work, memory, context),
       ...before,
@@ -62,7 +62,7 @@ export function steps(work: RebindWork, memory: RebindMemory, context: ScenarioC
 }
 
 /** Saves the definitions outside the cluster before anything is deleted. */
-function saveObjects(work: RebindWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+function saveObjects(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   if (work.save.length === 0) return [];
   return [
     {
@@ -101,7 +101,7 @@ function saveObjects(work: RebindWork, memory: RebindMemory, context: ScenarioCo
 }
 
 /** The first change to the cluster. After it, deleting the PVC or PV cannot delete the volume. */
-function retainOldVolume(work: RebindWork, context: ScenarioContext): readonly Step[] {
+function retainOldVolume(work: RebindPlanData, context: ScenarioContext): readonly Step[] {
   const { oldVolume, cluster } = work;
   const input = retainInput(work, context);
   if (oldVolume === null || input === null) return [];
@@ -127,7 +127,7 @@ function retainOldVolume(work: RebindWork, context: ScenarioContext): readonly S
   ];
 }
 
-function waitBound(work: RebindWork, memory: RebindMemory): Step {
+function waitBound(work: RebindPlanData, memory: RebindStepState): Step {
   const { cluster, namespace, claim, volumeObject } = work;
   return {
     id: 'wait-bound',

@@ -36,7 +36,7 @@ function routeOf(source: VolumeSource): StorageRoute {
 }
 
 /** Drops a saved PV if the PVC now names another one. */
-export function believed(
+export function dropStaleVolume(
   saved: readonly KubernetesDefinition[],
   claim: ClaimFacts['claim'],
 ): readonly KubernetesDefinition[] {

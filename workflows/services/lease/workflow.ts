@@ -15,7 +15,13 @@ import {
 } from '@temporalio/workflow';
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { AcquireAnswer, AcquireRequest, LeaseState } from '../../../contracts/lease/contract.ts';
-import { conflicts, granted, type Holding, sameHolder, without } from '../../../contracts/lease/contract.ts';
+import {
+  addHolding,
+  findConflicts,
+  type Holding,
+  removeHolding,
+  sameHolder,
+} from '../../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { checkFormat, formats } from '../../../errors/formats.ts';
 import { waiting } from '../../engine/retries.ts';
@@ -44,7 +50,7 @@ export async function clusterLease(state: LeaseState): Promise<void> {
     description: 'Grants the scopes when nobody else holds an overlapping one.',
     validator: refuseMalformed,
   });
-  setHandler(releaseUpdate, (holder) => hold(without(holdings, holder)), {
+  setHandler(releaseUpdate, (holder) => hold(removeHolding(holdings, holder)), {
     description: 'Gives back everything that the holder has.',
   });
   setHandler(holdingsQuery, () => holdings);
@@ -66,16 +72,16 @@ async function acquire(
 ): Promise<AcquireAnswer> {
   const alive: RecoveryIdentity[] = [];
   for (;;) {
-    const inTheWay = conflicts(current(), holder, scopes, within);
+    const inTheWay = findConflicts(current(), holder, scopes, within);
     if (inTheWay.length === 0) {
-      hold(granted(current(), holder, scopes));
+      hold(addHolding(current(), holder, scopes));
       return { granted: true };
     }
     const known = inTheWay.find((other) => alive.some((seen) => sameHolder(seen, other.holder)));
     if (known !== undefined) return { granted: false, heldBy: known.holder.workflowId };
     const asked = inTheWay.map((other) => other.holder);
     const ended = await endedAmong(asked);
-    for (const gone of ended) hold(without(current(), gone));
+    for (const gone of ended) hold(removeHolding(current(), gone));
     alive.push(...asked.filter((other) => !ended.some((gone) => sameHolder(gone, other))));
   }
 }

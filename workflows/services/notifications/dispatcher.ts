@@ -3,11 +3,11 @@ import type { CoordinationActivities } from '../../../activities/coordination/co
 import type { NotificationActivities } from '../../../activities/notifications/contract.ts';
 import {
   type Escalation,
-  isOfCluster,
+  isClusterNotice,
+  isSubscribed,
   isSuperseded,
   type Notice,
   type NotificationSettings,
-  wants,
 } from '../../../contracts/notifications/contract.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { failureFacts } from '../../engine/failure.ts';
@@ -24,7 +24,7 @@ const { sendNotification: sendOnce } = proxyActivities<NotificationActivities>({
 });
 
 /** Retried for a day, after which the notice is no longer useful. */
-const { sendNotification: sendPatiently } = proxyActivities<NotificationActivities>({
+const { sendNotification: sendWithRetries } = proxyActivities<NotificationActivities>({
   ...attempt,
   scheduleToCloseTimeout: '24 hours',
   retry: { initialInterval: '1 second', backoffCoefficient: 2, maximumInterval: '1 minute' },
@@ -33,7 +33,7 @@ const { sendNotification: sendPatiently } = proxyActivities<NotificationActiviti
 export const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));
 
 /** Receives a delivery status line for the recovery's report; null on success. */
-type Tell = (line: string | null) => void;
+type ReportStatus = (line: string | null) => void;
 
 /**
  * Delivers notices to one channel in order, so that an incident is not resolved before it is opened. While the channel
@@ -53,7 +53,7 @@ class Channel {
   }
 
   /** `first` is called after at most one attempt, and `later` with any later change. */
-  bring(notice: Notice, emails: readonly string[], first: Tell, later: Tell): void {
+  bring(notice: Notice, emails: readonly string[], first: ReportStatus, later: ReportStatus): void {
     if (this.#down) first(`Notifications: ${this.#name} is still down; "${notice.title}" waits`);
     const told = this.#down ? later : first;
     this.#last = this.#last.then(() => this.#send(notice, emails, told, later));
@@ -64,7 +64,7 @@ class Channel {
     return this.#last;
   }
 
-  async #send(notice: Notice, emails: readonly string[], first: Tell, later: Tell): Promise<void> {
+  async #send(notice: Notice, emails: readonly string[], first: ReportStatus, later: ReportStatus): Promise<void> {
     const supersedes = this.#open.filter((earlier) => isSuperseded(earlier, notice)).map(({ id }) => id);
     const request = { channel: this.#name, notice, emails, ...(supersedes.length > 0 && { supersedes }) };
     const closeSuperseded = () => {
@@ -84,7 +84,7 @@ class Channel {
       first(`Notifications: ${this.#name} is down (${failureFacts(error).message}); "${notice.title}" is sent again`);
     }
     try {
-      await sendPatiently(request);
+      await sendWithRetries(request);
       closeSuperseded();
       later(`Notifications: ${this.#name} took "${notice.title}" after ${Math.round((Date.now() - began) / 1000)} s`);
     } catch (error) {
@@ -95,14 +95,14 @@ class Channel {
   }
 
   /** Abandons the notice if the error is not retryable. */
-  #givenUp(notice: Notice, error: unknown, tell: Tell): boolean {
+  #givenUp(notice: Notice, error: unknown, tell: ReportStatus): boolean {
     const { code, message } = failureFacts(error);
     if (entryOf(code).retryable) return false;
     this.#giveUp(notice, message, tell);
     return true;
   }
 
-  #giveUp({ title }: Notice, why: string, tell: Tell): void {
+  #giveUp({ title }: Notice, why: string, tell: ReportStatus): void {
     this.undelivered.push(title);
     tell(`Notifications: ${this.#name} never got "${title}": ${why}`);
   }
@@ -136,7 +136,7 @@ export class NotificationDispatcher {
   }
 
   take(notice: Notice): void {
-    if (isOfCluster(notice)) this.#takeFinding(notice);
+    if (isClusterNotice(notice)) this.#takeFinding(notice);
     else this.#takeOfRecovery(notice);
   }
 
@@ -176,12 +176,12 @@ export class NotificationDispatcher {
       if (rest > 0 && (await condition(() => this.#question !== question, rest))) return;
       const channels = next.channels ?? [...this.#asked.keys()];
       for (const name of channels) this.#ask(name, next.email);
-      this.#send(escalated(question, next, index), channels);
+      this.#send(toEscalation(question, next, index), channels);
     }
   }
 
   #subscribed(notice: Notice): readonly string[] {
-    return this.#settings.channels.filter((channel) => wants(channel, notice)).map(({ name }) => name);
+    return this.#settings.channels.filter((channel) => isSubscribed(channel, notice)).map(({ name }) => name);
   }
 
   #ask(name: string, email: string | null): void {
@@ -220,7 +220,7 @@ export class NotificationDispatcher {
   }
 }
 
-function escalated(question: Notice, { afterSeconds, contact }: Escalation, index: number): Notice {
+function toEscalation(question: Notice, { afterSeconds, contact }: Escalation, index: number): Notice {
   return {
     ...question,
     id: `${question.id}-${index + 1}`,

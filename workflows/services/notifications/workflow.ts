@@ -11,7 +11,7 @@ import {
 } from '@temporalio/workflow';
 import {
   deliveredSignal,
-  isOfCluster,
+  isClusterNotice,
   type Notice,
   type NotificationsInput,
   noticeSignal,
@@ -20,7 +20,7 @@ import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { endedHolders, NotificationDispatcher } from './dispatcher.ts';
 
 /** How often to check whether the recovery still runs. A terminated one sends no final notice. */
-const lookEvery = '1 hour';
+const livenessInterval = '1 hour';
 
 /**
  * Invariants:
@@ -48,8 +48,8 @@ export async function recoveryNotifications({
   setHandler(noticeSignal, take);
   take(first);
   for (;;) {
-    while (!desk.over && !(await condition(() => desk.over, lookEvery))) {
-      if (!isOfCluster(first) && (await endedWithoutAWord(recovery))) take(gone(first));
+    while (!desk.over && !(await condition(() => desk.over, livenessInterval))) {
+      if (!isClusterNotice(first) && (await hasEnded(recovery))) take(toTerminatedNotice(first));
     }
     const undelivered = await desk.settled();
     await condition(allHandlersFinished);
@@ -57,7 +57,7 @@ export async function recoveryNotifications({
   }
 }
 
-async function endedWithoutAWord(recovery: RecoveryIdentity): Promise<boolean> {
+async function hasEnded(recovery: RecoveryIdentity): Promise<boolean> {
   try {
     return (await endedHolders({ holders: [recovery], unknownIsEnded: true })).length > 0;
   } catch {
@@ -65,7 +65,7 @@ async function endedWithoutAWord(recovery: RecoveryIdentity): Promise<boolean> {
   }
 }
 
-function gone({ id, recovery }: Notice): Notice {
+function toTerminatedNotice({ id, recovery }: Notice): Notice {
   return {
     id: `${id}-gone`,
     kind: 'ended',

@@ -32,7 +32,7 @@ export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targ
 }
 
 /** The finding for a readiness check that failed. */
-export function unseenFinding(cluster: string, { code, message, next }: FailureFacts): Finding {
+export function failedCheckFinding(cluster: string, { code, message, next }: FailureFacts): Finding {
   const title = `${cluster}: nobody can say whether it could be recovered`;
   return { kind: 'readiness', title, lines: [`${code}: ${message}`, next], urgent: true };
 }
@@ -60,7 +60,7 @@ export function drillFinding(cluster: string, earlier: EarlierDrills | null, now
   };
 }
 
-export function wellAgain(cluster: string): Finding {
+export function resolvedFinding(cluster: string): Finding {
   return { kind: 'ready', title: `${cluster} can be recovered again`, lines: [], urgent: false };
 }
 

@@ -8,7 +8,14 @@ import { handNotice } from '../../engine/notifications/hand-notice.ts';
 import { reading } from '../../engine/retries.ts';
 import { clusterReadiness } from '../readiness/workflow.ts';
 import type { Watched, WatchInput } from './contract.ts';
-import { drillFinding, type Finding, incidentOf, readinessFinding, unseenFinding, wellAgain } from './findings.ts';
+import {
+  drillFinding,
+  type Finding,
+  failedCheckFinding,
+  incidentOf,
+  readinessFinding,
+  resolvedFinding,
+} from './findings.ts';
 
 const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
 /** A short timeout is enough, because the schedule runs the check again. */
@@ -26,7 +33,7 @@ export async function clusterWatch({ cluster, drillCluster }: WatchInput): Promi
   const readiness = await readinessOf(cluster);
   const drill = drillCluster === null ? null : await drillOf(cluster, drillCluster, settings);
   const wrong = [readiness, drill].filter((one) => one !== null);
-  if (settings.notifications !== undefined) await tell(cluster, wrong, settings.notifications);
+  if (settings.notifications !== undefined) await notify(cluster, wrong, settings.notifications);
   return { notReady: readiness !== null, drillOverdue: drill !== null };
 }
 
@@ -35,7 +42,7 @@ async function readinessOf(cluster: string): Promise<Finding | null> {
     return readinessFinding(await clusterReadiness({ cluster, proofs: null }));
   } catch (error) {
     if (isCancellation(error)) throw error;
-    return unseenFinding(cluster, failureFacts(error));
+    return failedCheckFinding(cluster, failureFacts(error));
   }
 }
 
@@ -48,10 +55,10 @@ async function drillOf(source: string, cluster: string, settings: RunSettings): 
   return drillFinding(source, earlier, Date.now());
 }
 
-async function tell(cluster: string, wrong: readonly Finding[], settings: NotificationSettings): Promise<void> {
+async function notify(cluster: string, wrong: readonly Finding[], settings: NotificationSettings): Promise<void> {
   const recovery = incidentOf(cluster);
   const now = Date.now();
-  const notices = (wrong.length === 0 ? [wellAgain(cluster)] : wrong).map(
+  const notices = (wrong.length === 0 ? [resolvedFinding(cluster)] : wrong).map(
     (finding, index): Notice => ({
       id: `${recovery.recoveryId}-${now.toString(36)}-${index + 1}`,
       at: new Date(now).toISOString(),

@@ -1,8 +1,8 @@
 import { joinFixes } from '../../../contracts/recovery/plan.ts';
-import type { Foreseen } from '../../engine/preview-plan.ts';
-import type { Asked } from '../../engine/retries.ts';
-import { age } from '../../shared/velero/coverage.ts';
-import { type JudgedTarget, type Outcome, type Proof, provedForDays, type Question } from './contract.ts';
+import type { PlanPreview } from '../../engine/preview-plan.ts';
+import type { ReadResult } from '../../engine/retries.ts';
+import { formatAge } from '../../shared/velero/coverage.ts';
+import { type Outcome, type Proof, provedForDays, type Question, type TargetReadiness } from './contract.ts';
 
 /** The answer to one readiness question about one target. `next` is empty for `yes`. */
 export interface Answer {
@@ -12,7 +12,7 @@ export interface Answer {
   readonly next: string;
 }
 
-export interface AnsweredTarget extends Pick<JudgedTarget, 'kind' | 'name' | 'source' | 'ageSeconds' | 'provedAt'> {
+export interface AnsweredTarget extends Pick<TargetReadiness, 'kind' | 'name' | 'source' | 'ageSeconds' | 'provedAt'> {
   readonly answers: { readonly recoverable: Answer } & Readonly<
     Record<Exclude<Question, 'recoverable'>, Answer | null>
   >;
@@ -28,7 +28,7 @@ const graceSeconds = 3_600;
 const daySeconds = 86_400;
 
 /** Whether a plan could be created. */
-export function planned(plan: Asked<Foreseen>): Answer {
+export function checkPlan(plan: ReadResult<PlanPreview>): Answer {
   if (plan.kind === 'silence') return unknown(`it could not be checked (${plan.because})`, plan.next);
   const { answer } = plan;
   switch (answer.kind) {
@@ -42,8 +42,8 @@ export function planned(plan: Asked<Foreseen>): Answer {
 }
 
 /** Like the plan check, but an unmet non-blocking precondition gives `partly`. */
-export function plannedWhole(plan: Asked<Foreseen>): Answer {
-  if (plan.kind === 'silence' || plan.answer.kind !== 'planned') return planned(plan);
+export function checkPlanAndPreconditions(plan: ReadResult<PlanPreview>): Answer {
+  if (plan.kind === 'silence' || plan.answer.kind !== 'planned') return checkPlan(plan);
   const unmet = plan.answer.plan.preconditions.filter(({ met }) => !met);
   if (unmet.length === 0) return yes;
   const told = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
@@ -53,7 +53,7 @@ export function plannedWhole(plan: Asked<Foreseen>): Answer {
   );
 }
 
-export interface Wanted {
+export interface FreshnessTargets {
   /** The scenario that the advice names. */
   readonly scenario: 'etcd-backup' | 'cluster-backup';
   /** The RPO target; null if the inventory has none. */
@@ -65,18 +65,18 @@ export interface Wanted {
 }
 
 /** Whether the newest backup is recent enough. */
-export function fresh(ageSeconds: number | null, wanted: Wanted): Answer {
+export function checkFreshness(ageSeconds: number | null, wanted: FreshnessTargets): Answer {
   const { scenario, targetSeconds, intervalSeconds, overdueSince, scheduled } = wanted;
   if (ageSeconds === null) return unknown('the age of its newest copy is unknown', `Start ${scenario}.`);
-  const old = `its newest copy is ${age(ageSeconds)} old`;
+  const old = `its newest copy is ${formatAge(ageSeconds)} old`;
   const again = `Look at the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`;
   if (intervalSeconds !== null && ageSeconds > intervalSeconds + graceSeconds) {
-    return no(`${old}, and one is scheduled at least every ${age(intervalSeconds)}`, again);
+    return no(`${old}, and one is scheduled at least every ${formatAge(intervalSeconds)}`, again);
   }
   if (overdueSince !== null) return no(`${old}, and the next has been due since ${overdueSince}`, again);
   if (targetSeconds !== null && ageSeconds > targetSeconds) {
     const next = `Schedule ${scenario} more often, or correct \`targets.recoveryPointMinutes\` of the inventory.`;
-    return no(`${old}, and the target is ${age(targetSeconds)}`, next);
+    return no(`${old}, and the target is ${formatAge(targetSeconds)}`, next);
   }
   if (!scheduled) return no('no schedule covers it', `Schedule ${scenario} in the inventory.`);
   return yes;
@@ -89,9 +89,9 @@ export function newestProof(proofs: readonly Proof[] | null, of: Pick<Proof, 'ki
 }
 
 /** Whether a restore succeeded recently. `now` is in milliseconds since the epoch. */
-export function proved(provedAt: string | null, next: string, now: number): Answer {
+export function checkRecentRestore(provedAt: string | null, next: string, now: number): Answer {
   if (provedAt === null) return no('no successful restore is on record', next);
   const ageSeconds = Math.max(0, Math.round((now - Date.parse(provedAt)) / 1000));
   if (ageSeconds <= provedForDays * daySeconds) return yes;
-  return no(`its last successful restore was ${age(ageSeconds)} ago`, next);
+  return no(`its last successful restore was ${formatAge(ageSeconds)} ago`, next);
 }

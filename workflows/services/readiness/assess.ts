@@ -4,35 +4,35 @@ import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
 import type { BackedBy, BackupActivities } from '../../../activities/velero/backup/contract.ts';
 import { previewPlan } from '../../engine/preview-plan.ts';
-import { asked, soon } from '../../engine/retries.ts';
+import { shortReadOptions, tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import type { RestoreFacts } from '../../scenarios/etcd-restore/part.ts';
 import { scenario as etcdRestore } from '../../scenarios/etcd-restore/part.ts';
 import { scenario as volumeRebind } from '../../scenarios/volume-rebind/part.ts';
 import type { Proof } from './contract.ts';
-import type { SeenBackups, SeenEtcd, SeenStorage } from './facts.ts';
+import type { BackupPreviews, EtcdPreview, StoragePreview } from './facts.ts';
 
 /**
  * Plans the recovery of one PVC per storage type as if its volume were lost. Permissions, keys, zones and policies are
  * the same for all PVCs of a type, and each plan takes a dozen calls.
  */
-export async function seeStorage(
+export async function previewVolumeRecoveries(
   cluster: string,
-  backups: SeenBackups,
+  backups: BackupPreviews,
   context: ScenarioContext,
-): Promise<readonly SeenStorage[]> {
-  const seen: SeenStorage[] = [];
-  for (const [storage, claim] of examples(backups)) {
+): Promise<readonly StoragePreview[]> {
+  const seen: StoragePreview[] = [];
+  for (const [storage, claim] of chooseSamplePvcs(backups)) {
     context.report(`claim ${claim}, as an example of ${storage}`);
     const [namespace = '', pvc = ''] = claim.split('/');
     const input = { cluster, namespace, pvc, force: true, dryRun: true };
-    seen.push({ storage, claim, plan: await asked(() => previewPlan(volumeRebind, input, context)) });
+    seen.push({ storage, claim, plan: await tryRead(() => previewPlan(volumeRebind, input, context)) });
   }
   return seen;
 }
 
 /** The first PVC of each storage type that has an EBS snapshot in a backup. */
-export function examples({ standing, backups }: SeenBackups): ReadonlyMap<string, string> {
+export function chooseSamplePvcs({ standing, backups }: BackupPreviews): ReadonlyMap<string, string> {
   const saved = new Set(
     backups.flatMap(({ volumes }) =>
       (volumes.kind === 'answer' ? volumes.answer : [])
@@ -65,9 +65,9 @@ function storageOf(backedBy: BackedBy): string {
  * Plans a restore of the newest snapshot. As in every dry run, one host downloads it and restores it to a scratch
  * directory.
  */
-export async function seeEtcd(cluster: string, context: ScenarioContext): Promise<SeenEtcd> {
+export async function previewEtcdRestore(cluster: string, context: ScenarioContext): Promise<EtcdPreview> {
   let facts: RestoreFacts | null = null;
-  const plan = await asked(() =>
+  const plan = await tryRead(() =>
     previewPlan(etcdRestore, { cluster, force: true, dryRun: true }, context, (seen) => {
       facts = seen;
     }),
@@ -76,7 +76,7 @@ export async function seeEtcd(cluster: string, context: ScenarioContext): Promis
 }
 
 /** The newest snapshot, even if the plan chose another. */
-function snapshotOf(facts: RestoreFacts | null): SeenEtcd['snapshot'] {
+function snapshotOf(facts: RestoreFacts | null): EtcdPreview['snapshot'] {
   const [newest] = facts?.snapshots?.records ?? [];
   if (newest === undefined) return null;
   const { key, takenAt } = newest;
@@ -90,7 +90,7 @@ function snapshotOf(facts: RestoreFacts | null): SeenEtcd['snapshot'] {
  * Drops malformed and future entries, because any Temporal client can supply the input. Null if no proofs were given.
  * `now` is in milliseconds since the epoch.
  */
-export function acceptedProofs(given: unknown, now: number): readonly Proof[] | null {
+export function parseReadinessProofs(given: unknown, now: number): readonly Proof[] | null {
   if (!Array.isArray(given)) return null;
   return given.filter((one: unknown) => isProof(one) && Date.parse(one.at) <= now);
 }
@@ -101,7 +101,8 @@ function isProof(value: unknown): value is Proof {
   return (kind === 'namespace' || kind === 'claim') && typeof name === 'string' && typeof at === 'string';
 }
 
-export const { admitRecovery, readVeleroSettings } = proxyActivities<InventoryActivities>(soon);
-export const { readControlPlane } = proxyActivities<EtcdActivities>(soon);
-export const { readBackupStanding, readRestoreTests, readSavedVolumes } = proxyActivities<BackupActivities>(soon);
-export const { findSnapshots } = proxyActivities<Ec2Activities>(soon);
+export const { admitRecovery, readVeleroSettings } = proxyActivities<InventoryActivities>(shortReadOptions);
+export const { readControlPlane } = proxyActivities<EtcdActivities>(shortReadOptions);
+export const { readBackupStanding, readRestoreTests, readSavedVolumes } =
+  proxyActivities<BackupActivities>(shortReadOptions);
+export const { findSnapshots } = proxyActivities<Ec2Activities>(shortReadOptions);

@@ -3,7 +3,7 @@
  * no approval.
  */
 
-import type { RunbookStanding } from '../../../contracts/runbook.ts';
+import type { RunbookStatus } from '../../../contracts/runbook.ts';
 
 /** How long a successful restore counts: a quarter, plus the time that a drill may be postponed. */
 export const provedForDays = 100;
@@ -52,7 +52,7 @@ export type Outcome = 'yes' | 'partly' | 'no' | 'unknown';
 export const questions = ['recoverable', 'fresh', 'proved'] as const;
 export type Question = (typeof questions)[number];
 
-export interface JudgedTarget {
+export interface TargetReadiness {
   readonly kind: TargetKind;
   /** Empty for etcd. */
   readonly name: string;
@@ -106,10 +106,10 @@ export interface ClusterReadiness {
   readonly reasons: readonly Reason[];
   readonly reasonsOmitted: number;
   /** Worst first. */
-  readonly targets: readonly JudgedTarget[];
+  readonly targets: readonly TargetReadiness[];
   readonly targetsOmitted: number;
   /** Does not affect the score. Absent in results of earlier releases. */
-  readonly runbook?: RunbookStanding;
+  readonly runbook?: RunbookStatus;
 }
 
 export const workflowType = 'clusterReadiness';

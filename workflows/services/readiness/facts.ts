@@ -1,13 +1,13 @@
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
-import type { BackupStanding, SavedVolume, StoredRestoreTest } from '../../../activities/velero/backup/contract.ts';
-import type { Foreseen } from '../../engine/preview-plan.ts';
-import type { Asked } from '../../engine/retries.ts';
+import type { BackupInventory, SavedVolume, StoredRestoreTest } from '../../../activities/velero/backup/contract.ts';
+import type { PlanPreview } from '../../engine/preview-plan.ts';
+import type { ReadResult } from '../../engine/retries.ts';
 import type { Proof } from './contract.ts';
 
 /** The preview of an etcd restore, and the newest snapshot. */
-export interface SeenEtcd {
-  readonly plan: Asked<Foreseen>;
+export interface EtcdPreview {
+  readonly plan: ReadResult<PlanPreview>;
   /** Null if there is none or the listing failed. `tried` says when a host last test-restored it. */
   readonly snapshot: {
     readonly key: string;
@@ -17,16 +17,16 @@ export interface SeenEtcd {
 }
 
 /** A backup, and the preview of restoring the critical namespaces that it covers. */
-export interface SeenBackup {
+export interface BackupPreview {
   readonly name: string;
   readonly namespaces: readonly string[];
-  readonly plan: Asked<Foreseen>;
+  readonly plan: ReadResult<PlanPreview>;
   /** Namespaces that it should contain but does not. */
   readonly empty: readonly string[];
   readonly findings: readonly ClaimFinding[];
   /** The errors that the backup itself reports. */
   readonly errors: readonly string[];
-  readonly volumes: Asked<readonly SavedVolume[]>;
+  readonly volumes: ReadResult<readonly SavedVolume[]>;
 }
 
 export interface ClaimSnapshot {
@@ -40,7 +40,7 @@ export interface ClaimSnapshot {
 }
 
 /** The K10 restore point of a critical namespace, if Velero has nothing as recent. */
-export interface SeenKasten {
+export interface KastenPreview {
   readonly namespace: string;
   readonly point: string;
   readonly takenAt: string | null;
@@ -50,31 +50,31 @@ export interface SeenKasten {
   readonly claims: number;
   /** The interval of the policy that created it; null if there is none. */
   readonly intervalSeconds: number | null;
-  readonly plan: Asked<Foreseen>;
+  readonly plan: ReadResult<PlanPreview>;
 }
 
-export interface SeenBackups {
+export interface BackupPreviews {
   /** `kasten` and `tests` are absent in runs of earlier releases. */
-  readonly kasten?: readonly SeenKasten[];
-  readonly tests?: Asked<readonly StoredRestoreTest[]>;
-  readonly standing: BackupStanding;
-  readonly backups: readonly SeenBackup[];
+  readonly kasten?: readonly KastenPreview[];
+  readonly tests?: ReadResult<readonly StoredRestoreTest[]>;
+  readonly standing: BackupInventory;
+  readonly backups: readonly BackupPreview[];
   /**
    * The newest usable snapshot of each PVC from any tool, preferring the cluster's region. Sources that could not be
    * read are omitted.
    */
   readonly snapshots: readonly ClaimSnapshot[];
   /** The backups' EBS snapshots that are completed. */
-  readonly completedSnapshots: Asked<readonly string[]>;
+  readonly completedSnapshots: ReadResult<readonly string[]>;
 }
 
 /** The recovery preview of one PVC, representative of its storage type. */
-export interface SeenStorage {
+export interface StoragePreview {
   /** `ebs.csi.aws.com` */
   readonly storage: string;
   /** `shop/data` */
   readonly claim: string;
-  readonly plan: Asked<Foreseen>;
+  readonly plan: ReadResult<PlanPreview>;
 }
 
 /** The input of the scoring. */
@@ -82,8 +82,8 @@ export interface ReadinessFacts {
   readonly controlPlane: ControlPlane;
   readonly recoveryPointTargetSeconds: number | null;
   /** Null on EKS, where etcd is not accessible. */
-  readonly etcd: SeenEtcd | null;
-  readonly backups: Asked<SeenBackups>;
-  readonly storage: readonly SeenStorage[];
+  readonly etcd: EtcdPreview | null;
+  readonly backups: ReadResult<BackupPreviews>;
+  readonly storage: readonly StoragePreview[];
   readonly proofs: readonly Proof[] | null;
 }

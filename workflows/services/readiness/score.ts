@@ -1,7 +1,6 @@
 import type { Answer, AnsweredTarget } from './answer.ts';
 import {
   type ClusterReadiness,
-  type JudgedTarget,
   type Outcome,
   type Question,
   questions,
@@ -10,6 +9,7 @@ import {
   type Reason,
   rankOf,
   type TargetKind,
+  type TargetReadiness,
   targetKinds,
   worst,
 } from './contract.ts';
@@ -29,7 +29,7 @@ type Summed = Omit<ClusterReadiness, 'version' | 'cluster' | 'madeAt' | 'exclude
 
 /** `targets` must be in priority order. */
 export function scoreOf(targets: readonly AnsweredTarget[]): Summed {
-  const judged = targets.map(judgedTarget).toSorted(worstFirst);
+  const judged = targets.map(toTargetReadiness).toSorted(worstFirst);
   const kinds = targetKinds.filter((kind) => targets.some((one) => one.kind === kind));
   const whole = kinds.reduce((sum, kind) => sum + worth[kind], 0);
   const shares = kinds.map((kind) => {
@@ -54,7 +54,7 @@ export function scoreOf(targets: readonly AnsweredTarget[]): Summed {
   };
 }
 
-function judgedTarget({ answers, ...target }: AnsweredTarget): JudgedTarget {
+function toTargetReadiness({ answers, ...target }: AnsweredTarget): TargetReadiness {
   const each = questions.flatMap((question) => {
     const answer = answers[question];
     return answer === null ? [] : [readinessBy(question, answer)];
@@ -85,7 +85,7 @@ function share({ answers }: AnsweredTarget): number {
   return reached / possible;
 }
 
-function worstFirst(one: JudgedTarget, other: JudgedTarget): number {
+function worstFirst(one: TargetReadiness, other: TargetReadiness): number {
   return rankOf(one.readiness) - rankOf(other.readiness);
 }
 

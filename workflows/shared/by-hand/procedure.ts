@@ -3,8 +3,8 @@
  */
 import type { Cluster, Inventory } from '../../../config/schema.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { markdown } from '../../../lib/sanitize.ts';
 import { quote } from '../../../lib/shell-quote.ts';
-import { markdown } from '../../../lib/shown-text.ts';
 
 /** One manual step: its purpose, its bash commands, and what to check before continuing. Texts are Markdown. */
 export interface Step {
@@ -41,7 +41,7 @@ export interface Procedure {
 }
 
 /** Formats names as `` `a`, `b` ``, or returns `none` for an empty list. */
-export function listed(names: readonly string[], none: string): string {
+export function formatNames(names: readonly string[], none: string): string {
   return names.length === 0 ? none : names.map((name) => markdown`${inCode(name)}`).join(', ');
 }
 

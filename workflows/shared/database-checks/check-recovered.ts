@@ -15,7 +15,7 @@ import { entryOf } from '../../../errors/codes.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { reportWait } from '../../engine/journal.ts';
-import { judge, together } from './judge.ts';
+import { combineResults, evaluateCheck } from './evaluate.ts';
 import { findBaseline, locateChecks, longestCheckSeconds, runCheck } from './proxies.ts';
 
 export interface RecoveredData {
@@ -49,10 +49,10 @@ export async function checkRecovered(data: RecoveredData): Promise<Judgement> {
   const namespaces = [...new Set(claims.map((claim) => claim.slice(0, claim.indexOf('/'))))].sort();
   const located = await locateChecks({ cluster, namespaces, checks: null });
   const concerned = located.checks.filter((check) => concerns(check, claims));
-  const judged = await judgeAll(concerned, data);
+  const judged = await runChecks(concerned, data);
   const covered = new Set(concerned.flatMap((check) => check.claims.map((claim) => `${check.namespace}/${claim}`)));
   const open = claims.filter((claim) => !covered.has(claim)).map((claim) => openBecause(claim, located.unchecked));
-  return together(judged, open);
+  return combineResults(judged, open);
 }
 
 /** The polling interval and count while waiting for restarted pods. */
@@ -65,7 +65,7 @@ export interface NamedData extends Omit<RecoveredData, 'claims' | 'dataFrom' | '
 }
 
 /** Runs only the configured checks, for a cluster whose volumes were never lost. */
-export async function checkNamed(data: NamedData): Promise<Judgement> {
+export async function runConfiguredChecks(data: NamedData): Promise<Judgement> {
   const { cluster, namespaces, checked = { claims: [], namespaces: [] } } = data;
   const isOpen = (check: LocatedCheck) =>
     check.declared &&
@@ -75,7 +75,7 @@ export async function checkNamed(data: NamedData): Promise<Judgement> {
     const named = located.filter(isOpen);
     if (named.length === 0 && located.some(({ declared }) => declared)) return alreadyChecked;
     const waits = named.some(({ pod }) => pod === null) && look < comingBack.looks;
-    if (!waits) return together(await judgeAll(named, { ...data, dataFrom: 'now', limitSeconds: 0 }), []);
+    if (!waits) return combineResults(await runChecks(named, { ...data, dataFrom: 'now', limitSeconds: 0 }), []);
     const podless = named.filter(({ pod }) => pod === null).map(({ namespace, name }) => `${namespace}/${name}`);
     reportWait(`no Ready pod yet for the database checks ${podless.slice(0, 5).join(', ')}`);
     await sleep(comingBack.pause);
@@ -88,14 +88,17 @@ const alreadyChecked: Judgement = {
   detail: 'every check of the inventory is about data that came back, and was made by its recovery',
 };
 
-function judgeAll(checks: readonly LocatedCheck[], data: Omit<RecoveredData, 'claims'>): Promise<readonly Judgement[]> {
+function runChecks(
+  checks: readonly LocatedCheck[],
+  data: Omit<RecoveredData, 'claims'>,
+): Promise<readonly Judgement[]> {
   const { cluster, recoveryId, limitSeconds } = data;
   const found = checks.length === 0 ? Promise.resolve(noBaseline) : baselineOf(checks, data);
   return Promise.all(
     checks.map(async (check) => {
       const limit = check.declared ? longestCheckSeconds : limitSeconds;
-      const answer = await answered(() => runCheck({ cluster, recoveryId, check, limitSeconds: limit }));
-      return judgeAgainst(check, answer, await found, data.dataFrom !== 'now');
+      const answer = await tryOrNull(() => runCheck({ cluster, recoveryId, check, limitSeconds: limit }));
+      return evaluateAgainstBaseline(check, answer, await found, data.dataFrom !== 'now');
     }),
   );
 }
@@ -121,7 +124,7 @@ async function baselineOf(
   const former = new Map(Object.entries(namespaceMapping).map(([from, to]) => [to, from]));
   const wanted = checks.map(({ namespace, name }) => ({ namespace: former.get(namespace) ?? namespace, name }));
   const found = await searchBaseline({ cluster: source, region, bucket, before, checks: wanted });
-  return { ...found, baseline: found.baseline === null ? null : renamed(found.baseline, namespaceMapping) };
+  return { ...found, baseline: found.baseline === null ? null : mapNamespaces(found.baseline, namespaceMapping) };
 }
 
 export interface BaselineSearch extends FoundBaseline {
@@ -143,13 +146,13 @@ export async function searchBaseline(input: FindBaselineInput): Promise<Baseline
 }
 
 /** Judges a check against the baseline, and names the baselines that could not be read. Pure. */
-export function judgeAgainst(
+export function evaluateAgainstBaseline(
   check: LocatedCheck,
   answer: CheckAnswer | null,
   { baseline, skipped, unsupported }: BaselineSearch,
   restored = true,
 ): Judgement {
-  const judged = judge(check, answer, baseline !== null && hasFigures(baseline, check) ? baseline : null, {
+  const judged = evaluateCheck(check, answer, baseline !== null && hasFigures(baseline, check) ? baseline : null, {
     restored,
     purpose: 'recovery',
   });
@@ -165,7 +168,7 @@ export function judgeAgainst(
 }
 
 /** Applies the namespace mapping to a baseline. */
-function renamed(baseline: Baseline, mapping: Readonly<Record<string, string>>): Baseline {
+function mapNamespaces(baseline: Baseline, mapping: Readonly<Record<string, string>>): Baseline {
   const checks = baseline.checks.map((one) => ({
     ...one,
     namespace: ownValue(mapping, one.namespace) ?? one.namespace,
@@ -183,7 +186,7 @@ function openBecause(claim: string, unchecked: readonly { readonly claim: string
 }
 
 /** Returns null on failure, so that one unreachable database does not hide the other results. */
-export async function answered<T>(ask: () => Promise<T>): Promise<T | null> {
+export async function tryOrNull<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask();
   } catch (error) {

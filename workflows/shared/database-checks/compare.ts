@@ -57,9 +57,9 @@ export function compare(
     if (now === undefined) {
       if (uncounted.some((prefix) => figure === prefix || (/[. ]$/.test(prefix) && figure.startsWith(prefix))))
         skipped.push(target);
-      else losses.push({ figure, text: `${target} is not there (${before} ${inWords(unit)} in the baseline)` });
+      else losses.push({ figure, text: `${target} is not there (${before} ${describeUnit(unit)} in the baseline)` });
     } else if (now < before - (Math.abs(before) * tolerancePercent) / 100) {
-      const text = `${target} has ${now} of ${before} ${inWords(unit)}`;
+      const text = `${target} has ${now} of ${before} ${describeUnit(unit)}`;
       const mayHaveExpired = unit === 'keys' && `persistent-keys ${target}` in figures;
       if (mayHaveExpired) ambiguous.push(`${text}, but ${when} includes keys with a TTL`);
       else losses.push({ figure, text });
@@ -96,7 +96,7 @@ function abridge(names: readonly string[]): string {
   return [...names.slice(0, mostNamed), ...(more > 0 ? [`${more} more`] : [])].join(', ');
 }
 
-function inWords(unit: string): string {
+function describeUnit(unit: string): string {
   if (unit === 'persistent-keys') return 'keys without a TTL';
   return unit === 'figure' ? 'by its query' : unit;
 }

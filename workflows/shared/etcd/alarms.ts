@@ -14,19 +14,19 @@ export const knownAlarms = {
 } as const;
 
 /** The member id in an alarm that names no member. */
-const nobody = '0';
+const noMemberId = '0';
 
 /** Members named in a CORRUPT alarm. Also uses member statuses, because listing alarms needs a quorum. */
 export function corruptMembers(facts: EtcdClusterFacts | null): ReadonlySet<string> {
-  const all = [...(facts?.alarms ?? []), ...toldAlarms(facts)];
+  const all = [...(facts?.alarms ?? []), ...parseStatusAlarms(facts)];
   return new Set(all.filter(({ alarm }) => alarm === 'CORRUPT').map(({ memberId }) => memberId));
 }
 
 /** The distinct alarms in the members' status errors. */
-function toldAlarms(facts: EtcdClusterFacts | null): readonly EtcdAlarm[] {
+function parseStatusAlarms(facts: EtcdClusterFacts | null): readonly EtcdAlarm[] {
   const errors = (facts?.statuses ?? []).flatMap((status) => status.errors);
   const told = errors.flatMap((error) => [...error.matchAll(/(?:memberID:(\d+) )?alarm:(\w+)/g)]);
-  const found = new Map(told.map(([text, memberId = nobody, alarm = '']) => [text, { memberId, alarm }]));
+  const found = new Map(told.map(([text, memberId = noMemberId, alarm = '']) => [text, { memberId, alarm }]));
   return [...found.values()];
 }
 
@@ -34,20 +34,20 @@ function toldAlarms(facts: EtcdClusterFacts | null): readonly EtcdAlarm[] {
  * Alarms that replacing the broken members would not resolve. A CORRUPT alarm is resolved if it names one of them, or
  * if the hashes show which member has diverged.
  */
-export function otherAlarms(
+export function listUnresolvedAlarms(
   facts: EtcdClusterFacts | null,
   broken: readonly { readonly memberId: string | null; readonly differs: boolean }[],
 ): readonly EtcdAlarm[] {
   const gone = new Set(broken.map(({ memberId }) => memberId));
   const isFound = broken.some(({ differs }) => differs);
-  const raised = facts?.unanswered?.includes('alarms') ? toldAlarms(facts) : (facts?.alarms ?? []);
+  const raised = facts?.unanswered?.includes('alarms') ? parseStatusAlarms(facts) : (facts?.alarms ?? []);
   return raised.filter(({ memberId, alarm }) => alarm !== 'CORRUPT' || !(isFound || gone.has(memberId)));
 }
 
-export function namesOf(alarms: readonly EtcdAlarm[], facts: EtcdClusterFacts | null): string {
+export function describeAlarms(alarms: readonly EtcdAlarm[], facts: EtcdClusterFacts | null): string {
   return alarms
     .map(({ memberId, alarm }) => {
-      if (memberId === nobody) return `${alarm} of a member that etcd does not name`;
+      if (memberId === noMemberId) return `${alarm} of a member that etcd does not name`;
       const name = facts?.members.find(({ id }) => id === memberId)?.name;
       return `${alarm} of ${name ?? `${memberId}, which is no member`}`;
     })
@@ -70,7 +70,7 @@ function isKnown(alarm: string): alarm is keyof typeof knownAlarms {
 }
 
 /** Blocks a recovery that would fill etcd's file system. */
-export function room({ host, etcd }: HostFacts, bytes: number): Precondition {
+export function diskSpacePrecondition({ host, etcd }: HostFacts, bytes: number): Precondition {
   const [free, needed] = [Math.floor(etcd.freeBytes / 2 ** 20), Math.ceil(bytes / 2 ** 20)];
   const met = etcd.freeBytes >= bytes;
   const figures = `${free} MiB are free beside the data of etcd, ${needed} MiB are needed`;

@@ -1,5 +1,5 @@
+import { markdown } from '../../../lib/sanitize.ts';
 import { quote } from '../../../lib/shell-quote.ts';
-import { markdown } from '../../../lib/shown-text.ts';
 import type { NamedCluster } from '../by-hand/procedure.ts';
 import { cell, type Step } from '../by-hand/procedure.ts';
 
@@ -28,7 +28,7 @@ export function etcdHosts({ facts }: NamedCluster): EtcdHost[] {
   const unique = new Set(suffixes).size === hosts.length;
   return hosts.map(({ name, address, instanceId = null }, index) => {
     const variable = address === undefined ? `ADDRESS_OF_${unique ? suffixes[index] : `HOST_${index + 1}`}` : null;
-    const word = variable === null ? quote(bracketed(address ?? '')) : `"\${${variable}:?}"`;
+    const word = variable === null ? quote(bracketIpv6(address ?? '')) : `"\${${variable}:?}"`;
     return { name, variable, instanceId, address: word, shown: address ?? 'not in the inventory' };
   });
 }
@@ -38,7 +38,7 @@ export function missingAddresses(hosts: readonly EtcdHost[]): string {
   return hosts.flatMap(({ variable }) => (variable === null ? [] : [`${variable}=\n`])).join('');
 }
 
-function bracketed(address: string): string {
+function bracketIpv6(address: string): string {
   return /^[0-9a-fA-F.]*:[0-9a-fA-F:.]*$/.test(address) ? `[${address}]` : address;
 }
 
@@ -54,7 +54,7 @@ export function hostTable(hosts: readonly EtcdHost[]): string {
 }
 
 /** Queries all members with kubeadm's health-check certificate. */
-export function lookAtMembers(hosts: readonly EtcdHost[]): Step {
+export function memberStatusStep(hosts: readonly EtcdHost[]): Step {
   return {
     what: 'Look at every member, from any control-plane host that runs, as root.',
     commands: `
@@ -65,11 +65,11 @@ export ETCDCTL_KEY=/etc/kubernetes/pki/etcd/healthcheck-client.key
 etcdctl endpoint status --write-out=table
 etcdctl member list --write-out=table
 etcdctl alarm list`,
-    note: quorumOf(hosts),
+    note: describeQuorum(hosts),
   };
 }
 
-function quorumOf({ length }: readonly EtcdHost[]): string {
+function describeQuorum({ length }: readonly EtcdHost[]): string {
   const quorum = Math.floor(length / 2) + 1;
   return length < 3
     ? `${length === 1 ? 'The only member' : 'Both members'} must be well for etcd to answer: a broken one means “etcd restore”.`

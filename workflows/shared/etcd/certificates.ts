@@ -5,7 +5,7 @@ import type { Precondition } from '../../../contracts/recovery/plan.ts';
 /** Warn this long before expiry. kubeadm renews certificates only during upgrades, and assumes one per year. */
 const soonDays = 30;
 
-interface OfHost extends CertificateFacts {
+interface HostCertificate extends CertificateFacts {
   readonly host: string;
 }
 
@@ -25,14 +25,14 @@ export function misnamedCertificates(hosts: readonly HostFacts[]): readonly stri
 }
 
 /** Certificates that expire within 30 days, one sentence each. */
-export function endingCertificates(hosts: readonly HostFacts[]): readonly string[] {
+export function expiringCertificates(hosts: readonly HostFacts[]): readonly string[] {
   return all(hosts)
     .filter(({ daysLeft, problem }) => problem === null && daysLeft !== null && daysLeft < soonDays)
     .map(({ host, file, expiresAt }) => `The certificate ${file} of ${host} runs out at ${expiresAt}.`);
 }
 
 /** Preconditions on expiry and host names. Empty if no certificates were reported. */
-export function soundCertificates(hosts: readonly HostFacts[]): Precondition[] {
+export function certificatePreconditions(hosts: readonly HostFacts[]): Precondition[] {
   const misnamed = misnamedCertificates(hosts);
   const seen = all(hosts).length;
   const named = {
@@ -42,10 +42,10 @@ export function soundCertificates(hosts: readonly HostFacts[]): Precondition[] {
     met: misnamed.length === 0,
     detail: misnamed.length === 0 ? `none of ${seen} certificates lacks the name of its host` : misnamed.join('; '),
   };
-  return [...lasting(hosts), ...(seen > 0 ? [named] : [])];
+  return [...expiryPreconditions(hosts), ...(seen > 0 ? [named] : [])];
 }
 
-function lasting(hosts: readonly HostFacts[]): Precondition[] {
+function expiryPreconditions(hosts: readonly HostFacts[]): Precondition[] {
   const [first] = all(hosts)
     .filter(({ expiresAt }) => expiresAt !== null)
     .sort((left, right) => Date.parse(left.expiresAt ?? '') - Date.parse(right.expiresAt ?? ''));
@@ -64,6 +64,6 @@ function lasting(hosts: readonly HostFacts[]): Precondition[] {
   ];
 }
 
-function all(hosts: readonly HostFacts[]): OfHost[] {
+function all(hosts: readonly HostFacts[]): HostCertificate[] {
   return hosts.flatMap(({ host, certificates = [] }) => certificates.map((one) => ({ host, ...one })));
 }

@@ -34,7 +34,7 @@ export type EtcdVerdict =
       readonly leaderless: boolean;
     };
 
-interface Complaint {
+interface MemberProblem {
   readonly text: string;
   readonly late: boolean;
   readonly differs?: boolean;
@@ -53,7 +53,7 @@ export interface ExpectedMember {
  * alarm, and has the majority hash. The quorum comes from etcd's member list, not from the inventory. `hosts` includes
  * unreachable hosts.
  */
-export function judgeEtcd(
+export function evaluateEtcd(
   facts: EtcdClusterFacts | null,
   expected: readonly ExpectedMember[],
   hosts: number = expected.length,
@@ -66,7 +66,7 @@ export function judgeEtcd(
       (id) =>
         `${led
           .filter(({ clusterId }) => clusterId === id)
-          .map(told)
+          .map(describeMember)
           .join(' and ')}`,
     );
     return { kind: 'two-clusters', detail: each.join('; ') };
@@ -75,7 +75,7 @@ export function judgeEtcd(
   const members = facts?.members ?? [];
   const listed = members.filter(({ learner }) => !learner).length;
   const quorum = quorumOf(listed > 0 ? listed : hosts);
-  const complaints = complaintsOf(facts, expected, clusterId, quorum);
+  const complaints = findMemberProblems(facts, expected, clusterId, quorum);
   if (complaints.size === 0 && expected.length === hosts) return { kind: 'healthy' };
   const unasked = hosts > expected.length ? [`${hosts - expected.length} hosts do not answer`] : [];
   const detail = [...[...complaints].map(([name, { text }]) => `${name} ${text}`), ...unasked].join('; ');
@@ -100,9 +100,9 @@ export function quorumOf(voters: number): number {
 
 function sameData(facts: EtcdClusterFacts | null): boolean {
   const clusterIds = new Set(facts?.statuses.map(({ clusterId }) => clusterId));
-  const told = facts?.hashes ?? [];
-  const differ = told.some((one) =>
-    told.some(({ hash, compactRevision }) => compactRevision === one.compactRevision && hash !== one.hash),
+  const describeMember = facts?.hashes ?? [];
+  const differ = describeMember.some((one) =>
+    describeMember.some(({ hash, compactRevision }) => compactRevision === one.compactRevision && hash !== one.hash),
   );
   return clusterIds.size === 1 && !differ;
 }
@@ -110,11 +110,11 @@ function sameData(facts: EtcdClusterFacts | null): boolean {
 /**
  * Whether all members have compacted to the same revision. Otherwise their hashes differ even if their data is equal.
  */
-export function comparable(facts: EtcdClusterFacts | null): boolean {
+export function areHashesComparable(facts: EtcdClusterFacts | null): boolean {
   return new Set(facts?.hashes.map(({ compactRevision }) => compactRevision)).size <= 1;
 }
 
-function told({ endpoint, clusterId }: MemberStatus): string {
+function describeMember({ endpoint, clusterId }: MemberStatus): string {
   return `${endpoint} (cluster ${clusterId})`;
 }
 
@@ -122,27 +122,29 @@ function told({ endpoint, clusterId }: MemberStatus): string {
  * The problem of each member, by name. A quorum of equal hashes decides which member has diverged, because the leader
  * of etcd 3.4 and 3.5 can raise CORRUPT for the wrong member or for none (etcd#14849).
  */
-function complaintsOf(
+function findMemberProblems(
   facts: EtcdClusterFacts | null,
   expected: readonly ExpectedMember[],
   clusterId: string | null,
   quorum: number,
-): Map<string, Complaint> {
+): Map<string, MemberProblem> {
   const statuses = facts?.statuses ?? [];
-  const told = facts?.hashes ?? [];
-  const hashes = new Map(told.map((one) => [one.endpoint, one]));
-  const compacted = mostCommon(told.map(({ compactRevision }) => compactRevision));
-  const common = mostCommon(told.filter((one) => one.compactRevision === compacted).map(({ hash }) => hash));
-  const alike = told.filter(({ hash, compactRevision }) => hash === common && compactRevision === compacted);
+  const describeMember = facts?.hashes ?? [];
+  const hashes = new Map(describeMember.map((one) => [one.endpoint, one]));
+  const compacted = mostCommon(describeMember.map(({ compactRevision }) => compactRevision));
+  const common = mostCommon(describeMember.filter((one) => one.compactRevision === compacted).map(({ hash }) => hash));
+  const alike = describeMember.filter(({ hash, compactRevision }) => hash === common && compactRevision === compacted);
   const isDecided = alike.length >= quorum;
-  const hasDifferent = told.some(({ hash, compactRevision }) => compactRevision === compacted && hash !== common);
+  const hasDifferent = describeMember.some(
+    ({ hash, compactRevision }) => compactRevision === compacted && hash !== common,
+  );
   const leader = mostCommon(statuses.map(({ leaderId }) => leaderId).filter((id) => id !== '0'));
   const corrupt = corruptMembers(facts);
   // An empty member list means that the query failed.
   const isListRead = (facts?.members.length ?? 0) > 0;
-  const late = (text: string): Complaint => ({ text, late: true });
-  const broken = (text: string): Complaint => ({ text, late: false });
-  const complaintOf = ({ peerUrl, clientUrl, lostDataDirectory }: ExpectedMember): Complaint | null => {
+  const late = (text: string): MemberProblem => ({ text, late: true });
+  const broken = (text: string): MemberProblem => ({ text, late: false });
+  const complaintOf = ({ peerUrl, clientUrl, lostDataDirectory }: ExpectedMember): MemberProblem | null => {
     const listed = facts?.members.find((member) => member.peerUrl === peerUrl);
     const status = statuses.find(({ endpoint }) => endpoint === clientUrl);
     if (clusterId !== null && isListRead && listed === undefined) return broken('is not in the list of the members');
@@ -166,7 +168,7 @@ function complaintsOf(
       return late(`has compacted up to ${own.compactRevision}, not to ${compacted}`);
     return { ...broken('has other data than the majority'), differs: isDecided };
   };
-  const complaints = new Map<string, Complaint>();
+  const complaints = new Map<string, MemberProblem>();
   for (const member of expected) {
     const complaint = complaintOf(member);
     if (complaint !== null) complaints.set(member.name, complaint);

@@ -31,11 +31,11 @@ export const limits = {
 const margin = limits.agentReturn;
 
 /** For a query to an agent. The timeout is short, because an unreachable agent is a valid result. */
-export const asking: ActivityOptions = askingFor(limits.agent);
+export const agentQueryOptions: ActivityOptions = buildAgentQueryOptions(limits.agent);
 /** For an agent that has just responded or is expected back. */
-export const askingAgain: ActivityOptions = askingFor(limits.agentReturn);
+export const patientAgentQueryOptions: ActivityOptions = buildAgentQueryOptions(limits.agentReturn);
 
-function askingFor(seconds: number): ActivityOptions {
+function buildAgentQueryOptions(seconds: number): ActivityOptions {
   return {
     ...reading,
     scheduleToStartTimeout: seconds * 1000,
@@ -44,16 +44,16 @@ function askingFor(seconds: number): ActivityOptions {
   };
 }
 
-export const trying: ActivityOptions = {
+export const snapshotCheckOptions: ActivityOptions = {
   ...waiting(limits.snapshot),
   scheduleToStartTimeout: limits.agentReturn * 1000,
 };
-export const preparing: ActivityOptions = waiting(limits.snapshot);
-export const awaiting = (seconds: number): ActivityOptions => waiting(seconds + margin);
+export const snapshotTransferOptions: ActivityOptions = waiting(limits.snapshot);
+export const hostWaitOptions = (seconds: number): ActivityOptions => waiting(seconds + margin);
 export { changing };
 
 export const { readControlPlane, listEtcdSnapshots, readCloudRewind, readHostMachines, proveFenced, checkClusterApi } =
   proxyActivities<EtcdActivities>(reading);
 export const { makeRestoreToken, pruneEtcdSnapshots, deleteKubeletProbes } = proxyActivities<EtcdActivities>(changing);
-export const { probeKubelets } = proxyActivities<EtcdActivities>(awaiting(limits.kubelets));
-export const fencing = proxyActivities<EtcdActivities>(awaiting(limits.fence));
+export const { probeKubelets } = proxyActivities<EtcdActivities>(hostWaitOptions(limits.kubelets));
+export const fencing = proxyActivities<EtcdActivities>(hostWaitOptions(limits.fence));

@@ -1,7 +1,7 @@
 import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { etcdVersionOf, minorOf } from './seen-host.ts';
+import { etcdVersionOf, minorOf } from './host-state.ts';
 
 export interface Refusal {
   readonly kind: 'refuse';
@@ -12,20 +12,20 @@ export interface Refusal {
 }
 
 /** A problem that prevents work on a host's etcd, and its fix. */
-export interface Unfit {
+export interface HostProblem {
   readonly host: string;
   readonly found: string;
   readonly next: string;
 }
 
-export function unfitHosts(hosts: readonly HostFacts[]): readonly Unfit[] {
+export function findHostProblems(hosts: readonly HostFacts[]): readonly HostProblem[] {
   return hosts.flatMap((facts) => {
     const reason = reasonOf(facts);
     return reason === null ? [] : [{ host: facts.host, ...reason }];
   });
 }
 
-function reasonOf(facts: HostFacts): Omit<Unfit, 'host'> | null {
+function reasonOf(facts: HostFacts): Omit<HostProblem, 'host'> | null {
   const { host, problems, pods, etcd } = facts;
   const [problem] = problems;
   if (problem !== undefined) return { found: problem, next: `Correct this on ${host}, then start again.` };
@@ -59,7 +59,7 @@ function reasonOf(facts: HostFacts): Omit<Unfit, 'host'> | null {
 }
 
 /** Why etcdutl on the host cannot restore a snapshot; null when it can. Replacing a member does not use it. */
-export function checkRestoreTool({ host, etcd }: HostFacts): Unfit | null {
+export function checkRestoreTool({ host, etcd }: HostFacts): HostProblem | null {
   const { toolVersion, missingRestoreFlags = [] } = etcd;
   if (missingRestoreFlags.length === 0) return null;
   return {
@@ -69,7 +69,7 @@ export function checkRestoreTool({ host, etcd }: HostFacts): Unfit | null {
   };
 }
 
-export function refuseUnfit(unfit: readonly Unfit[]): Refusal {
+export function refuseHostProblems(unfit: readonly HostProblem[]): Refusal {
   const found = unfit.map((one) => `${one.host}: ${one.found}`).join('; ');
   return refuse('host-not-ready', found, unfit.map(({ next }) => next).join(' '));
 }
@@ -80,7 +80,7 @@ export function runsWithoutDataDirectory({ etcd }: HostFacts): boolean {
 }
 
 /** A member that is on none of the reachable hosts. */
-export interface Stranger {
+export interface UnknownMember {
   readonly name: string;
   readonly peerUrl: string;
   /** Null if only a manifest lists it. */
@@ -88,7 +88,10 @@ export interface Stranger {
 }
 
 /** Uses etcd's member list, or, if that is unavailable, the manifests, which may be outdated. */
-export function membersWithoutHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): readonly Stranger[] {
+export function membersWithoutHost(
+  hosts: readonly HostFacts[],
+  etcd: EtcdClusterFacts | null,
+): readonly UnknownMember[] {
   const known = new Set(hosts.map(({ etcd: { peerUrl } }) => peerUrl));
   const listed = (etcd?.members ?? []).map(({ id, name, peerUrl }) => ({ name, peerUrl, memberId: id }));
   const named = hosts.flatMap((host) => host.etcd.initialCluster.map((one) => ({ ...one, memberId: null })));
@@ -101,8 +104,8 @@ export function membersWithoutHost(hosts: readonly HostFacts[], etcd: EtcdCluste
  * leader, the member may be part of the quorum, and the operator must remove it. Without a leader it cannot be
  * removed, so `force` is enough.
  */
-export function refuseStrangers(
-  strangers: readonly Stranger[],
+export function refuseUnknownMembers(
+  strangers: readonly UnknownMember[],
   etcd: EtcdClusterFacts | null,
   force: boolean,
 ): Refusal | null {
@@ -127,7 +130,7 @@ export function refuseStrangers(
 }
 
 /** Requires approval, because these members cannot be verified as stopped. */
-export function askAbout(strangers: readonly Stranger[]): readonly string[] {
+export function describeUnknownMembers(strangers: readonly UnknownMember[]): readonly string[] {
   if (strangers.length === 0) return [];
   const names = strangers.map(({ name, peerUrl }) => (name === peerUrl ? name : `${name} (${peerUrl})`)).join(', ');
   return [

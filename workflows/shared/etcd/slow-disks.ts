@@ -2,7 +2,7 @@
 import type { EtcdDisk, Histogram } from '../../../activities/etcd/agent/host/contract.ts';
 
 /** `disk` is null if the agent could not measure it. */
-export interface SeenDisk {
+export interface DiskReading {
   readonly host: string;
   readonly disk: EtcdDisk | null;
 }
@@ -20,14 +20,16 @@ const fewestSlowCalls = 3;
 /** A single call this slow counts: etcd warns about it, and elections time out. */
 const neverFineMs = 1_000;
 
-export function slowDisks(seen: readonly SeenDisk[]): readonly SlowDisk[] {
-  return seen.flatMap(({ host, disk }) => (disk !== null && isSlow(disk) ? [{ host, detail: told(disk) }] : []));
+export function slowDisks(seen: readonly DiskReading[]): readonly SlowDisk[] {
+  return seen.flatMap(({ host, disk }) =>
+    disk !== null && isSlow(disk) ? [{ host, detail: describeDisk(disk) }] : [],
+  );
 }
 
 /** Describes all measurements. Null if there are none. */
-export function toldDisks(seen: readonly SeenDisk[]): string | null {
+export function describeDisks(seen: readonly DiskReading[]): string | null {
   const measured = seen.flatMap(({ host, disk }) =>
-    disk === null || disk.walFsync.count === 0 ? [] : [`${host}: ${told(disk)}`],
+    disk === null || disk.walFsync.count === 0 ? [] : [`${host}: ${describeDisk(disk)}`],
   );
   return measured.length === 0 ? null : measured.join('; ');
 }
@@ -37,13 +39,13 @@ function isSlow({ walFsync, backendCommit }: EtcdDisk): boolean {
 }
 
 function tooLong(calls: Histogram, limitMs: number): boolean {
-  if (beyond(calls, neverFineMs) > 0) return true;
+  if (countSlowerThan(calls, neverFineMs) > 0) return true;
   const p99 = percentileMs(calls, 0.99);
-  return p99 !== null && p99 > limitMs && beyond(calls, limitMs) >= fewestSlowCalls;
+  return p99 !== null && p99 > limitMs && countSlowerThan(calls, limitMs) >= fewestSlowCalls;
 }
 
 /** The number of calls that definitely took longer than `ms`. */
-function beyond({ count, buckets }: Histogram, ms: number): number {
+function countSlowerThan({ count, buckets }: Histogram, ms: number): number {
   const within = buckets.find(({ upToMs }) => upToMs >= ms);
   return within === undefined ? 0 : count - within.count;
 }
@@ -66,7 +68,7 @@ export function percentileMs({ count, buckets }: Histogram, share: number): numb
   return below.upToMs;
 }
 
-function told({ walFsync, backendCommit, seconds, leaderChanges, slowApplies }: EtcdDisk): string {
+function describeDisk({ walFsync, backendCommit, seconds, leaderChanges, slowApplies }: EtcdDisk): string {
   const p99 = (calls: Histogram, limit: number) => {
     const ms = percentileMs(calls, 0.99);
     return `${ms === null ? 'not seen' : `${Math.round(ms)} ms`} of ${calls.count} (etcd advises less than ${limit} ms)`;

@@ -1,6 +1,6 @@
 import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
-import { grouped } from '../../../lib/objects.ts';
-import type { Asked } from '../../engine/retries.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import type { ReadResult } from '../../engine/retries.ts';
 import type { ExposedClaim, FailureDomain } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
 import { type FoundPoint, pathOf } from './found-point.ts';
@@ -19,13 +19,13 @@ const lostWith = {
  * Those without a copy come first. `points` must cover the whole cluster.
  */
 export function exposedClaims(facts: PointFacts, points: readonly FoundPoint[]): readonly ExposedClaim[] {
-  const byClaim = grouped(points, ({ claim }) => claim);
+  const byClaim = groupBy(points, ({ claim }) => claim);
   const exposed = claimsWithData(facts.standing.claims).flatMap((claim): ExposedClaim[] => {
     const path = pathOf(claim);
     const copies = byClaim.get(path) ?? [];
     // A copy that may belong to another PVC is no protection.
     const usable = copies.filter(({ usable: can, certain }) => can && certain);
-    if (usable.length === 0) return [{ claim: path, domain: null, because: nothing(claim, copies, facts) }];
+    if (usable.length === 0) return [{ claim: path, domain: null, because: explainMissingCopy(claim, copies, facts) }];
     const best = domains.findLast((domain) => usable.some((point) => point.domain === domain)) ?? 'unknown';
     return best === 'elsewhere' ? [] : [{ claim: path, domain: best, because: lostWith[best] }];
   });
@@ -42,8 +42,8 @@ function rankOf({ domain }: ExposedClaim): number {
 }
 
 /** Names the sources that could not be read, because they may have a copy. */
-function nothing({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], facts: PointFacts): string {
-  const silent = silentSources(facts).map(({ source }) => source);
+function explainMissingCopy({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], facts: PointFacts): string {
+  const silent = listUnreadSources(facts).map(({ source }) => source);
   const unsure = silent.length === 0 ? '' : `; not read: ${silent.join(', ')}`;
   const { kasten } = facts;
   const inKasten =
@@ -60,8 +60,8 @@ function nothing({ namespace }: ScopeClaim, [newest]: readonly FoundPoint[], fac
 const kastenSource = 'restore points of Kasten K10';
 
 /** The sources that could not be read, with the reason. */
-export function silentSources({ locations, files, held, ebs, copies, kasten, tools, saved }: PointFacts) {
-  const sources: Readonly<Record<string, Asked<unknown>>> = {
+export function listUnreadSources({ locations, files, held, ebs, copies, kasten, tools, saved }: PointFacts) {
+  const sources: Readonly<Record<string, ReadResult<unknown>>> = {
     'storage locations of Velero': locations,
     'file-system copies of Velero': files,
     VolumeSnapshots: held,

@@ -1,10 +1,10 @@
 import type { SnapshotSurvey } from '../../../activities/aws/ec2/contract.ts';
 import type { FoundTools } from '../../../activities/backup-tools/contract.ts';
 import type { KastenPoints } from '../../../activities/kasten/contract.ts';
-import type { HeldSnapshots } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { CsiSnapshotSummaries } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
-import type { BackupStanding, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
-import type { Asked } from '../../engine/retries.ts';
+import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import type { ReadResult } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
 
@@ -20,7 +20,7 @@ export interface FoundPoint extends Omit<RestorePoint, 'ageSeconds'> {
   readonly keys?: readonly string[];
 }
 
-export const nowhere = { region: null, account: null, bucket: null, driver: null } as const;
+export const noLocation = { region: null, account: null, bucket: null, driver: null } as const;
 
 /** `shop/data` */
 export function pathOf({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
@@ -28,7 +28,7 @@ export function pathOf({ namespace, name }: { readonly namespace: string; readon
 }
 
 /** PVC names are reused. A copy that predates the PVC belongs to an earlier PVC, unless it is of the current volume. */
-export function inLifeOf(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
+export function flagCopiesOlderThanPvc(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
   const created = new Map(claims.map((claim) => [pathOf(claim), claim.createdAt ?? null]));
   return (point) => {
     const { claim, takenAt, ofVolume = false, because } = point;
@@ -57,8 +57,8 @@ export function newestFirst(one: Pick<FoundPoint, 'takenAt'>, other: Pick<FoundP
 }
 
 export interface VeleroFacts {
-  readonly standing: BackupStanding;
-  readonly locations: Asked<readonly StorageLocationSummary[]>;
+  readonly standing: BackupInventory;
+  readonly locations: ReadResult<readonly StorageLocationSummary[]>;
   /** The volume info of the newest backups. */
   readonly saved: CoverageSources['saved'];
 }
@@ -71,14 +71,14 @@ export interface CopyFacts {
   readonly ownNames?: readonly string[];
   /** The other clusters of the inventory. Snapshots tagged with their names belong to them. */
   readonly otherClusters: readonly string[];
-  readonly files: Asked<FileCopies>;
-  readonly held: Asked<HeldSnapshots>;
-  readonly ebs: Asked<SnapshotSurvey>;
+  readonly files: ReadResult<FileCopies>;
+  readonly held: ReadResult<CsiSnapshotSummaries>;
+  readonly ebs: ReadResult<SnapshotSurvey>;
   /** Copies in other regions that the inventory names. */
-  readonly copies: readonly { readonly region: string; readonly survey: Asked<SnapshotSurvey> }[];
-  readonly kasten: Asked<KastenPoints>;
+  readonly copies: readonly { readonly region: string; readonly survey: ReadResult<SnapshotSurvey> }[];
+  readonly kasten: ReadResult<KastenPoints>;
   /** Other backup tools in the cluster. */
-  readonly tools: Asked<FoundTools>;
+  readonly tools: ReadResult<FoundTools>;
 }
 
 export interface PointFacts extends VeleroFacts, CopyFacts {}

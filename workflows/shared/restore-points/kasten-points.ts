@@ -2,13 +2,13 @@ import type { InstalledTool } from '../../../activities/backup-tools/contract.ts
 import type { KastenPoint } from '../../../activities/kasten/contract.ts';
 import { kastenKey } from '../../../contracts/restore-point-key.ts';
 import type { PointFacts } from './found-point.ts';
-import { type FoundPoint, inLifeOf, nowhere } from './found-point.ts';
+import { type FoundPoint, flagCopiesOlderThanPvc, noLocation } from './found-point.ts';
 
 const mostNamed = 5;
 
 /** Each K10 restore point is listed for its namespace, and again for each PVC that it is known to contain. */
 export function kastenPoints({ kasten, standing }: PointFacts): readonly FoundPoint[] {
-  const inLife = inLifeOf(standing.claims);
+  const inLife = flagCopiesOlderThanPvc(standing.claims);
   return (kasten.kind === 'answer' ? kasten.answer.points : []).flatMap((point) => {
     const keysOf = (claim: string | null) => (point.content === null ? [] : [kastenKey(point.content, claim)]);
     const whole = { ...pointOf(point), keys: keysOf(null) };
@@ -23,7 +23,7 @@ function pointOf(point: KastenPoint): FoundPoint {
   return {
     ...{ kind: 'k10-restore-point', name, maker: null, claim: null, namespaces: [namespace], takenAt, sizeBytes },
     // An export's location depends on its profile, and may be the cluster's region.
-    ...{ ...nowhere, domain: exported || imported ? 'unknown' : 'storage' },
+    ...{ ...noLocation, domain: exported || imported ? 'unknown' : 'storage' },
     ...{ usable: isUsablePoint(point), because: noteOn(point), certain: !imported, provedAt: null },
   };
 }

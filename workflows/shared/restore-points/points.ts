@@ -1,11 +1,11 @@
-import type { FileCopy, SavedVolume, StandingBackup } from '../../../activities/velero/backup/contract.ts';
+import type { FileCopy, ListedBackup, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { isEbsSnapshot } from '../../../contracts/ebs-driver.ts';
 import { snapshotKey, veleroKey } from '../../../contracts/restore-point-key.ts';
-import { grouped } from '../../../lib/objects.ts';
-import { backupObstacle, unsavedBecause } from '../velero/coverage.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { backupObstacle, explainUnsaved } from '../velero/coverage.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, inLifeOf, lastOf, newestFirst, nowhere } from './found-point.ts';
+import { driverOf, type FoundPoint, flagCopiesOlderThanPvc, lastOf, newestFirst, noLocation } from './found-point.ts';
 import { kastenPoints } from './kasten-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
 
@@ -13,7 +13,7 @@ import { snapshotPoints } from './snapshot-points.ts';
 export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
   const { standing, files, saved } = facts;
   const copies = files.kind === 'answer' ? files.answer.copies : [];
-  const inLife = inLifeOf(standing.claims);
+  const inLife = flagCopiesOlderThanPvc(standing.claims);
   const points = [
     ...standing.backups.map((backup) => backupPoint(backup, facts, proofs)),
     ...copies.map((copy) => inLife(fileCopyPoint(copy, facts))),
@@ -27,7 +27,7 @@ export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): re
   return [...points, ...byVelero].map(provedBy(proofs, facts)).toSorted(newestFirst);
 }
 
-function backupPoint(backup: StandingBackup, facts: PointFacts, proofs: readonly RestoreProof[]): FoundPoint {
+function backupPoint(backup: ListedBackup, facts: PointFacts, proofs: readonly RestoreProof[]): FoundPoint {
   const { name, startedAt, namespaces, storageLocation } = backup;
   const { included, excluded } = namespaces;
   const because = bucketObstacle(name, facts);
@@ -70,7 +70,7 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
   const own = facts.standing.claims.find((one) => one.namespace === namespace && one.name === claim);
   const files = method === 'file-system' || moved;
   const because =
-    unsavedBecause(volume, backup, []) ??
+    explainUnsaved(volume, backup, []) ??
     (files ? bucketObstacle(backup, facts) : source === undefined ? null : backupObstacle(source));
   return [
     {
@@ -79,7 +79,7 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
       ...{ maker: null, claim: `${namespace}/${claim}`, namespaces: [], takenAt: source?.startedAt ?? null },
       ...(files
         ? placeOf(source?.storageLocation ?? '', facts)
-        : { ...nowhere, domain: 'storage', driver: driverOf(own) }),
+        : { ...noLocation, domain: 'storage', driver: driverOf(own) }),
       ...{ sizeBytes: null, usable: because === null, because, certain: true, provedAt: null },
       keys: [snapshotKey(handle)],
     },
@@ -108,10 +108,10 @@ type Placed = Pick<FoundPoint, 'domain' | 'region' | 'account' | 'bucket' | 'dri
 
 function placeOf(name: string, { locations, region: own }: PointFacts): Placed {
   const location = locations.kind === 'silence' ? undefined : locations.answer.find((seen) => seen.name === name);
-  if (location === undefined) return { ...nowhere, domain: 'unknown' };
+  if (location === undefined) return { ...noLocation, domain: 'unknown' };
   const { region = null, bucket, prefix } = location;
   const domain = region === null ? 'unknown' : region === own ? 'region' : 'elsewhere';
-  return { ...nowhere, domain, region, bucket: prefix === '' ? bucket : `${bucket}/${prefix}` };
+  return { ...noLocation, domain, region, bucket: prefix === '' ? bucket : `${bucket}/${prefix}` };
 }
 
 /** Sets each point's last successful restore, from the keys that recoveries recorded. */
@@ -124,7 +124,7 @@ function provedBy(proofs: readonly RestoreProof[], { saved }: PointFacts): (poin
       ),
     ),
   );
-  const uses = grouped(
+  const uses = groupBy(
     proofs.flatMap(({ points = [], at }) =>
       points.flatMap((key) => [key, snapshots.get(key)].map((key) => ({ key, at }))),
     ),

@@ -1,14 +1,14 @@
 import type { SnapshotSurvey, SurveyedSnapshot } from '../../../activities/aws/ec2/contract.ts';
-import type { HeldSnapshot } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { CsiSnapshotSummary } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
-import { agreedName } from '../../../contracts/cluster-tags.ts';
+import { inferClusterName } from '../../../contracts/cluster-tags.ts';
 import { isEbsSnapshot } from '../../../contracts/ebs-driver.ts';
 import { snapshotKey } from '../../../contracts/restore-point-key.ts';
 import { copyAdvice, snapshotObstacle } from '../volumes/snapshot-volume.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, inLifeOf, lastOf, nowhere, pathOf } from './found-point.ts';
-import { volumeIdOf } from './see-copies.ts';
+import { driverOf, type FoundPoint, flagCopiesOlderThanPvc, lastOf, noLocation, pathOf } from './found-point.ts';
+import { volumeIdOf } from './list-volume-copies.ts';
 
 /** Lists each volume snapshot once. For a VolumeSnapshot backed by EBS, EC2's state is used. */
 export function snapshotPoints(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
@@ -17,19 +17,19 @@ export function snapshotPoints(facts: PointFacts, proofs: readonly RestoreProof[
   const survey = ebs.kind === 'answer' ? ebs.answer : null;
   const missing = new Set(survey?.missing);
   // A snapshot that EC2 has is either in its listing or older than the listed ones of its volume.
-  const isLeft = ({ handle }: HeldSnapshot) => !isEbsSnapshot(handle) || survey === null || missing.has(handle);
+  const isLeft = ({ handle }: CsiSnapshotSummary) => !isEbsSnapshot(handle) || survey === null || missing.has(handle);
   const points = [...ebsPoints(facts, objects, proofs), ...objects.filter(isLeft).map((one) => heldPoint(one, facts))];
-  return points.map(inLifeOf(facts.standing.claims));
+  return points.map(flagCopiesOlderThanPvc(facts.standing.claims));
 }
 
-function heldPoint(held: HeldSnapshot, { standing, region, ebs }: PointFacts): FoundPoint {
+function heldPoint(held: CsiSnapshotSummary, { standing, region, ebs }: PointFacts): FoundPoint {
   const { name, claim, driver, handle, volumeHandle, createdAt, restoreSizeBytes } = held;
   const behind = standing.claims.find((one) => sameVolume(one, volumeHandle));
   const because = isEbsSnapshot(handle) ? missingInEc2(handle, ebs) : notReady(held);
   return {
     ...{ kind: 'volume-snapshot', name, maker: null, namespaces: [], takenAt: createdAt, sizeBytes: restoreSizeBytes },
     claim: claim !== null ? pathOf(claim) : behind === undefined ? null : pathOf(behind),
-    ...nowhere,
+    ...noLocation,
     ...(isEbsSnapshot(handle)
       ? { domain: 'region', region }
       : { domain: 'storage', driver: driver ?? driverOf(behind) }),
@@ -44,7 +44,7 @@ function missingInEc2(handle: string, ebs: PointFacts['ebs']): string {
     : `EC2 could not be asked for ${handle} (${ebs.because})`;
 }
 
-function notReady({ readyToUse, error }: HeldSnapshot): string | null {
+function notReady({ readyToUse, error }: CsiSnapshotSummary): string | null {
   return readyToUse ? null : (error ?? 'it is not ready to use');
 }
 
@@ -71,7 +71,7 @@ interface Owners {
 /** The EBS snapshots in the cluster's region and their copies in other regions, excluding those of other clusters. */
 function ebsPoints(
   facts: PointFacts,
-  objects: readonly HeldSnapshot[],
+  objects: readonly CsiSnapshotSummary[],
   proofs: readonly RestoreProof[],
 ): readonly FoundPoint[] {
   const { ebs, copies, region } = facts;
@@ -86,7 +86,7 @@ function ebsPoints(
 
 function ownersOf(
   { cluster, ownNames = [cluster], otherClusters, standing, ebs, saved }: PointFacts,
-  objects: readonly HeldSnapshot[],
+  objects: readonly CsiSnapshotSummary[],
 ): Owners {
   const claims = new Map<string, string>();
   for (const claim of standing.claims) {
@@ -98,10 +98,10 @@ function ownersOf(
   for (const { handle, claim } of objects) if (handle !== null && claim !== null) claims.set(handle, pathOf(claim));
   const volumes = Object.values(saved).flatMap((one) => one ?? []);
   const backedUp = new Map(volumes.map(({ namespace, claim, handle }) => [handle ?? '', `${namespace}/${claim}`]));
-  return { claims, backedUp, names: new Set([...ownNames, ...agreedName(ofVolumes, otherClusters)]) };
+  return { claims, backedUp, names: new Set([...ownNames, ...inferClusterName(ofVolumes, otherClusters)]) };
 }
 
-interface Seen {
+interface SnapshotContext {
   readonly owners: Owners;
   /** Region of the snapshot. */
   readonly place: string;
@@ -113,7 +113,7 @@ interface Seen {
 function pointOf(
   snapshot: SurveyedSnapshot,
   survey: SnapshotSurvey,
-  { owners, place, home, proofs }: Seen,
+  { owners, place, home, proofs }: SnapshotContext,
 ): FoundPoint[] {
   const { snapshotId, volumeId, claim: tagged, clusters, startedAt, sizeGiB, maker, ownerAccountId, isCopy } = snapshot;
   const byRecord = owners.claims.get(volumeId ?? '') ?? owners.claims.get(snapshotId) ?? null;
@@ -131,7 +131,7 @@ function pointOf(
   return [
     {
       ...{ kind: 'ebs-snapshot', name: snapshotId, maker, namespaces: [], takenAt: startedAt, certain },
-      ...{ ...nowhere, region: place, account: ownerAccountId, sizeBytes: sizeGiB * gibibyte },
+      ...{ ...noLocation, region: place, account: ownerAccountId, sizeBytes: sizeGiB * gibibyte },
       claim: known ?? (tagged === null ? null : pathOf(tagged)),
       domain: place === home ? 'region' : 'elsewhere',
       isCopy,

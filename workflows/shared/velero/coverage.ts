@@ -1,10 +1,10 @@
 import type {
-  BackupStanding,
+  BackupInventory,
+  ListedBackup,
   SavedVolume,
   ScopeClaim,
-  StandingBackup,
 } from '../../../activities/velero/backup/contract.ts';
-import { takesNamespace } from '../../../contracts/backup-scope.ts';
+import { includesNamespace } from '../../../contracts/backup-scope.ts';
 
 /** The backup coverage of one namespace. */
 export interface NamespaceCoverage {
@@ -22,7 +22,7 @@ export interface NamespaceCoverage {
 }
 
 export interface CoverageSources {
-  readonly standing: BackupStanding;
+  readonly standing: BackupInventory;
   /** The saved volumes of each backup; null if unreadable, absent if not read. */
   readonly saved: Readonly<Record<string, readonly SavedVolume[] | null>>;
   /** Ids of completed EBS snapshots. */
@@ -30,17 +30,17 @@ export interface CoverageSources {
 }
 
 /** Why a backup covers no namespace, or null. Pure. */
-export function backupObstacle({ phase, narrowedTo }: Pick<StandingBackup, 'phase' | 'narrowedTo'>): string | null {
+export function backupObstacle({ phase, narrowedTo }: Pick<ListedBackup, 'phase' | 'narrowedTo'>): string | null {
   if (phase !== 'Completed') return `Velero calls it ${phase || 'not begun'}`;
   return narrowedTo === null ? null : `it lacks a part of each namespace: ${narrowedTo}`;
 }
 
 /** The newest completed, unfiltered backup of each namespace. Pure. */
-export function coveringBackups({ namespaces, backups }: BackupStanding): ReadonlyMap<string, string> {
+export function findCoveringBackups({ namespaces, backups }: BackupInventory): ReadonlyMap<string, string> {
   const covering = new Map<string, string>();
   for (const namespace of namespaces) {
     const found = backups.find(
-      (backup) => backupObstacle(backup) === null && takesNamespace(backup.namespaces, namespace),
+      (backup) => backupObstacle(backup) === null && includesNamespace(backup.namespaces, namespace),
     );
     if (found !== undefined) covering.set(namespace, found.name);
   }
@@ -48,19 +48,20 @@ export function coveringBackups({ namespaces, backups }: BackupStanding): Readon
 }
 
 /** `now` is in milliseconds since the epoch. Pure. */
-export function coverageOf(sources: CoverageSources, now: number): NamespaceCoverage[] {
+export function computeCoverage(sources: CoverageSources, now: number): NamespaceCoverage[] {
   const { standing } = sources;
-  const covering = coveringBackups(standing);
+  const covering = findCoveringBackups(standing);
   return standing.namespaces.map((namespace) => {
     const name = covering.get(namespace) ?? null;
     const backup = standing.backups.find((one) => one.name === name);
     const started = backup?.startedAt ?? null;
     const schedules = standing.schedules.filter(
-      (schedule) => !schedule.paused && schedule.narrowedTo === null && takesNamespace(schedule.namespaces, namespace),
+      (schedule) =>
+        !schedule.paused && schedule.narrowedTo === null && includesNamespace(schedule.namespaces, namespace),
     );
     const claims = standing.claims.filter((claim) => claim.namespace === namespace);
     const unprotected = claims.flatMap((claim) => {
-      const why = unprotectedBecause(claim, name, sources);
+      const why = explainUnprotected(claim, name, sources);
       return why === null ? [] : [{ claim: claim.name, why }];
     });
     return {
@@ -75,16 +76,16 @@ export function coverageOf(sources: CoverageSources, now: number): NamespaceCove
   });
 }
 
-function unprotectedBecause(claim: ScopeClaim, backup: string | null, sources: CoverageSources): string | null {
+function explainUnprotected(claim: ScopeClaim, backup: string | null, sources: CoverageSources): string | null {
   if (backup === null) return 'no completed backup holds its namespace';
   const volumes = sources.saved[backup];
   if (volumes === undefined || volumes === null) return `how ${backup} saved its volumes could not be read`;
   const saved = volumes.find(({ namespace, claim: name }) => namespace === claim.namespace && name === claim.name);
-  return unsavedBecause(saved, backup, sources.completedSnapshots);
+  return explainUnsaved(saved, backup, sources.completedSnapshots);
 }
 
 /** Why a PVC has no usable copy in a backup, or null. An EBS snapshot counts only if EC2 reports it completed. Pure. */
-export function unsavedBecause(
+export function explainUnsaved(
   saved: SavedVolume | undefined,
   backup: string,
   completedSnapshots: readonly string[],
@@ -99,7 +100,7 @@ export function unsavedBecause(
 }
 
 /** For example, `3 h 5 min`. */
-export function age(seconds: number): string {
+export function formatAge(seconds: number): string {
   const minutes = Math.floor(seconds / 60);
   if (minutes < 1) return `${seconds} s`;
   if (minutes < 60) return `${minutes} min`;
@@ -109,12 +110,12 @@ export function age(seconds: number): string {
 }
 
 /** Summarises the backup, schedule and PVCs of a namespace in one line. */
-export function coverageLine(coverage: NamespaceCoverage): string {
+export function describeCoverage(coverage: NamespaceCoverage): string {
   const { backup, ageSeconds, schedules, overdueSince, claims, unprotected } = coverage;
   const saved =
     backup === null
       ? 'no completed backup: everything in it would be lost'
-      : `backup ${backup}, ${ageSeconds === null ? 'of unknown age' : `${age(ageSeconds)} old`}`;
+      : `backup ${backup}, ${ageSeconds === null ? 'of unknown age' : `${formatAge(ageSeconds)} old`}`;
   const due = overdueSince === null ? 'in time' : `overdue since ${overdueSince}`;
   const schedule = schedules.length === 0 ? 'no schedule' : `schedule ${schedules.join(', ')}, ${due}`;
   const named = unprotected.map(({ claim, why }) => `${claim} (${why})`).join('; ');

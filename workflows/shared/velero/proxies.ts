@@ -65,14 +65,14 @@ const longestPauseSeconds = 20;
  * Repeats the survey while namespaces are terminating or the PVs of deleted PVCs still exist. After the timeout, the
  * returned survey still contains them.
  */
-export async function settledSurvey<Survey extends object & Settling>(
+export async function surveyUntilSettled<Survey extends object & Settling>(
   runSurvey: () => Promise<Survey>,
   context: ScenarioContext,
 ): Promise<Survey> {
   let pause = firstPauseSeconds;
   for (let waited = 0; ; waited += pause) {
     const survey = await runSurvey();
-    const leaving = whatLeaves(survey, waited);
+    const leaving = listTerminating(survey, waited);
     if (leaving.length === 0) return survey;
     context.report(`waiting for the end of ${leaving.join(', ')}`);
     pause = waited < limits.terminating ? firstPauseSeconds : longestPauseSeconds;
@@ -81,7 +81,7 @@ export async function settledSurvey<Survey extends object & Settling>(
 }
 
 /** The terminating objects that are still worth waiting for. Pure. */
-export function whatLeaves({ namespaces = [], claims = [] }: Settling, waitedSeconds: number): string[] {
+export function listTerminating({ namespaces = [], claims = [] }: Settling, waitedSeconds: number): string[] {
   const ending = waitedSeconds < limits.terminating ? namespaces.filter(({ state }) => state === 'terminating') : [];
   const leaving = waitedSeconds < limits.leavingVolumes ? claims.filter((claim) => claim.leaving === true) : [];
   return [...ending.map(({ name }) => name), ...leaving.map(({ claim }) => `the former volume of ${claim}`)];

@@ -34,7 +34,7 @@ const foreignAction = /^RestoreItemAction(V\d+)? (?!velero\.io\/)(.+)$/;
 export const defaultEngine: EngineChoice = 'auto';
 
 /** Chooses the engine. `auto` uses Velero if a third-party plugin would modify the restored objects. Pure. */
-export function engineWanted(
+export function chooseEngineOptions(
   { engine = defaultEngine }: Pick<RestoreSelection, 'engine'>,
   { server }: Pick<VeleroHealth, 'server'>,
 ): Pick<SurveyInput, 'engine' | 'onlyVelero' | 'veleroVersion'> {

@@ -2,7 +2,7 @@ import { clusterTags, getRequiredTags } from '../../../contracts/cluster-tags.ts
 import type { NamedCluster, Step } from '../by-hand/procedure.ts';
 
 /** Shared by volume-rebind and cross-cluster-restore. The commands read NAMESPACE, CLAIM, SNAPSHOT, ZONE and SIZE. */
-export function makeVolume({ aws, name, facts }: Pick<NamedCluster, 'aws' | 'name' | 'facts'>): Step {
+export function createVolumeStep({ aws, name, facts }: Pick<NamedCluster, 'aws' | 'name' | 'facts'>): Step {
   const tags = getRequiredTags(clusterTags((facts.kind === 'eks' && facts.eks?.name) || name));
   const ofCluster = Object.entries(tags).map(([key, value]) => `{Key=${key},Value=${value}}`);
   return {
@@ -20,7 +20,7 @@ ${aws} ec2 wait volume-available --volume-ids "\${NEW:?}" && echo "$NEW is avail
 }
 
 /** Creates a PV and a PVC for a volume that no object in the cluster refers to. */
-export function makeClaim({ kubectl }: Pick<NamedCluster, 'kubectl'>): Step {
+export function createClaimStep({ kubectl }: Pick<NamedCluster, 'kubectl'>): Step {
   return {
     what: 'Create a PersistentVolume for it, and the claim, bound to each other.',
     commands: `

@@ -55,7 +55,7 @@ export function claimFromVolume(volume: PersistentVolume, namespace: string, nam
     capacity,
     volumeAttributesClassName,
   } = volume.spec;
-  return claimFromNothing(namespace, name, {
+  return buildMinimalClaim(namespace, name, {
     accessModes,
     storage: capacity?.storage ?? '1Gi',
     ...(storageClassName !== undefined && { storageClassName }),
@@ -64,7 +64,7 @@ export function claimFromVolume(volume: PersistentVolume, namespace: string, nam
   });
 }
 
-export function claimFromNothing(
+export function buildMinimalClaim(
   namespace: string,
   name: string,
   known: {

@@ -7,12 +7,12 @@ import type {
 import type { Check } from '../../engine/scenario.ts';
 import { releaseWorkload } from './proxies.ts';
 
-export interface RevertMemory {
+export interface RevertStepState {
   /** The pauses and scale-downs that another client reverted while they were needed, with its field manager. */
   reverted?: string[];
 }
 
-export function recordRevert(memory: RevertMemory, message: string): void {
+export function recordRevert(memory: RevertStepState, message: string): void {
   memory.reverted = [...new Set([...(memory.reverted ?? []), message])];
 }
 
@@ -27,7 +27,7 @@ export function omitShared<T extends { readonly reconcilers: readonly Reconciler
 }
 
 /** The finding is returned before anything is released, so that a retry of the release cannot lose it. */
-export async function startWorkload(input: HoldWorkloadInput, memory: RevertMemory): Promise<ReleasedWorkload> {
+export async function startWorkload(input: HoldWorkloadInput, memory: RevertStepState): Promise<ReleasedWorkload> {
   const first = await releaseWorkload({ ...input, unlessReverted: true });
   if (first.reverted === undefined) return first;
   recordRevert(memory, first.reverted);
@@ -36,7 +36,7 @@ export async function startWorkload(input: HoldWorkloadInput, memory: RevertMemo
 }
 
 /** A recovery that raced with another controller is partial, even if everything else passes. */
-export function listRevertChecks({ reverted = [] }: RevertMemory): Check[] {
+export function listRevertChecks({ reverted = [] }: RevertStepState): Check[] {
   const about = { claim: 'restored', target: 'paused controllers and stopped workloads' } as const;
   const next =
     'That controller may have changed objects or started pods during the recovery. Check the restored objects, restart the pods, and check their data.';

@@ -11,7 +11,7 @@ import type { ClaimActivities } from '../../../activities/kubernetes/volumes/con
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import type { StagingActivities } from '../../../activities/volume-staging/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
-import { changing, reading, soon, undoing, waiting } from '../../engine/retries.ts';
+import { changing, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
 export const limits = {
@@ -46,7 +46,7 @@ export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, fin
 export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
   proxyActivities<Ec2Activities>(reading);
 /** For optional reads. */
-export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(soon);
+export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(shortReadOptions);
 export const { readDefinitions } = proxyActivities<S3Activities>(withBucketRetries(reading));
 export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);
 
@@ -81,8 +81,9 @@ export const {
 export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec2Activities>(undoing);
 export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);
 
-export const { findClaimCopies, readClaimShape, findMissingStagingRights } = proxyActivities<StagingActivities>(soon);
-export const { findMirroredPools } = proxyActivities<BackupToolActivities>(soon);
+export const { findClaimCopies, readClaimShape, findMissingStagingRights } =
+  proxyActivities<StagingActivities>(shortReadOptions);
+export const { findMirroredPools } = proxyActivities<BackupToolActivities>(shortReadOptions);
 export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
 export const { watchStaging } = proxyActivities<StagingActivities>(waiting(5 * limits.stagingLook));
 export const { removeStaging } = proxyActivities<StagingActivities>(undoing);

@@ -1,5 +1,5 @@
 import type {
-  AwsVantage,
+  AwsCallerContext,
   CreateVolumeInput,
   SnapshotCandidate,
   SnapshotFacts,
@@ -11,10 +11,10 @@ import { autoModeClusterTag, autoModeDriver } from '../../../contracts/ebs-drive
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
-import { wantedShape } from './volume-shape.ts';
+import { planVolumeShape } from './volume-shape.ts';
 
 /** A volume to create from a backup, without the identity of the recovery. */
-export type VolumeToMake = Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
+export type PlannedVolume = Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
 
 /** The snapshot, if a volume can be created from it now. Pure. */
 export function usableSnapshot(
@@ -25,7 +25,7 @@ export function usableSnapshot(
   return found?.state === 'completed' && found.storageTier !== 'archive' ? found : null;
 }
 
-export interface SnapshotQuestions {
+export interface SnapshotCheckInput {
   /** The volumes that the survey lists, out of `count`. */
   readonly volumes: readonly SnapshotVolume[];
   readonly count: number;
@@ -37,8 +37,8 @@ export const snapshotsFix =
   'Wait for pending snapshots, copy or share missing ones to this account and region, or choose another `backup` or fewer `namespaces`.';
 
 /** Checks that all volumes can be created now. `nameOf` names a volume whose snapshot is missing. Pure. */
-export function judgeSnapshots(
-  { volumes, count, snapshots }: SnapshotQuestions,
+export function checkSnapshots(
+  { volumes, count, snapshots }: SnapshotCheckInput,
   nameOf: (volume: SnapshotVolume) => string,
 ): Pick<Precondition, 'met' | 'detail'> {
   const lost = volumes.filter((one, index) => usableSnapshot(one, snapshots[index]) === null);
@@ -53,11 +53,15 @@ export function judgeSnapshots(
  * Copies the former volume's shape, with the size and performance that its PVC requests and the EBS driver tags of
  * `cluster`. Pure.
  */
-export function volumeToMake(cluster: string, one: SnapshotVolume, snapshot: SnapshotCandidate): VolumeToMake {
+export function planVolumeFromSnapshot(
+  cluster: string,
+  one: SnapshotVolume,
+  snapshot: SnapshotCandidate,
+): PlannedVolume {
   const { volume, claim, zone, type, iops, attributes, awsClusterName = cluster } = one;
   const { name } = volume.metadata;
   const { name: claimName, namespace = '' } = claim.metadata;
-  const shape = wantedShape({
+  const shape = planVolumeShape({
     snapshot,
     old: {
       ...{ type, iops, throughputMiBps: null },
@@ -90,7 +94,7 @@ export function volumeToMake(cluster: string, one: SnapshotVolume, snapshot: Sna
   };
 }
 
-type Judged = Pick<
+type SnapshotStatus = Pick<
   SnapshotFacts,
   'snapshotId' | 'state' | 'progressPercent' | 'ownerAccountId' | 'storageTier' | 'sizeGiB'
 >;
@@ -103,7 +107,10 @@ export interface SnapshotObstacle {
 }
 
 /** Why the snapshot cannot be restored now in the cluster's account and region, or null. Pure. */
-export function snapshotObstacle(snapshot: Judged, { accountId, region }: AwsVantage): SnapshotObstacle | null {
+export function snapshotObstacle(
+  snapshot: SnapshotStatus,
+  { accountId, region }: AwsCallerContext,
+): SnapshotObstacle | null {
   const { snapshotId, state, ownerAccountId, storageTier, progressPercent } = snapshot;
   if (ownerAccountId !== accountId) {
     return {
@@ -138,7 +145,11 @@ export function copySeconds(sizeGiB: number): number {
 }
 
 /** The command that copies a snapshot to the cluster's region, and its duration. Pure. */
-export function copyAdvice({ snapshotId, sizeGiB }: Pick<Judged, 'snapshotId' | 'sizeGiB'>, from: string, to: string) {
+export function copyAdvice(
+  { snapshotId, sizeGiB }: Pick<SnapshotStatus, 'snapshotId' | 'sizeGiB'>,
+  from: string,
+  to: string,
+) {
   return (
     `Copy it, then name the copy as snapshotId: aws ec2 copy-snapshot --region ${to} --source-region ${from} --source-snapshot-id ${snapshotId}. ` +
     `That may take hours; --completion-duration-minutes ${copySeconds(sizeGiB) / 60} is the shortest time that EC2 promises, for a fee.`

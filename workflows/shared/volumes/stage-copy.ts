@@ -1,6 +1,6 @@
 /** Restores a backup tool's copy of one PVC into an isolated scratch namespace. */
 import { ApplicationFailure } from '@temporalio/workflow';
-import type { StagingInput, StagingPlace, StagingState } from '../../../activities/volume-staging/contract.ts';
+import type { StagingInput, StagingState, StagingTarget } from '../../../activities/volume-staging/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { EndedByStep } from '../../engine/failure.ts';
 import type { ScenarioContext, StepUndo } from '../../engine/scenario.ts';
@@ -43,7 +43,7 @@ export async function stageOrRefuse(
   throw new EndedByStep({ code: 'copy-not-restorable', target, message: `${target}: ${staged.detail}` });
 }
 
-export function stagingUndo(place: StagingPlace): StepUndo {
+export function stagingUndo(place: StagingTarget): StepUndo {
   return {
     kind: 'put-back',
     title: 'Delete the scratch namespace',
@@ -58,7 +58,7 @@ export function stagingUndo(place: StagingPlace): StepUndo {
   };
 }
 
-export function stagingAllowed(missing: readonly string[]): Precondition {
+export function checkStagingPermissions(missing: readonly string[]): Precondition {
   return {
     name: 'the worker may restore into a scratch namespace',
     blocking: true,

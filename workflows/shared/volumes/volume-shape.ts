@@ -14,7 +14,7 @@ import {
 import { gibibytes } from '../../../contracts/quantity.ts';
 import { parameterOf } from './class-parameters.ts';
 
-export interface WantedShape extends VolumeShape {
+export interface PlannedShape extends VolumeShape {
   readonly multiAttach: boolean;
   /** The origin of type and performance, for display. */
   readonly basis: string;
@@ -37,7 +37,7 @@ export interface ShapeFacts {
  * StorageClass, or gp3. The volume is never slower than an old one of the same type, never smaller than the snapshot,
  * request or former capacity, and never less encrypted. Pure.
  */
-export function wantedShape(facts: ShapeFacts): WantedShape {
+export function planVolumeShape(facts: ShapeFacts): PlannedShape {
   const { snapshot, old, storageClass, attributes, requestBytes, capacityBytes } = facts;
   const baseType = old?.type ?? parameterOf(storageClass, 'type')?.toLowerCase() ?? 'gp3';
   const type = attributes?.type ?? baseType;
@@ -70,12 +70,12 @@ export function wantedShape(facts: ShapeFacts): WantedShape {
 }
 
 /** A null value leaves the choice to EC2. */
-interface Chosen {
+interface ChosenValue {
   readonly value: number | null;
   readonly warnings: readonly string[];
 }
 
-function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string, sizeGiB: number): Chosen {
+function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string, sizeGiB: number): ChosenValue {
   if (!takesIops(type)) return { value: null, warnings: [] };
   const requested = attributes === undefined ? null : getRequestedIops(attributes, sizeGiB);
   // EC2 also reports IOPS for types where they only follow from the size.
@@ -101,7 +101,7 @@ function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string,
   return { value, warnings: [`the ${source} asks for ${wanted} IOPS; the nearest that ${size} take is ${value}`] };
 }
 
-function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iops: number | null): Chosen {
+function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iops: number | null): ChosenValue {
   const { old, storageClass, attributes } = facts;
   const base = old === null ? number(parameterOf(storageClass, 'throughput')) : old.throughputMiBps;
   const inherited = type === baseType ? base : null;

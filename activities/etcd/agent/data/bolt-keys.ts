@@ -10,7 +10,7 @@ import { varint } from './varint.ts';
 
 const header = 16;
 /** Far above any real page size. A corrupt length could request a 2 GiB read, which aborts the Node.js process. */
-const longestPage = 2 ** 28;
+const maxPageBytes = 2 ** 28;
 const magic = 0xed0cdaed;
 const flags = { branch: 0x01, leaf: 0x02, meta: 0x04 } as const;
 
@@ -39,7 +39,7 @@ export async function opensAsDatabase(path: string): Promise<boolean> {
 
 /** The latest revision of each key under `prefix`. Throws if the file is corrupt. */
 export async function readKeys(path: string, prefix: string): Promise<Map<string, number>> {
-  return inBucketOfKeys(path, async (database, root) => {
+  return withKeyBucket(path, async (database, root) => {
     const keys = new Map<string, number>();
     for await (const entry of entries(database, root)) apply(keys, entry, prefix);
     return keys;
@@ -51,7 +51,7 @@ export async function readKeys(path: string, prefix: string): Promise<Map<string
  * corrupt.
  */
 export async function newestRevision(path: string): Promise<number> {
-  return inBucketOfKeys(path, async (database, root) => {
+  return withKeyBucket(path, async (database, root) => {
     for (let pageId = root; ; ) {
       const page = await readPage(database, pageId);
       const last = [...entriesOf(page, pageId)].at(-1);
@@ -63,7 +63,7 @@ export async function newestRevision(path: string): Promise<number> {
 }
 
 /** Calls `use` with the root page of the bucket `key`. */
-async function inBucketOfKeys<T>(path: string, use: (database: Database, root: number) => Promise<T>): Promise<T> {
+async function withKeyBucket<T>(path: string, use: (database: Database, root: number) => Promise<T>): Promise<T> {
   const file = await open(path, 'r');
   try {
     const { pageSize, root } = await newestMeta(file);
@@ -129,7 +129,7 @@ async function readPage({ file, pageSize, visited }: Database, pageId: number): 
   const first = await readAt(file, pageId * pageSize, pageSize);
   if (Number(first.readBigUInt64LE(0)) !== pageId) throw new Error(`page ${pageId} is damaged`);
   const overflow = first.readUInt32LE(12);
-  if (overflow * pageSize > longestPage) throw new Error(`page ${pageId} is damaged`);
+  if (overflow * pageSize > maxPageBytes) throw new Error(`page ${pageId} is damaged`);
   return overflow === 0 ? first : readAt(file, pageId * pageSize, (overflow + 1) * pageSize);
 }
 

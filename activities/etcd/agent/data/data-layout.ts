@@ -11,32 +11,32 @@ import { dirname, join } from 'node:path';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import type { Host } from '../host/host.ts';
-import { inside } from '../host/host.ts';
-import { memberPlaces } from '../host/member-places.ts';
+import { joinWithin } from '../host/host.ts';
+import { getMemberPaths } from '../host/member-paths.ts';
 
 /** A live etcd directory, and the staging path of its restored replacement. */
-export interface Part {
+export interface SwapPaths {
   readonly live: string;
   readonly restored: string;
 }
 
-export interface LogPart extends Part {
+export interface WalSwapPaths extends SwapPaths {
   readonly folder: string;
   readonly before: string;
 }
 
 export interface Layout {
   readonly folder: string;
-  readonly member: Part;
+  readonly member: SwapPaths;
   /** Null if the WAL is inside `member`. */
-  readonly log: LogPart | null;
+  readonly log: WalSwapPaths | null;
   readonly marker: string;
 }
 
 export function layoutOf(host: Host, recoveryId: string): Layout {
-  const { data, log } = memberPlaces(host);
+  const { data, log } = getMemberPaths(host);
   mkdirSync(data, { recursive: true, mode: 0o700 });
-  const folder = inside(data, `rekindle-${recoveryId}`);
+  const folder = joinWithin(data, `rekindle-${recoveryId}`);
   return {
     folder,
     member: { live: join(data, 'member'), restored: join(folder, 'restored', 'member') },
@@ -45,21 +45,21 @@ export function layoutOf(host: Host, recoveryId: string): Layout {
   };
 }
 
-function logPart(live: string, recoveryId: string): LogPart {
+function logPart(live: string, recoveryId: string): WalSwapPaths {
   mkdirSync(dirname(live), { recursive: true, mode: 0o700 });
-  const folder = inside(dirname(live), `rekindle-${recoveryId}-log`);
+  const folder = joinWithin(dirname(live), `rekindle-${recoveryId}-log`);
   return { live, folder, restored: join(folder, 'restored'), before: join(folder, 'before') };
 }
 
 /** The folder that holds the old data, once a swap has begun. */
-export function beforeFolder({ folder }: Pick<Layout, 'folder'>): string | null {
+export function findOldDataFolder({ folder }: Pick<Layout, 'folder'>): string | null {
   if (!existsSync(folder)) return null;
   const found = readdirSync(folder).find((name) => name.startsWith('before-'));
   return found === undefined ? null : join(folder, found);
 }
 
 /** Created before the first rename. If it exists, data may have been moved. */
-export function newBeforeFolder({ folder, log }: Layout, pace: ActivityRuntime): string {
+export function createOldDataFolder({ folder, log }: Layout, pace: ActivityRuntime): string {
   const before = join(folder, `before-${new Date(pace.now()).toISOString().replaceAll(':', '-')}`);
   mkdirSync(before, { recursive: true, mode: 0o700 });
   if (log !== null) mkdirSync(log.folder, { recursive: true, mode: 0o700 });
@@ -72,7 +72,7 @@ export function isPrepared({ member, log }: Layout): boolean {
 }
 
 /** Whether any restored directory is still staged. */
-export function isWaiting({ member, log }: Layout): boolean {
+export function hasStagedData({ member, log }: Layout): boolean {
   return existsSync(member.restored) || (log !== null && existsSync(log.restored));
 }
 
@@ -82,12 +82,12 @@ export function dropRestored({ member, log }: Layout): void {
 }
 
 /** Moves the live directory to `aside`. Idempotent. */
-export function moveAside({ live }: Part, aside: string): void {
+export function moveAside({ live }: SwapPaths, aside: string): void {
   if (existsSync(live) && !existsSync(aside)) renameSync(live, aside);
 }
 
 /** Moves the live directory aside and the restored one into its place. Does nothing if none is staged. */
-export function exchange(part: Part, aside: string): void {
+export function exchange(part: SwapPaths, aside: string): void {
   if (!existsSync(part.restored)) return;
   moveAside(part, aside);
   renameSync(part.restored, part.live);
@@ -97,7 +97,7 @@ export function exchange(part: Part, aside: string): void {
  * Reverts a swap: moves the restored directory back to staging and the old one into place. `madeHere` means that this
  * recovery restored data, so a host that had no data ends up with none again.
  */
-export function putBack({ live, restored }: Part, aside: string, madeHere: boolean): void {
+export function revertSwap({ live, restored }: SwapPaths, aside: string, madeHere: boolean): void {
   const inUse = !existsSync(restored);
   const hadOne = existsSync(aside);
   if (inUse && existsSync(live) && (hadOne || madeHere)) {
@@ -120,7 +120,7 @@ export function syncFolders(paths: readonly string[]): void {
 }
 
 /** The directories in which this recovery renames entries. */
-export function renamedIn({ folder, member, log }: Layout): readonly string[] {
+export function listRenameParents({ folder, member, log }: Layout): readonly string[] {
   return [folder, dirname(member.live), ...(log === null ? [] : [log.folder, dirname(log.live)])].filter((path) =>
     existsSync(path),
   );

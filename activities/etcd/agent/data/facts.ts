@@ -11,8 +11,8 @@ import type { HostEtcdFacts, HostFacts, PodFacts } from '../host/contract.ts';
 
 import { etcdutl, firstUrl, type Host } from '../host/host.ts';
 import { onHost } from '../host/host-paths.ts';
-import { doubtAbout, findManifest } from '../host/manifests.ts';
-import { findUnwritable, lookForMember, type MemberPlaces, nearestExisting } from '../host/member-places.ts';
+import { findManifest, findManifestProblem } from '../host/manifests.ts';
+import { findUnwritable, type MemberPaths, nearestExisting, resolveMemberPaths } from '../host/member-paths.ts';
 import { parseInitialCluster, staticPods, versionOfImage } from '../host/static-pod.ts';
 import { memberStatus } from '../members/etcd-members.ts';
 import { newestRevision } from './bolt-keys.ts';
@@ -26,12 +26,12 @@ export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<H
     const manifest = findManifest(host, name)?.place ?? 'missing';
     pods.push({ name, manifest, running: containers(name).running.length > 0 });
   }
-  const places = lookForMember(host);
+  const places = resolveMemberPaths(host);
   const etcd = await etcdFacts(host, typeof places === 'string' ? null : places, signal);
   const doubts = staticPods.filter((name) => name !== 'etcd' && findManifest(host, name) !== null);
   const problems = [
-    ...(typeof places === 'string' ? [places] : [findUnwritable(host, places), await strangeData(places, etcd)]),
-    ...doubts.map((name) => doubtAbout(host, name)),
+    ...(typeof places === 'string' ? [places] : [findUnwritable(host, places), await findDataMismatch(places, etcd)]),
+    ...doubts.map((name) => findManifestProblem(host, name)),
   ].filter((problem) => problem !== null);
   const apiServer = findManifest(host, 'kube-apiserver')?.pod;
   return {
@@ -47,9 +47,10 @@ export async function readHostFacts(host: Host, signal?: AbortSignal): Promise<H
   };
 }
 
-async function etcdFacts(host: Host, places: MemberPlaces | null, signal?: AbortSignal): Promise<HostEtcdFacts> {
+async function etcdFacts(host: Host, places: MemberPaths | null, signal?: AbortSignal): Promise<HostEtcdFacts> {
   const found = findManifest(host, 'etcd');
-  if (found === null) throw new RekindleError('host-not-ready', `${host.settings.host}: ${doubtAbout(host, 'etcd')}`);
+  if (found === null)
+    throw new RekindleError('host-not-ready', `${host.settings.host}: ${findManifestProblem(host, 'etcd')}`);
   const { flags, image } = found.pod;
   const clientUrl = firstUrl(flags['advertise-client-urls']);
   if (!httpsEndpoint.accepts(clientUrl)) {
@@ -97,8 +98,8 @@ function freeBytes(directory: string): number {
  * Why the data on disk does not belong to the running member, or null. If the member uses a WAL other than the one
  * that a restore would move, its data is elsewhere.
  */
-export async function strangeData(
-  { data, log }: MemberPlaces,
+export async function findDataMismatch(
+  { data, log }: MemberPaths,
   { status, dataFound, dataDirectoryMissing }: HostEtcdFacts,
 ): Promise<string | null> {
   // A running container had the directory mounted, so a missing one was deleted or moved. The restore replaces that member.

@@ -21,29 +21,29 @@ import { etcdutl, firstUrl, type Host } from '../host/host.ts';
 import { manifestOf } from '../host/manifests.ts';
 import { proveStopped } from '../host/pods.ts';
 import {
-  beforeFolder,
+  createOldDataFolder,
   diskFullError,
   dropRestored,
   exchange,
+  findOldDataFolder,
+  hasStagedData,
   isPrepared,
-  isWaiting,
   layoutOf,
+  listRenameParents,
   moveAside,
-  newBeforeFolder,
-  putBack,
-  renamedIn,
   reportsDiskFull,
+  revertSwap,
   syncFolders,
 } from './data-layout.ts';
-import { downloadSnapshot, dropKeptSnapshots, keptSnapshot } from './snapshot-files.ts';
+import { downloadSnapshot, dropKeptSnapshots, findKeptSnapshot } from './snapshot-files.ts';
 
 const restoreLimitSeconds = 900;
 const tokenAdvice =
   'Check who deletes or changes objects in the etcd bucket, then decide `abort` and start the restore again.';
 
 /** The `member` directory that a recovery moved aside on this host, or null. No process writes to it. */
-export function oldMember(host: Host, recoveryId: string): string | null {
-  const before = beforeFolder(layoutOf(host, recoveryId));
+export function findOldMemberFolder(host: Host, recoveryId: string): string | null {
+  const before = findOldDataFolder(layoutOf(host, recoveryId));
   return before === null ? null : join(before, 'member');
 }
 
@@ -69,13 +69,13 @@ export async function prepareData(
   const known = readMarker(layout.marker);
   const isDamaged = known === null && existsSync(layout.marker);
   const damage = `${host.settings.host}: ${layout.marker} is damaged`;
-  if (isDamaged && beforeFolder(layout) !== null) {
+  if (isDamaged && findOldDataFolder(layout) !== null) {
     throw new RekindleError('restore-failed', `${damage}, and the previous data has already been moved aside`, {
       advice: 'Decide `abort` to restore the previous data, then start the restore again.',
     });
   }
   if (known !== null && known.sha256 === input.sha256 && known.tokenDigest === tokenDigest) {
-    if ((isPrepared(layout) && known.bumpRevision === input.bumpRevision) || beforeFolder(layout) !== null) {
+    if ((isPrepared(layout) && known.bumpRevision === input.bumpRevision) || findOldDataFolder(layout) !== null) {
       return { bytes: known.bytes, tokenDigest, seconds: 0 };
     }
   }
@@ -85,7 +85,7 @@ export async function prepareData(
   dropRestored(layout);
   mkdirSync(layout.folder, { recursive: true, mode: 0o700 });
   // Reuse the file that the check during planning kept. etcdutl verifies its embedded hash again.
-  const kept = keptSnapshot(host, input.sha256);
+  const kept = findKeptSnapshot(host, input.sha256);
   const file = kept ?? join(layout.folder, 'snapshot.db');
   if (kept === null) {
     pace.report('downloading the snapshot');
@@ -160,7 +160,7 @@ export function dropPreparedData(host: Host, recoveryId: string): string {
   const layout = checkedLayout(host, recoveryId);
   const { folder, log } = layout;
   dropKeptSnapshots(host);
-  if (beforeFolder(layout) !== null) return `${folder} holds old data and stays`;
+  if (findOldDataFolder(layout) !== null) return `${folder} holds old data and stays`;
   for (const path of [folder, ...(log === null ? [] : [log.folder])]) rmSync(path, { recursive: true, force: true });
   return `${folder} is gone`;
 }
@@ -168,8 +168,8 @@ export function dropPreparedData(host: Host, recoveryId: string): string {
 export async function swapData(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<SwappedData> {
   const layout = checkedLayout(host, recoveryId);
   const { member, log } = layout;
-  const old = beforeFolder(layout);
-  if (old !== null && !isWaiting(layout)) return swapped(member.live, old); // done before
+  const old = findOldDataFolder(layout);
+  if (old !== null && !hasStagedData(layout)) return describeSwap(member.live, old); // done before
   if (old === null && !isPrepared(layout)) {
     throw new RekindleError('restore-failed', `${host.settings.host}: no restored data in ${layout.folder}`, {
       advice:
@@ -178,11 +178,11 @@ export async function swapData(host: Host, recoveryId: string, pace: ActivityRun
   }
   await proveStopped(host, ['etcd'], pace);
   await confirmAttempt();
-  const before = old ?? newBeforeFolder(layout, pace);
+  const before = old ?? createOldDataFolder(layout, pace);
   exchange(member, join(before, 'member'));
   if (log !== null) exchange(log, log.before);
-  syncFolders([before, ...renamedIn(layout)]);
-  return swapped(member.live, before);
+  syncFolders([before, ...listRenameParents(layout)]);
+  return describeSwap(member.live, before);
 }
 
 /** Moves the data aside with nothing in its place, for a member that rejoins. Null when the host had none. */
@@ -191,38 +191,38 @@ export async function setAsideData(host: Host, recoveryId: string, pace: Activit
   const { member, log } = layout;
   await proveStopped(host, ['etcd'], pace);
   await confirmAttempt();
-  const before = beforeFolder(layout) ?? newBeforeFolder(layout, pace);
+  const before = findOldDataFolder(layout) ?? createOldDataFolder(layout, pace);
   const aside = join(before, 'member');
   moveAside(member, aside);
   if (log !== null) moveAside(log, log.before);
-  syncFolders([before, ...renamedIn(layout)]);
+  syncFolders([before, ...listRenameParents(layout)]);
   return existsSync(aside) ? describeFolder(aside) : null;
 }
 
-function swapped(member: string, before: string): SwappedData {
+function describeSwap(member: string, before: string): SwappedData {
   const old = join(before, 'member');
   return { before: existsSync(old) ? describeFolder(old) : null, now: describeFolder(member) };
 }
 
 /** Moves the old data back into place, and verifies that by its inode, which only a rename preserves. */
-export async function putBackData(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<string> {
+export async function revertData(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<string> {
   const layout = checkedLayout(host, recoveryId);
   const { member, log } = layout;
-  const before = beforeFolder(layout);
+  const before = findOldDataFolder(layout);
   if (before === null) return `${host.settings.host}: the data was never moved`;
   await proveStopped(host, ['etcd'], pace);
   await confirmAttempt();
   const old = join(before, 'member');
   const inode = existsSync(old) ? statSync(old).ino : null;
   const madeHere = existsSync(layout.marker);
-  putBack(member, old, madeHere);
+  revertSwap(member, old, madeHere);
   if (inode !== null && statSync(member.live).ino !== inode) {
     throw new RekindleError('restore-failed', `${host.settings.host}: ${member.live} is not the old data`, {
       advice: `Keep etcd stopped on this host. Compare ${member.live} with ${old}, move the previous data into place, then decide \`retry\`.`,
     });
   }
-  if (log !== null) putBack(log, log.before, madeHere);
-  syncFolders(renamedIn(layout));
+  if (log !== null) revertSwap(log, log.before, madeHere);
+  syncFolders(listRenameParents(layout));
   rmSync(before, { recursive: true, force: true });
   return existsSync(member.live)
     ? `${host.settings.host}: the old data is in place, inode ${statSync(member.live).ino}`

@@ -9,10 +9,10 @@ import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import { parseExactJson } from '../../cluster/snapshot-record.ts';
 import type { CountedNames, ReadRewindInput, Rewind } from '../host/contract.ts';
 import { etcdctl, type Host } from '../host/host.ts';
-import { memberPlaces } from '../host/member-places.ts';
+import { getMemberPaths } from '../host/member-paths.ts';
 import { readKeys } from './bolt-keys.ts';
-import { oldMember } from './restore-data.ts';
-import { downloadSnapshot, freshScratch, keptSnapshot } from './snapshot-files.ts';
+import { findOldMemberFolder } from './restore-data.ts';
+import { createScratchFolder, downloadSnapshot, findKeptSnapshot } from './snapshot-files.ts';
 
 const prefix = '/registry/';
 /** Keys per request. A page must fit within the output limit of `runTool`. */
@@ -27,31 +27,35 @@ export async function readRewind(
 ): Promise<Rewind | null> {
   const now =
     movedAsideBy === undefined
-      ? ((await liveKeys(host, endpoints, pace)) ?? (await ownKeys(host)))
-      : await keysIn(oldMember(host, movedAsideBy), `the old data of ${host.settings.host}`);
+      ? ((await readLiveKeys(host, endpoints, pace)) ?? (await readLocalKeys(host)))
+      : await keysIn(findOldMemberFolder(host, movedAsideBy), `the old data of ${host.settings.host}`);
   if (now === null) return null;
-  const scratch = freshScratch(host, 'rewind');
+  const scratch = createScratchFolder(host, 'rewind');
   try {
-    const kept = keptSnapshot(host, sha256);
+    const kept = findKeptSnapshot(host, sha256);
     const file = kept ?? join(scratch, 'snapshot.db');
     if (kept === null) {
       pace.report('downloading the snapshot');
       await downloadSnapshot(store, snapshot, sha256, file, pace.signal());
     }
     pace.report('comparing its keys with those of now');
-    return rewindOf(await readKeys(file, prefix), now.keys, now.basis);
+    return diffKeys(await readKeys(file, prefix), now.keys, now.basis);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-interface KeysOfNow {
+interface CurrentKeys {
   readonly keys: ReadonlyMap<string, number>;
   readonly basis: string;
 }
 
 /** Uses serializable reads, which work without a quorum. */
-async function liveKeys(host: Host, endpoints: readonly string[], pace: ActivityRuntime): Promise<KeysOfNow | null> {
+async function readLiveKeys(
+  host: Host,
+  endpoints: readonly string[],
+  pace: ActivityRuntime,
+): Promise<CurrentKeys | null> {
   if (endpoints.length === 0) return null;
   const keys = new Map<string, number>();
   for (let from = prefix; ; ) {
@@ -80,12 +84,12 @@ async function liveKeys(host: Host, endpoints: readonly string[], pace: Activity
 }
 
 /** Reads this host's data directory while its member is down. */
-function ownKeys(host: Host): Promise<KeysOfNow | null> {
+function readLocalKeys(host: Host): Promise<CurrentKeys | null> {
   const basis = `the data of ${host.settings.host}, without its latest writes`;
-  return keysIn(join(memberPlaces(host).data, 'member'), basis);
+  return keysIn(join(getMemberPaths(host).data, 'member'), basis);
 }
 
-async function keysIn(member: string | null, basis: string): Promise<KeysOfNow | null> {
+async function keysIn(member: string | null, basis: string): Promise<CurrentKeys | null> {
   const file = join(member ?? '', 'snap', 'db');
   if (member === null || !existsSync(file)) return null;
   try {
@@ -95,10 +99,10 @@ async function keysIn(member: string | null, basis: string): Promise<KeysOfNow |
   }
 }
 
-const namedAtMost = 60;
+const maxNames = 60;
 
 /** Frequently renewed or derived kinds, which are listed last. */
-const lesser = [
+const minorKinds = [
   'events',
   'leases',
   'masterleases',
@@ -111,34 +115,47 @@ const lesser = [
   'replicasets',
   'pods',
 ];
-const weighty = ['namespaces', 'persistentvolumes', 'persistentvolumeclaims', 'nodes', 'statefulsets', 'deployments'];
+const majorKinds = [
+  'namespaces',
+  'persistentvolumes',
+  'persistentvolumeclaims',
+  'nodes',
+  'statefulsets',
+  'deployments',
+];
 
 /** Both maps hold the last modification revision of each key. */
-export function rewindOf(then: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>, basis: string): Rewind {
+export function diffKeys(then: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>, basis: string): Rewind {
   const lost = [...now.keys()].filter((key) => !then.has(key));
   const returning = [...then.keys()].filter((key) => !now.has(key));
   const changed = [...then].filter(([key, revision]) => now.has(key) && now.get(key) !== revision).map(([key]) => key);
   let revision = 0;
   for (const changedAt of now.values()) revision = Math.max(revision, changedAt);
-  return { basis, revision, lost: counted(lost), returning: counted(returning), changed: counted(changed) };
+  return {
+    basis,
+    revision,
+    lost: countObjects(lost),
+    returning: countObjects(returning),
+    changed: countObjects(changed),
+  };
 }
 
-function counted(keys: readonly string[]): CountedNames {
+function countObjects(keys: readonly string[]): CountedNames {
   const objects = keys.map(objectOf);
   const kinds: Record<string, number> = {};
   for (const { kind } of objects) kinds[kind] = (kinds[kind] ?? 0) + 1;
   const names = objects
     .map((object) => ({ weight: weightOf(object.kind), text: `${object.kind} ${object.name}` }))
     .sort((left, right) => left.weight - right.weight || (left.text < right.text ? -1 : 1))
-    .slice(0, namedAtMost)
+    .slice(0, maxNames)
     .map(({ text }) => text);
   return { count: keys.length, kinds, names };
 }
 
 function weightOf(kind: string): number {
-  const index = weighty.indexOf(kind);
+  const index = majorKinds.indexOf(kind);
   if (index >= 0) return index;
-  return lesser.includes(kind) ? 100 + lesser.indexOf(kind) : 50;
+  return minorKinds.includes(kind) ? 100 + minorKinds.indexOf(kind) : 50;
 }
 
 /** `/registry/<kind>/[<namespace>/]<name>`; custom kinds have their group before them. */

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import type { KeyRing } from '../../../../config/keys/key-ring.ts';
 import { seal, unsealed } from '../../../../config/keys/sealed-document.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
-import { longestUnpacked, unpack } from '../../../../lib/streams.ts';
+import { maxUnpackedBytes, unpack } from '../../../../lib/streams.ts';
 import type { S3Region } from '../../../aws/s3/port.ts';
 import type { SavedHostFiles, SaveHostFilesInput } from '../host/contract.ts';
 import type { Host } from '../host/host.ts';
@@ -90,6 +90,6 @@ function filesBelow(folder: string): string[] {
 /** Decrypts saved host files, by path. Throws unless `key` is the S3 key under which they were saved. */
 export function unseal(ring: KeyRing, key: string, document: unknown): Readonly<Record<string, Buffer>> {
   const packed = unsealed(ring, key, document);
-  const { files } = JSON.parse(unpack(packed, longestUnpacked.saved).toString('utf8')) as { files: SavedFile[] };
+  const { files } = JSON.parse(unpack(packed, maxUnpackedBytes.saved).toString('utf8')) as { files: SavedFile[] };
   return Object.fromEntries(files.map(({ path, content }) => [path, Buffer.from(content, 'base64')]));
 }

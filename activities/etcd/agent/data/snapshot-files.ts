@@ -21,7 +21,7 @@ import { confirmAttempt } from '../../../runtime/attempt-fence.ts';
 import type { SnapshotRecord } from '../../cluster/contract.ts';
 import { parseExactJson, readStoredRecord, recordKey } from '../../cluster/snapshot-record.ts';
 import type { CheckedRecord, CheckSnapshotInput, SnapshotAddress } from '../host/contract.ts';
-import { etcdutl, type Host, inside } from '../host/host.ts';
+import { etcdutl, type Host, joinWithin } from '../host/host.ts';
 import { newestRevision, readKeys } from './bolt-keys.ts';
 import { diskFullError, isDiskFull, reportsDiskFull } from './data-layout.ts';
 
@@ -120,7 +120,7 @@ export async function readSnapshotStatus(host: Host, file: string, signal: Abort
 }
 
 /** Restores the file to a temporary directory. Throws `snapshot-broken`. */
-export async function tryRestore(host: Host, file: string, scratch: string, signal: AbortSignal): Promise<void> {
+export async function testRestore(host: Host, file: string, scratch: string, signal: AbortSignal): Promise<void> {
   const trial = join(scratch, 'trial');
   rmSync(trial, { recursive: true, force: true });
   try {
@@ -151,9 +151,9 @@ export async function checkSnapshot(
   signal: AbortSignal,
 ): Promise<CheckedRecord> {
   const record = await readRecord(host, store, address, signal);
-  const scratch = freshScratch(host, 'check');
+  const scratch = createScratchFolder(host, 'check');
   try {
-    demandRoom(host, scratch, record);
+    requireDiskSpace(host, scratch, record);
     const file = join(scratch, 'snapshot.db');
     await downloadSnapshot(store, address, record.sha256, file, signal);
     const triedNext = keep && record.tried === true;
@@ -164,7 +164,7 @@ export async function checkSnapshot(
         `the snapshot is of revision ${revision}, its record says ${record.revision}`,
       );
     }
-    if (!triedNext) await tryRestore(host, file, scratch, signal);
+    if (!triedNext) await testRestore(host, file, scratch, signal);
     const agent = findAgent ? await findAgentDaemonSet(host, file) : {};
     await confirmAttempt();
     if (keep) keepSnapshot(host, file, record.sha256);
@@ -191,7 +191,7 @@ async function revisionOf(file: string): Promise<number> {
 }
 
 /** Requires space for the download and the test restore: a full disk would also stop the host's etcd. */
-function demandRoom(host: Host, folder: string, { bytes, key }: SnapshotRecord): void {
+function requireDiskSpace(host: Host, folder: string, { bytes, key }: SnapshotRecord): void {
   const { bavail, bsize } = statfsSync(folder);
   const needed = bytes * 2 + spareBytes;
   if (bavail * bsize >= needed) return;
@@ -207,9 +207,9 @@ function keptFolder(host: Host): string {
 }
 
 /** The snapshot with this digest that a check kept on this host, or null. Only root and the agent can access it. */
-export function keptSnapshot(host: Host, sha256: string): string | null {
+export function findKeptSnapshot(host: Host, sha256: string): string | null {
   if (!existsSync(keptFolder(host))) return null;
-  const file = inside(keptFolder(host), `${sha256}.db`);
+  const file = joinWithin(keptFolder(host), `${sha256}.db`);
   return existsSync(file) ? file : null;
 }
 
@@ -225,7 +225,7 @@ function keepSnapshot(host: Host, file: string, sha256: string): void {
 }
 
 /** A new directory for each use, because a retry may start before the previous attempt has ended. */
-export function freshScratch(host: Host, purpose: string): string {
+export function createScratchFolder(host: Host, purpose: string): string {
   const own = join(host.settings.scratch, String(process.pid));
   mkdirSync(own, { recursive: true, mode: 0o700 });
   return mkdtempSync(join(own, `${purpose}-`));

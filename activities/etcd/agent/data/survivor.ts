@@ -9,10 +9,10 @@ import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import { confirmAttempt } from '../../../runtime/attempt-fence.ts';
 import type { SurvivingData } from '../host/contract.ts';
 import type { Host } from '../host/host.ts';
-import { inside } from '../host/host.ts';
-import { keepManifest, withFlags } from '../host/join-manifest.ts';
+import { joinWithin } from '../host/host.ts';
+import { backUpManifest, withFlags } from '../host/join-manifest.ts';
 import { manifestOf } from '../host/manifests.ts';
-import { memberPlaces } from '../host/member-places.ts';
+import { getMemberPaths } from '../host/member-paths.ts';
 import { proveStopped, startPods, stopPods } from '../host/pods.ts';
 import { opensAsDatabase } from './bolt-keys.ts';
 import { readRaftLog } from './raft-log.ts';
@@ -21,7 +21,7 @@ const limitSeconds = 120;
 
 /** Null when the host has no data, or none that etcd could open. */
 export async function readSurvivingData(host: Host): Promise<SurvivingData | null> {
-  const { data, log: elsewhere } = memberPlaces(host);
+  const { data, log: elsewhere } = getMemberPaths(host);
   const log = await readRaftLog(elsewhere ?? join(data, 'member', 'wal')).catch(() => null);
   if (log === null || !(await opensAsDatabase(join(data, 'member', 'snap', 'db')))) return null;
   return { ...log, member: manifestOf(host, 'etcd').pod.flags.name ?? '' };
@@ -39,12 +39,12 @@ function copyOf(host: Host, recoveryId: string): Copy {
   const names = [`rekindle-${recoveryId}`, 'survivor'];
   const mark = `/${names.join('/')}`;
   const inContainer = manifestOf(host, 'etcd').pod.flags['data-dir'] ?? '';
-  const { data } = memberPlaces(host);
+  const { data } = getMemberPaths(host);
   const inUse = inContainer.endsWith(mark);
   const original = inUse ? data.slice(0, -mark.length) : data;
   return {
     inUse,
-    onHost: inside(original, ...names),
+    onHost: joinWithin(original, ...names),
     inContainer: inUse ? inContainer : join(inContainer, ...names),
   };
 }
@@ -58,7 +58,7 @@ export async function startSurvivor(host: Host, recoveryId: string, pace: Activi
     if (place !== 'parked') throw new RekindleError('not-proved-stopped', `${name}: the manifest of etcd is in place`);
     await confirmAttempt();
     copyData(host, copy);
-    const kept = keepManifest(host, file, recoveryId);
+    const kept = backUpManifest(host, file, recoveryId);
     const peer = pod.flags['initial-advertise-peer-urls'] ?? '';
     const flags = {
       'data-dir': copy.inContainer,
@@ -75,7 +75,7 @@ export async function startSurvivor(host: Host, recoveryId: string, pace: Activi
 }
 
 function copyData(host: Host, { onHost }: Copy): void {
-  const { data, log } = memberPlaces(host);
+  const { data, log } = getMemberPaths(host);
   const copied = { recursive: true, preserveTimestamps: true };
   rmSync(onHost, { recursive: true, force: true });
   cpSync(join(data, 'member'), join(onHost, 'member'), copied);
@@ -90,7 +90,7 @@ export async function endSurvivor(host: Host, recoveryId: string, pace: Activity
     const { file } = manifestOf(host, 'etcd');
     await stopPods(host, { pods: ['etcd'], limitSeconds }, pace);
     await confirmAttempt();
-    const kept = inside(parked, `${file}.before-${recoveryId}`);
+    const kept = joinWithin(parked, `${file}.before-${recoveryId}`);
     if (!existsSync(kept)) throw new RekindleError('host-not-ready', `${name}: ${kept} is gone`);
     writeFileSync(join(parked, `${file}.new`), readFileSync(kept), { mode: 0o600 });
     renameSync(join(parked, `${file}.new`), join(parked, file));

@@ -15,7 +15,7 @@ import {
 import type { TakeSnapshotInput } from '../host/contract.ts';
 import { etcdctl, type Host } from '../host/host.ts';
 import { readHostFacts } from './facts.ts';
-import { freshScratch, readSnapshotStatus, sha256OfFile, tryRestore } from './snapshot-files.ts';
+import { createScratchFolder, readSnapshotStatus, sha256OfFile, testRestore } from './snapshot-files.ts';
 
 const saveLimitSeconds = 600;
 const day = 24 * 60 * 60 * 1000;
@@ -42,7 +42,7 @@ export async function takeSnapshot(
   const facts = await readHostFacts(host, pace.signal());
   const { status, clientUrl, initialCluster, name } = facts.etcd;
   if (status === null) throw new RekindleError('unavailable', `the member ${name} does not answer`);
-  const scratch = freshScratch(host, 'backup');
+  const scratch = createScratchFolder(host, 'backup');
   try {
     const file = join(scratch, 'snapshot.db');
     const takenAt = new Date(pace.now()).toISOString();
@@ -52,7 +52,7 @@ export async function takeSnapshot(
       throw new RekindleError('unavailable', `etcdctl snapshot save ended with ${saved.exitCode}`);
     pace.report('trying it by a restore');
     const seen = await readSnapshotStatus(host, file, pace.signal());
-    await tryRestore(host, file, scratch, pace.signal());
+    await testRestore(host, file, scratch, pace.signal());
     const sha256 = await sha256OfFile(file);
     const { size: bytes } = statSync(file);
     const key = snapshotObjectKey(cluster, takenAt, recoveryId);
@@ -68,7 +68,7 @@ export async function takeSnapshot(
       body.destroy();
     }
     pace.report('reading it back');
-    await compare(store, bucket, key, sha256, pace.signal());
+    await verifyUpload(store, bucket, key, sha256, pace.signal());
     const record: SnapshotRecord = {
       version: 1,
       cluster,
@@ -102,7 +102,7 @@ export async function takeSnapshot(
   }
 }
 
-async function compare(store: S3Region, bucket: string, key: string, sha256: string, signal: AbortSignal) {
+async function verifyUpload(store: S3Region, bucket: string, key: string, sha256: string, signal: AbortSignal) {
   const stored = await store.download(bucket, key, signal);
   const hash = createHash('sha256');
   if (stored !== null) for await (const chunk of stored.body) hash.update(chunk as Buffer);

@@ -58,7 +58,7 @@ export function readCertificates(host: Host, now: number): CertificateFacts[] {
   );
   return unique.map(({ certificate, key, authority, url }) => ({
     file: certificate,
-    ...judgeCertificate(
+    ...evaluateCertificate(
       {
         certificate: textOf(certificate),
         name: nameIn(url),
@@ -77,7 +77,7 @@ function filesOf(pod: StaticPodFacts | undefined): Readonly<Record<string, strin
 }
 
 /** A file without a key or CA is treated as a CA bundle, in which the certificate that expires last counts. */
-export function judgeCertificate(
+export function evaluateCertificate(
   { certificate, key, authority, name }: CertificateTexts,
   now: number,
 ): Omit<CertificateFacts, 'file'> {
@@ -121,11 +121,11 @@ function problemOf(
   ) {
     return 'is signed by none of the authorities by which it is checked';
   }
-  if (typeof key === 'string' && !belongs(leaf, key)) return 'does not belong to its key';
+  if (typeof key === 'string' && !matchesKey(leaf, key)) return 'does not belong to its key';
   return null;
 }
 
-function belongs(leaf: X509Certificate, key: string): boolean {
+function matchesKey(leaf: X509Certificate, key: string): boolean {
   try {
     return leaf.checkPrivateKey(createPrivateKey(key));
   } catch {

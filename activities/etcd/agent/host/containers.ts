@@ -64,8 +64,8 @@ export function containersOf(
   all: readonly RuntimeContainer[],
   names: readonly string[] = [],
 ): Containers {
-  const own = all.filter((container) => isOf(pod, container, names) === true);
-  const doubtful = all.filter((container) => isOf(pod, container, names) === null && !hasExited(container));
+  const own = all.filter((container) => belongsToPod(pod, container, names) === true);
+  const doubtful = all.filter((container) => belongsToPod(pod, container, names) === null && !hasExited(container));
   return {
     running: own.filter((container) => !hasExited(container)).map(({ id }) => id),
     exited: own.filter(hasExited).map(({ id }) => id),
@@ -79,16 +79,20 @@ function hasExited({ state }: RuntimeContainer): boolean {
 }
 
 /** Null if the container has the pod's name but lacks the labels. */
-function isOf(pod: PodIdentity, { metadata, labels = {} }: RuntimeContainer, names: readonly string[]): boolean | null {
+function belongsToPod(
+  pod: PodIdentity,
+  { metadata, labels = {} }: RuntimeContainer,
+  names: readonly string[],
+): boolean | null {
   const [namespace, fullName, uid] = ['namespace', 'name', 'uid'].map((key) => labels[`io.kubernetes.pod.${key}`]);
   if (!namespace || !fullName || !uid) return metadata?.name === pod.name ? null : false;
   // The kubelet adds the name of the node.
   const longer = names.some((name) => name.length > pod.name.length && fullName.startsWith(`${name}-`));
   if (namespace !== pod.namespace || !fullName.startsWith(`${pod.name}-`) || longer) return false;
-  return uid === pod.uid || isOfFile(uid);
+  return uid === pod.uid || isStaticPodUid(uid);
 }
 
 /** A static pod's UID is the hash of its manifest. The API server assigns UUIDs. */
-function isOfFile(uid: string): boolean {
+function isStaticPodUid(uid: string): boolean {
   return /^[0-9a-f]{32}$/.test(uid);
 }

@@ -3,7 +3,7 @@
  * the task queue `host/<cluster>/<host>`.
  */
 import { z } from 'zod';
-import type { OwnPlaces } from '../../../../config/agent.ts';
+import type { AgentBuckets } from '../../../../config/agent.ts';
 import { httpsEndpoint, memberId, memberName, objectKey, sha256, uuid } from '../../../../contracts/name-schemas.ts';
 import { type Input, noInput } from '../../../runtime/checked-inputs.ts';
 import type { SnapshotRecord } from '../../cluster/contract.ts';
@@ -273,7 +273,7 @@ const cluster = (name: z.ZodType<string>) =>
  * The inputs that an agent accepts. Region, buckets and cluster name come from the agent's own inventory: a caller can
  * repeat them but not choose them. No accepted value can act as a flag, escape a directory or name another recovery's object.
  */
-export function hostInputSchemas(clusterName: string, own: OwnPlaces) {
+export function hostInputSchemas(clusterName: string, own: AgentBuckets) {
   const region = z.literal(own.region, `the inventory of this host says ${own.region}`);
   const oneOf = (buckets: readonly string[]) =>
     z

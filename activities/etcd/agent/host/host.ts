@@ -5,7 +5,7 @@ import type { KeyRing } from '../../../../config/keys/key-ring.ts';
 import type { Code } from '../../../../errors/codes.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
-import { type Look, type Pauses, poll } from '../../../runtime/polling.ts';
+import { type PollIntervals, type PollResult, poll } from '../../../runtime/polling.ts';
 import { runTool, type ToolResult } from './run-tool.ts';
 
 /** The host on which the agent runs. */
@@ -56,31 +56,31 @@ export function etcdutl(
 }
 
 /** Short intervals: local changes take a second or two, and local checks are cheap. */
-const onThisHost: Pauses = { firstMs: 100, longestMs: 400, perLook: 1 };
+const localPollIntervals: PollIntervals = { firstMs: 100, longestMs: 400, perLook: 1 };
 
 /** Polls for `limitSeconds` from now. The error reports the time since the activity's first attempt, not since the last retry. */
 export function pollHost<T>(
   pace: ActivityRuntime,
   limitSeconds: number,
   code: Code,
-  look: () => Promise<Look<T>>,
+  look: () => Promise<PollResult<T>>,
 ): Promise<T> {
   const began = pace.began();
-  return poll(pace, limitSeconds + (pace.now() - began) / 1000, code, look, began, onThisHost);
+  return poll(pace, limitSeconds + (pace.now() - began) / 1000, code, look, began, localPollIntervals);
 }
 
 /**
  * Joins `names` to `folder`. Throws `host-not-ready` if the result, with symbolic links resolved, is outside `folder`.
  */
-export function inside(folder: string, ...names: readonly string[]): string {
+export function joinWithin(folder: string, ...names: readonly string[]): string {
   const path = join(folder, ...names);
   const plain = names.every((name) => name !== '' && name !== '.' && name !== '..' && !/[/\0]/.test(name));
-  if (plain && resolved(path).startsWith(`${resolved(folder)}${sep}`)) return path;
+  if (plain && resolveLinks(path).startsWith(`${resolveLinks(folder)}${sep}`)) return path;
   throw new RekindleError('host-not-ready', `${path.slice(0, 200)} leads out of ${folder}`);
 }
 
 /** Like `realpath`, but allows trailing components that do not exist yet. */
-function resolved(path: string): string {
+function resolveLinks(path: string): string {
   if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) {
     try {
       return realpathSync(path);
@@ -89,5 +89,5 @@ function resolved(path: string): string {
     }
   }
   const parent = dirname(path);
-  return parent === path ? path : join(resolved(parent), basename(path));
+  return parent === path ? path : join(resolveLinks(parent), basename(path));
 }

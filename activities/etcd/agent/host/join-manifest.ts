@@ -9,7 +9,7 @@ import { isMap, isSeq, parseDocument, type YAMLSeq } from 'yaml';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { JoinInput } from './contract.ts';
 import type { Host } from './host.ts';
-import { inside } from './host.ts';
+import { joinWithin } from './host.ts';
 import { manifestOf } from './manifests.ts';
 import { environmentName, programContainer } from './static-pod.ts';
 
@@ -27,7 +27,7 @@ export function withFlags(text: string, flags: Readonly<Record<string, string>>)
   };
   const lines = ['command', 'args'].flatMap(listOf);
   for (const [flag, value] of Object.entries(flags)) {
-    const places = lines.map((list) => takeOut(list, flag));
+    const places = lines.map((list) => removeFlag(list, flag));
     const first = places.findIndex((place) => place !== null);
     const list = lines[Math.max(0, first)];
     list?.items.splice(places[first] ?? list.items.length, 0, document.createNode(`--${flag}=${value}`));
@@ -40,7 +40,7 @@ export function withFlags(text: string, flags: Readonly<Record<string, string>>)
 }
 
 /** Removes all forms of the flag. Returns the index of its first occurrence, or null. */
-function takeOut(list: YAMLSeq, flag: string): number | null {
+function removeFlag(list: YAMLSeq, flag: string): number | null {
   const textAt = (index: number): string => String(list.get(index) ?? '');
   let first: number | null = null;
   for (let index = list.items.length - 1; index >= 0; index -= 1) {
@@ -54,11 +54,11 @@ function takeOut(list: YAMLSeq, flag: string): number | null {
 }
 
 /** Saves a copy of the parked manifest, once per recovery, and returns its path. */
-export function keepManifest({ settings: { parked } }: Host, file: string, recoveryId: string): string {
-  const kept = inside(parked, `${file}.before-${recoveryId}`);
+export function backUpManifest({ settings: { parked } }: Host, file: string, recoveryId: string): string {
+  const kept = joinWithin(parked, `${file}.before-${recoveryId}`);
   if (existsSync(kept)) return kept;
   // A retry rebuilds the manifest from this copy, so the copy is written atomically.
-  const unfinished = inside(parked, `${file}.new`);
+  const unfinished = joinWithin(parked, `${file}.new`);
   copyFileSync(join(parked, file), unfinished);
   renameSync(unfinished, kept);
   return kept;
@@ -69,7 +69,7 @@ export function joinExistingCluster(host: Host, { recoveryId, initialCluster }: 
   const { file, place } = manifestOf(host, 'etcd');
   if (place !== 'parked') throw new RekindleError('not-proved-stopped', `${name}: the manifest of etcd is in place`);
   const manifest = join(parked, file);
-  const kept = keepManifest(host, file, recoveryId);
+  const kept = backUpManifest(host, file, recoveryId);
   const text = withFlags(readFileSync(kept, 'utf8'), {
     'initial-cluster-state': 'existing',
     'initial-cluster': initialCluster.map((member) => `${member.name}=${member.peerUrl}`).join(','),

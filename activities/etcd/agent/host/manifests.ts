@@ -21,7 +21,7 @@ export interface FoundManifest {
 /** Files that the agent creates next to a parked manifest. */
 const ownFiles = /\.(superseded|new|before-[0-9a-z-]+)$/;
 /** The kubelet's own limit: a larger file defines no pod. */
-const longestManifest = 10 * 2 ** 20;
+const maxManifestBytes = 10 * 2 ** 20;
 
 /** All static pod manifests, live ones before parked ones. */
 export function allManifests({ settings }: Host): readonly FoundManifest[] {
@@ -51,7 +51,7 @@ function namesIn(folder: string): string[] {
 
 function podIn(path: string): StaticPodFacts | null {
   const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined || !found.isFile() || found.size > longestManifest) return null;
+  if (found === undefined || !found.isFile() || found.size > maxManifestBytes) return null;
   return readOnce(readFileSync(path, 'utf8'));
 }
 
@@ -73,7 +73,7 @@ export function findManifest(host: Host, name: StaticPodName): FoundManifest | n
 }
 
 /** Why the pod's manifest is not safe to act on, or null. */
-export function doubtAbout(host: Host, name: StaticPodName): string | null {
+export function findManifestProblem(host: Host, name: StaticPodName): string | null {
   const found = allManifests(host).filter(({ pod }) => pod.name === name);
   const [first] = found;
   if (first === undefined) return `no manifest of ${name} in ${host.settings.manifests}`;
@@ -99,7 +99,7 @@ function pathOf({ settings }: Host, { place, file }: FoundManifest): string {
 /** The pod's only manifest. Throws `host-not-ready` if it is missing, duplicated or unsupported. */
 export function manifestOf(host: Host, name: StaticPodName): FoundManifest {
   const found = findManifest(host, name);
-  const doubt = doubtAbout(host, name);
+  const doubt = findManifestProblem(host, name);
   if (found !== null && doubt === null) return found;
   throw new RekindleError('host-not-ready', `${host.settings.host}: ${doubt}`);
 }

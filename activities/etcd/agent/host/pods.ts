@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import { confirmAttempt } from '../../../runtime/attempt-fence.ts';
-import type { Look } from '../../../runtime/polling.ts';
-import { answersPeers } from './answers.ts';
+import type { PollResult } from '../../../runtime/polling.ts';
 import { clearBackOff, monitorStart, removeContainers } from './back-off.ts';
 import { readContainers } from './containers.ts';
 import type { StopPodsInput, StopProof } from './contract.ts';
 import { firstUrl, type Host, pollHost } from './host.ts';
 import { listens } from './listens.ts';
-import { doubtAbout, type FoundManifest, findManifest, manifestOf } from './manifests.ts';
-import { findUnwritable, memberPlaces } from './member-places.ts';
+import { type FoundManifest, findManifest, findManifestProblem, manifestOf } from './manifests.ts';
+import { findUnwritable, getMemberPaths } from './member-paths.ts';
 import { runTool } from './run-tool.ts';
 import { addressesOf, addressText, type StaticPodName } from './static-pod.ts';
+import { respondsToPeers } from './tls-probes.ts';
 
 /** A ready member responds within milliseconds. One that is not ready holds the request. */
 const answerMs = 5_000;
@@ -33,14 +33,14 @@ async function closedPorts({ settings }: Host, name: StaticPodName, manifest: Fo
 }
 
 /** Stop evidence for each pod, or why one is not stopped. The runtime is queried last because that is slower. */
-async function proofsOf(
+async function collectStopProofs(
   host: Host,
   names: readonly StaticPodName[],
   pace: ActivityRuntime,
 ): Promise<StopProof[] | string> {
   const closed: [StaticPodName, readonly string[]][] = [];
   for (const name of names) {
-    const doubt = findManifest(host, name) === null ? null : doubtAbout(host, name);
+    const doubt = findManifest(host, name) === null ? null : findManifestProblem(host, name);
     if (doubt !== null) return `${host.settings.host}: ${doubt}`;
     const ports = await closedPorts(host, name, findManifest(host, name));
     if (typeof ports === 'string') return ports;
@@ -71,7 +71,7 @@ export async function proveStopped(
   const deadline = pace.now() + (isParked ? lateRestartMs : 0);
   // Not `pollHost`: a runtime that does not answer must fail as `unavailable`, which is retried.
   for (;;) {
-    const proofs = await proofsOf(host, names, pace);
+    const proofs = await collectStopProofs(host, names, pace);
     if (typeof proofs !== 'string') return proofs;
     if (pace.now() >= deadline) throw new RekindleError('not-proved-stopped', proofs);
     pace.report(proofs);
@@ -91,7 +91,7 @@ export async function stopPods(
   const { manifests, parked } = host.settings;
   // Validate all manifests and etcd's data layout before stopping anything.
   const found = names.map((name) => manifestOf(host, name));
-  const places = findManifest(host, 'etcd') === null ? null : memberPlaces(host);
+  const places = findManifest(host, 'etcd') === null ? null : getMemberPaths(host);
   const unwritable = places === null ? null : findUnwritable(host, places);
   if (unwritable !== null) throw new RekindleError('host-not-ready', `${host.settings.host}: ${unwritable}`);
   mkdirSync(parked, { recursive: true, mode: 0o700 });
@@ -100,9 +100,9 @@ export async function stopPods(
   }
   const began = pace.now();
   const look = async () => {
-    const proofs = await proofsOf(host, names, pace);
+    const proofs = await collectStopProofs(host, names, pace);
     if (typeof proofs !== 'string') return { done: proofs };
-    if (graceSeconds !== undefined && pace.now() - began >= graceSeconds * 1000) await endContainers(host, names);
+    if (graceSeconds !== undefined && pace.now() - began >= graceSeconds * 1000) await killContainers(host, names);
     return { missing: proofs };
   };
   const proofs = await pollHost(pace, limitSeconds, 'static-pod-running', look);
@@ -115,7 +115,7 @@ export async function stopPods(
 }
 
 /** Kills the containers. The caller verifies the result. */
-async function endContainers(host: Host, names: readonly StaticPodName[]): Promise<void> {
+async function killContainers(host: Host, names: readonly StaticPodName[]): Promise<void> {
   const { settings, environment } = host;
   const containers = await readContainers(host);
   const ids = names.flatMap((name) => containers(name).running).filter((id) => /^[0-9a-f]+$/.test(id));
@@ -148,7 +148,7 @@ export async function startPods(
     names.map((name) => {
       const containerState = monitorStart(host, name, limitSeconds, pace);
       return pollHost(pace, limitSeconds, 'static-pod-not-started', async () => {
-        const seen = await lookForStart(host, name);
+        const seen = await checkStarted(host, name);
         return 'done' in seen ? seen : { missing: `${seen.missing}${await containerState()}` };
       });
     }),
@@ -157,13 +157,13 @@ export async function startPods(
 }
 
 /** A pod has started when all its ports are open and, for etcd, the peer port responds. */
-async function lookForStart(host: Host, name: StaticPodName): Promise<Look<true>> {
+async function checkStarted(host: Host, name: StaticPodName): Promise<PollResult<true>> {
   const { pod } = manifestOf(host, name);
   for (const address of addressesOf(pod)) {
     if (await listens(address)) continue;
     return { missing: `${host.settings.host}: ${name} does not listen on ${addressText(address)} yet` };
   }
   const forPeers = firstUrl(pod.flags['listen-peer-urls']);
-  if (await answersPeers(host, forPeers, answerMs)) return { done: true };
+  if (await respondsToPeers(host, forPeers, answerMs)) return { done: true };
   return { missing: `${host.settings.host}: ${name} does not answer its peers on ${forPeers} yet` };
 }

@@ -77,7 +77,7 @@ export interface ListenAddress {
 export function addressesOf({ name, flags }: StaticPodFacts): ListenAddress[] {
   const urls = (flag: string) => (flags[flag] ?? '').split(',').flatMap(addressOfUrl);
   const secure = (fallback: number) => [
-    { host: reachable(flags['bind-address'] ?? '0.0.0.0'), port: Number(flags['secure-port'] ?? fallback) },
+    { host: toConnectableHost(flags['bind-address'] ?? '0.0.0.0'), port: Number(flags['secure-port'] ?? fallback) },
   ];
   switch (name as StaticPodName) {
     case 'etcd':
@@ -97,11 +97,11 @@ export function addressesOf({ name, flags }: StaticPodFacts): ListenAddress[] {
 export function addressOfUrl(text: string): ListenAddress[] {
   if (!URL.canParse(text.trim())) return [];
   const { hostname, port, protocol } = new URL(text.trim());
-  return [{ host: reachable(hostname), port: Number(port || (protocol === 'https:' ? 443 : 80)) }];
+  return [{ host: toConnectableHost(hostname), port: Number(port || (protocol === 'https:' ? 443 : 80)) }];
 }
 
 /** Maps a wildcard address to loopback. */
-function reachable(host: string): string {
+function toConnectableHost(host: string): string {
   const bare = host.replace(/^\[|\]$/g, '');
   if (bare === '0.0.0.0' || bare === '') return '127.0.0.1';
   return bare === '::' ? '::1' : bare;
@@ -150,12 +150,12 @@ export function environmentName(flag: string): string {
 }
 
 /** The only flags that must be known for programs other than etcd. */
-const ofPorts = ['bind-address', 'secure-port'];
+const listenFlags = ['bind-address', 'secure-port'];
 
 export function readCommandLine(program: string, container: ContainerSpec): CommandLine {
   const { command = [], args = [], env = [], envFrom = [] } = container;
   const unclear: string[] = [];
-  const words = [...command, ...args].map((word) => expanded(String(word), env));
+  const words = [...command, ...args].map((word) => expandVariables(String(word), env));
   const start = words.findIndex(
     (word) => word === program || (/^[\w./-]+$/.test(word) && word.endsWith(`/${program}`)),
   );
@@ -174,7 +174,7 @@ export function readCommandLine(program: string, container: ContainerSpec): Comm
     unclear.push('with --config-file it ignores every flag: write its settings as flags');
   }
   const unknown = [...flags].find(
-    ([flag, value]) => value.includes('$(') && (program === 'etcd' || ofPorts.includes(flag)),
+    ([flag, value]) => value.includes('$(') && (program === 'etcd' || listenFlags.includes(flag)),
   );
   if (unknown !== undefined) unclear.push(`the value of --${unknown[0]} is not in its manifest`);
   return { flags: Object.fromEntries(flags), unclear };
@@ -191,7 +191,7 @@ function flagsOf(words: readonly string[]): [string, string][] {
 }
 
 /** Expands `$(NAME)` as the kubelet does. Unknown names are left unchanged. */
-function expanded(word: string, env: NonNullable<ContainerSpec['env']>): string {
+function expandVariables(word: string, env: NonNullable<ContainerSpec['env']>): string {
   return word.replace(
     /\$\(([\w.-]+)\)/g,
     (whole, name: string) => env.find((one) => one.name === name)?.value ?? whole,

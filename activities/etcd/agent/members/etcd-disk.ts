@@ -28,10 +28,10 @@ export async function measureDisk(
   const url = new URL('/metrics', firstUrl(flags['listen-metrics-urls']) || firstUrl(flags['advertise-client-urls']));
   const began = pace.now();
   try {
-    const before = await look(host, url, pace.signal());
+    const before = await scrapeMetrics(host, url, pace.signal());
     for (;;) {
       await pace.sleep(pauseMs);
-      const after = await look(host, url, pace.signal());
+      const after = await scrapeMetrics(host, url, pace.signal());
       const seconds = (pace.now() - began) / 1000;
       const seen = diskBetween(before, after, seconds);
       if (seen.walFsync.count < 0) return null;
@@ -44,7 +44,7 @@ export async function measureDisk(
 }
 
 /** kubeadm serves metrics over plain HTTP on loopback. The client URL requires a client certificate. */
-function look(host: Host, url: URL, signal: AbortSignal): Promise<DiskCounters> {
+function scrapeMetrics(host: Host, url: URL, signal: AbortSignal): Promise<DiskCounters> {
   const pki = (file: string) => readFileSync(join(host.settings.pki, 'etcd', file));
   const common = { timeout: answerLimitMs, agent: false, signal } as const;
   return new Promise((resolve, reject) => {

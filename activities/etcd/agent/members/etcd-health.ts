@@ -2,18 +2,18 @@
 
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
-import { greets } from '../host/answers.ts';
 import type { DisarmInput, EtcdAlarm, EtcdClusterFacts, HealthyEtcd, HealthyEtcdInput } from '../host/contract.ts';
 import type { Host } from '../host/host.ts';
 import { pollHost } from '../host/host.ts';
+import { completesHandshake } from '../host/tls-probes.ts';
 import { etcdClusterFacts } from './etcd-members.ts';
-import { changeEtcd, ledFacts } from './leader-operations.ts';
+import { changeEtcd, readFactsFromLeader } from './leader-operations.ts';
 
 /** Timeout per query while polling. The hash query has a longer one, because it reads all data. */
-const waitedForSeconds = 3;
+const queryTimeoutSeconds = 3;
 
 /** The most important problem of the cluster, or null if it is healthy. */
-export function etcdComplaint(
+export function findEtcdProblem(
   facts: EtcdClusterFacts,
   expected: readonly string[],
   minimumRevision: number,
@@ -53,17 +53,19 @@ export async function waitEtcdHealthy(
 ): Promise<HealthyEtcd> {
   const clearedAlarms: EtcdAlarm[] = [];
   const look = async () => {
-    const served = await Promise.all(endpoints.map((endpoint) => greets(endpoint, waitedForSeconds * 1000)));
+    const served = await Promise.all(
+      endpoints.map((endpoint) => completesHandshake(endpoint, queryTimeoutSeconds * 1000)),
+    );
     const waiting = endpoints.filter((_endpoint, index) => !served[index]);
     if (waiting.length > 0) return { missing: `${waiting.join(', ')} does not serve yet` };
-    const facts = await etcdClusterFacts(host, endpoints, pace.signal(), waitedForSeconds);
-    const left = clearLeftAlarms ? leftAlarms(facts, members) : [];
+    const facts = await etcdClusterFacts(host, endpoints, pace.signal(), queryTimeoutSeconds);
+    const left = clearLeftAlarms ? findRestoredAlarms(facts, members) : [];
     if (left.length > 0) {
       await clearAlarms(host, endpoints, pace);
       clearedAlarms.push(...left);
       return { missing: `alarms that came with the data were cleared: ${left.map(({ alarm }) => alarm).join(', ')}` };
     }
-    const complaint = etcdComplaint(facts, members, minimumRevision);
+    const complaint = findEtcdProblem(facts, members, minimumRevision);
     return complaint === null ? { done: { ...facts, clearedAlarms } } : { missing: complaint };
   };
   return pollHost(pace, limit, 'etcd-not-healthy', look);
@@ -75,7 +77,7 @@ export async function disarmCorrupt(
   { endpoints, memberIds }: DisarmInput,
   pace: ActivityRuntime,
 ): Promise<string> {
-  const { alarms } = await ledFacts(host, endpoints, pace, 'alarms');
+  const { alarms } = await readFactsFromLeader(host, endpoints, pace, 'alarms');
   if (alarms.length === 0) return 'no alarm';
   const other = alarms.find(({ alarm, memberId }) => alarm !== 'CORRUPT' || !memberIds.includes(memberId));
   if (other !== undefined) {
@@ -89,7 +91,10 @@ export async function disarmCorrupt(
  * The alarms that were restored with the snapshot and name members of the old cluster. Empty until all members have
  * joined, and if a current member has an alarm, because it would be cleared too.
  */
-export function leftAlarms({ members, alarms }: EtcdClusterFacts, expected: readonly string[]): readonly EtcdAlarm[] {
+export function findRestoredAlarms(
+  { members, alarms }: EtcdClusterFacts,
+  expected: readonly string[],
+): readonly EtcdAlarm[] {
   const names = members.map(({ name }) => name);
   if (expected.some((name) => !names.includes(name))) return [];
   return alarms.some(({ memberId }) => members.some(({ id }) => id === memberId)) ? [] : alarms;
@@ -97,6 +102,6 @@ export function leftAlarms({ members, alarms }: EtcdClusterFacts, expected: read
 
 async function clearAlarms(host: Host, endpoints: readonly string[], pace: ActivityRuntime): Promise<void> {
   await changeEtcd(host, endpoints, ['alarm', 'disarm'], pace);
-  const after = await ledFacts(host, endpoints, pace, 'alarms');
+  const after = await readFactsFromLeader(host, endpoints, pace, 'alarms');
   if (after.alarms.length > 0) throw new RekindleError('etcd-not-healthy', 'the alarm is still there');
 }

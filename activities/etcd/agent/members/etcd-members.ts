@@ -1,9 +1,9 @@
 import { idText, parseExactJson } from '../../cluster/snapshot-record.ts';
-import { greets } from '../host/answers.ts';
 import type { EtcdClusterFacts, EtcdMember, MemberStatus } from '../host/contract.ts';
 import { etcdctl, type Host } from '../host/host.ts';
 import { listens } from '../host/listens.ts';
 import { addressOfUrl } from '../host/static-pod.ts';
+import { completesHandshake } from '../host/tls-probes.ts';
 
 /** Timeout per query. */
 const limitSeconds = 8;
@@ -30,7 +30,7 @@ interface StatusAnswer {
   };
 }
 
-async function ask<T>(
+async function queryEtcd<T>(
   host: Host,
   endpoints: readonly string[],
   args: readonly string[],
@@ -57,8 +57,8 @@ export async function memberStatus(
   limit = limitSeconds,
 ): Promise<MemberStatus | null> {
   for (const address of addressOfUrl(endpoint)) if (!(await listens(address))) return null;
-  if (!(await greets(endpoint, limit * 1000))) return null;
-  const answer = await ask<StatusAnswer[]>(host, [endpoint], ['endpoint', 'status'], signal, limit);
+  if (!(await completesHandshake(endpoint, limit * 1000))) return null;
+  const answer = await queryEtcd<StatusAnswer[]>(host, [endpoint], ['endpoint', 'status'], signal, limit);
   const status = answer?.[0]?.Status;
   if (!status?.header) return null;
   return {
@@ -106,21 +106,29 @@ export async function etcdClusterFacts(
   const telling = withLeader.length > 0 ? withLeader : alive;
   if (alive.length === 0) return { members: [], statuses, silent, alarms: [], hashes: [], hashRevision: null };
   const [members, alarms] = await Promise.all([
-    ask<MembersAnswer>(host, telling, ['member', 'list', '--consistency=s'], signal, limit).then(
+    queryEtcd<MembersAnswer>(host, telling, ['member', 'list', '--consistency=s'], signal, limit).then(
       // Before 3.6 etcdctl rejects that flag, and lists the members only through a leader.
       (listed) =>
         listed ??
-        (withLeader.length === 0 ? null : ask<MembersAnswer>(host, withLeader, ['member', 'list'], signal, limit)),
+        (withLeader.length === 0
+          ? null
+          : queryEtcd<MembersAnswer>(host, withLeader, ['member', 'list'], signal, limit)),
     ),
     // The alarm query needs a leader and would time out without one.
     withLeader.length === 0
       ? null
-      : ask<{ alarms?: { memberID?: unknown; alarm?: unknown }[] }>(host, withLeader, ['alarm', 'list'], signal, limit),
+      : queryEtcd<{ alarms?: { memberID?: unknown; alarm?: unknown }[] }>(
+          host,
+          withLeader,
+          ['alarm', 'list'],
+          signal,
+          limit,
+        ),
   ]);
   const hashRevision = Math.min(...statuses.map(({ revision }) => revision));
   const hashes = await Promise.all(
     alive.map(async (endpoint) => {
-      const answer = await ask<{ HashKV?: { hash?: number; compact_revision?: number } }[]>(
+      const answer = await queryEtcd<{ HashKV?: { hash?: number; compact_revision?: number } }[]>(
         host,
         [endpoint],
         ['endpoint', 'hashkv', `--rev=${hashRevision}`],

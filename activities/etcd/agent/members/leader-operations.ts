@@ -21,7 +21,7 @@ export async function changeEtcd(
 }
 
 /** Reads the cluster state. Throws `etcd-not-healthy` if there is no leader or the `needed` query failed. */
-export async function ledFacts(
+export async function readFactsFromLeader(
   host: Host,
   endpoints: readonly string[],
   pace: ActivityRuntime,

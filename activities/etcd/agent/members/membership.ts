@@ -13,7 +13,7 @@ import type {
 } from '../host/contract.ts';
 import { etcdctl, type Host, pollHost } from '../host/host.ts';
 import { etcdClusterFacts } from './etcd-members.ts';
-import { changeEtcd, changeLimitSeconds, ledFacts } from './leader-operations.ts';
+import { changeEtcd, changeLimitSeconds, readFactsFromLeader } from './leader-operations.ts';
 
 /** etcdctl takes ids in hexadecimal. */
 function hexId(decimal: string): string {
@@ -25,12 +25,12 @@ export async function removeMember(
   { endpoints, memberId, onlyLearner }: RemoveMemberInput,
   pace: ActivityRuntime,
 ): Promise<string> {
-  const facts = await ledFacts(host, endpoints, pace);
+  const facts = await readFactsFromLeader(host, endpoints, pace);
   const member = facts.members.find(({ id }) => id === memberId);
   if (member === undefined) return `member ${memberId} is not in the list`;
   if (onlyLearner && !member.learner) return `member ${memberId} is a voter and stays`;
   if (!member.learner) {
-    const against = quorumWithout(facts, memberId);
+    const against = findQuorumRisk(facts, memberId);
     if (against !== null) throw new RekindleError('quorum-at-risk', against);
   }
   await changeEtcd(host, endpoints, ['member', 'remove', '--', hexId(memberId)], pace);
@@ -43,12 +43,12 @@ export async function addLearner(
   { endpoints, name, peerUrl }: AddLearnerInput,
   pace: ActivityRuntime,
 ): Promise<AddedLearner> {
-  const before = await ledFacts(host, endpoints, pace);
+  const before = await readFactsFromLeader(host, endpoints, pace);
   const found = before.members.find((member) => member.peerUrl === peerUrl);
   if (found === undefined) {
     await changeEtcd(host, endpoints, ['member', 'add', '--learner', `--peer-urls=${peerUrl}`, '--', name], pace);
   }
-  const { members } = found === undefined ? await ledFacts(host, endpoints, pace) : before;
+  const { members } = found === undefined ? await readFactsFromLeader(host, endpoints, pace) : before;
   const added = members.find((member) => member.peerUrl === peerUrl);
   if (added === undefined) throw new RekindleError('etcd-not-healthy', `the members do not list ${peerUrl} yet`);
   return {
@@ -73,7 +73,7 @@ export async function promoteLearner(
     if (member === undefined) return { missing: `member ${memberId} is not in the list` };
     const voters = facts.members.filter(({ learner }) => !learner).length;
     if (!member.learner) return { done: `member ${memberId} is a voter, one of ${voters}` };
-    const missing = notInSync(facts, memberId);
+    const missing = findLearnerLag(facts, memberId);
     if (missing !== null) return { missing };
     const { exitCode } = await etcdctl(
       host,
@@ -92,7 +92,7 @@ function quorumOf(voters: number): number {
 }
 
 /** Why removing the member would lose the quorum, or null. Members that do not report as healthy count as down. */
-export function quorumWithout(facts: EtcdClusterFacts, memberId: string): string | null {
+export function findQuorumRisk(facts: EtcdClusterFacts, memberId: string): string | null {
   const rest = facts.members.filter(({ id, learner }) => id !== memberId && !learner);
   const good = rest.filter(({ id }) => isHealthy(facts, id));
   const needed = quorumOf(rest.length);
@@ -111,7 +111,7 @@ function isHealthy({ statuses }: EtcdClusterFacts, memberId: string): boolean {
  * Why the learner cannot be promoted yet, or null if it has caught up with the leader. A learner does not serve hash
  * queries, so hashes are compared after the promotion.
  */
-export function notInSync({ statuses }: EtcdClusterFacts, memberId: string): string | null {
+export function findLearnerLag({ statuses }: EtcdClusterFacts, memberId: string): string | null {
   const learner = statuses.find((status) => status.memberId === memberId);
   if (learner === undefined) return 'the learner does not answer yet';
   const leader = statuses.find((status) => status.memberId === status.leaderId);

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { Group } from '../../../../activities/aws/autoscaling/port.ts';
 import { type Kind, kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../activities/kubernetes/api/port.ts';
-import { heldBy, holdTags } from '../../../../activities/kubernetes/node-groups/group-hold.ts';
+import { holdTags, readGroupHold } from '../../../../activities/kubernetes/node-groups/group-hold.ts';
 import { releaseObject } from '../../../../activities/kubernetes/workloads/hold-object.ts';
 import { promoteNeutralised } from '../../../../activities/restore/cross-cluster/activities.ts';
 import { releaseWebhooks } from '../../../../activities/restore/plan/webhooks.ts';
@@ -70,7 +70,7 @@ export const clusterReaders = {
   'group-hold': {
     open([{ key, body }]) {
       const group: Partial<Group> = { name: 'workers', tags: { [holdTags.recovery]: holder.recoveryId, [key]: body } };
-      return heldBy(group as Group);
+      return readGroupHold(group as Group);
     },
     expected: () => ({ recoveryId: holder.recoveryId, former: formerGroup }),
     newer: newerPrefix,

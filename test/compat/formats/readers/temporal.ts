@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import type { Approval } from '../../../../contracts/recovery/messages.ts';
 import { EncryptionCodec } from '../../../../temporal/codec/encryption-codec.ts';
 import { Journal, newJournal } from '../../../../workflows/engine/journal.ts';
-import { Acting } from '../../../../workflows/engine/steering/acting.ts';
+import { ActorAuthenticator } from '../../../../workflows/engine/steering/authenticate-actor.ts';
 import { runSettings } from '../../../worlds/run-settings.ts';
 import { type Fixture, loadKeys, type ReleaseName } from '../fixtures.ts';
 import { holder, signedAct } from '../subjects.ts';
@@ -39,7 +39,11 @@ export const temporalReaders = {
         () => 0,
         () => {},
       );
-      const acting = new Acting(holder, journal, () => ({ ...runSettings, actorKeys: [key], requireProof: true }));
+      const acting = new ActorAuthenticator(holder, journal, () => ({
+        ...runSettings,
+        actorKeys: [key],
+        requireProof: true,
+      }));
       const approval: Approval = {
         actor: signedAct.actor,
         decision: 'approve',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../activities/aws/ec2/contract.ts';
-import { mirroredPool } from '../../../../activities/backup-tools/activities.ts';
+import { describeMirroredPool } from '../../../../activities/backup-tools/activities.ts';
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
 import {
   alive,
@@ -161,7 +161,11 @@ describe('the plan', () => {
     ['other', true, /^undefined undefined$/],
   ])('names the mirror of its own pool only: %s, enabled %s', (name, enabled, said) => {
     const status = { mirroringStatus: { summary: { health: 'WARNING', states: { replaying: 2 } } } };
-    const mirrors = mirroredPool({ metadata: { namespace: 'rook', name }, spec: { mirroring: { enabled } }, status });
+    const mirrors = describeMirroredPool({
+      metadata: { namespace: 'rook', name },
+      spec: { mirroring: { enabled } },
+      status,
+    });
     const spec = { csi: { driver: 'rook.rbd.csi.ceph.com', volumeAttributes: { clusterID: 'rook', pool: 'fast' } } };
     const volume = { ...ceph, definition: { ...ceph.definition, spec } };
     const given: Case = [

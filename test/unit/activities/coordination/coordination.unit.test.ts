@@ -2,7 +2,7 @@ import { WorkflowUpdateFailedError } from '@temporalio/client';
 import { CancelledFailure } from '@temporalio/common';
 import { describe, expect, it } from 'vitest';
 import { createCoordinationActivities } from '../../../../activities/coordination/activities.ts';
-import { holderState, translateTemporalError } from '../../../../activities/coordination/client.ts';
+import { getHolderState, translateTemporalError } from '../../../../activities/coordination/client.ts';
 import type { HolderState } from '../../../../activities/coordination/port.ts';
 import type { ActivityRuntime } from '../../../../activities/runtime/activity-runtime.ts';
 import { settleMs } from '../../../../contracts/lease/contract.ts';
@@ -32,7 +32,7 @@ describe('the state of a holder', () => {
       { kind: 'ended', endedAt: 9500, abrupt: true },
     ],
   ])('%s', (_what, latest, expected) => {
-    expect(holderState(holder, latest)).toEqual(expected);
+    expect(getHolderState(holder, latest)).toEqual(expected);
   });
 });
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { AnswerLines } from '../../../../activities/databases/answer-lines.ts';
 import type { CheckAnswer } from '../../../../activities/databases/contract.ts';
-import { judgeMongodb } from '../../../../activities/databases/mongodb.ts';
-import { judgeMysql } from '../../../../activities/databases/mysql.ts';
-import { judgePostgresql } from '../../../../activities/databases/postgresql.ts';
-import { judgeRedis } from '../../../../activities/databases/redis.ts';
-import { judgeCommand } from '../../../../activities/databases/run-in-pod.ts';
+import { evaluateMongodb } from '../../../../activities/databases/mongodb.ts';
+import { evaluateMysql } from '../../../../activities/databases/mysql.ts';
+import { evaluatePostgresql } from '../../../../activities/databases/postgresql.ts';
+import { evaluateRedis } from '../../../../activities/databases/redis.ts';
+import { evaluateCommand } from '../../../../activities/databases/run-in-pod.ts';
+import { ScriptOutput } from '../../../../activities/databases/script-output.ts';
 
-const told = (text: string) => new AnswerLines(text.trim().replaceAll(/^ +/gm, '').replaceAll(' | ', '\t'));
+const told = (text: string) => new ScriptOutput(text.trim().replaceAll(/^ +/gm, '').replaceAll(' | ', '\t'));
 const of = ({ findings }: CheckAnswer, question: string) => findings.find((one) => one.question === question);
 const without = (text: string, line: RegExp) => text.replace(line, '');
 
@@ -28,7 +28,7 @@ const postgresql = `
 
 describe('a PostgreSQL', () => {
   it('is whole where everything was asked and answered', () => {
-    const answer = judgePostgresql(told(postgresql));
+    const answer = evaluatePostgresql(told(postgresql));
     expect(answer.findings.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
     expect(answer).toMatchObject({
       server: 'PostgreSQL 15.18',
@@ -41,7 +41,7 @@ describe('a PostgreSQL', () => {
     ['that has lost its primary', 'yes | yes | none', 'unknown', undefined],
     ['that is none, and replays its log', 'yes | no | none', 'disproved', true],
   ])('as a standby %s', (_title, role, outcome, passing) => {
-    const answer = judgePostgresql(told(postgresql.replace('no | no | none', role)));
+    const answer = evaluatePostgresql(told(postgresql.replace('no | no | none', role)));
     expect(of(answer, 'role')).toMatchObject({ outcome, ...(passing && { passing }) });
   });
 
@@ -74,12 +74,12 @@ describe('a PostgreSQL', () => {
     ['collations', 'counted | shop', 'counted | shop\ncollation | shop', 'disproved', 'another version'],
     ['figures', 'newest | 5000', 'newest | ', 'unknown', 'newest'],
   ])('%s: %s -> %s is %s', (question, line, instead, outcome, detail) => {
-    const answer = judgePostgresql(told(postgresql.replace(line, instead)));
+    const answer = evaluatePostgresql(told(postgresql.replace(line, instead)));
     expect(of(answer, question)).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   });
 
   it('that starts up is waited for', () => {
-    const [only] = judgePostgresql(told('ready | 1')).findings;
+    const [only] = evaluatePostgresql(told('ready | 1')).findings;
     expect(only).toMatchObject({ outcome: 'disproved', passing: true, decides: true });
   });
 });
@@ -97,7 +97,7 @@ const mysql = `
 
 describe('a MariaDB or MySQL', () => {
   it('is whole where the last row of every table says OK', () => {
-    const answer = judgeMysql(told(mysql));
+    const answer = evaluateMysql(told(mysql));
     expect(answer.findings.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
     expect(answer).toMatchObject({ server: 'MariaDB 10.11.19', figures: { 'rows shop.orders': 5000 } });
   });
@@ -116,12 +116,12 @@ describe('a MariaDB or MySQL', () => {
     ['no table', 'check | 0 | 0 | 0 | ', 'unknown', 'no table was checked'],
     ['no answer at all', '', 'unknown', 'no table was checked'],
   ])('with %s', (_title, instead, outcome, detail) => {
-    const answer = judgeMysql(told(mysql.replace('check | 0 | 3 | 3 | shop.visits', instead)));
+    const answer = evaluateMysql(told(mysql.replace('check | 0 | 3 | 3 | shop.visits', instead)));
     expect(of(answer, 'tables')).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   });
 
   it('that runs to be copied from, or whose replication stands still, is not well', () => {
-    const answer = judgeMysql(
+    const answer = evaluateMysql(
       told(`${mysql.replace('MariaDB | 0', 'MariaDB | 4')}\nreplication | Slave_IO_Running No`),
     );
     expect([of(answer, 'forced-recovery')?.outcome, of(answer, 'replication')?.outcome]).toEqual([
@@ -143,7 +143,7 @@ const redis = `
 
 describe('a Redis or Valkey', () => {
   it('is whole with keys, loaded and saved', () => {
-    const answer = judgeRedis(told(redis));
+    const answer = evaluateRedis(told(redis));
     expect(answer.findings.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
     expect(answer.figures).toEqual({ 'keys db0': 12, 'persistent-keys db0': 12 });
   });
@@ -154,33 +154,33 @@ describe('a Redis or Valkey', () => {
     ['role', /role \| master/, 'role | slave\nmaster_link_status | down', 'disproved'],
     ['keys', /db0.*/, '', 'unknown'],
   ])('%s: %s -> %s is %s', (question, line, instead, outcome) => {
-    expect(of(judgeRedis(told(redis.replace(line, instead))), question)?.outcome).toBe(outcome);
+    expect(of(evaluateRedis(told(redis.replace(line, instead))), question)?.outcome).toBe(outcome);
   });
 });
 
 describe('a MongoDB', () => {
   const mongodb = 'server | 7.0 | wiredTiger\nrole | primary\nrows | shop.orders | 3\nread | all\nshell-status | 0';
   it('is asked how many documents there are, never to validate', () => {
-    const answer = judgeMongodb(told(mongodb));
+    const answer = evaluateMongodb(told(mongodb));
     expect(answer.findings.map(({ outcome }) => outcome)).toEqual(['proved', 'proved', 'proved']);
     expect(of(answer, 'collections')?.detail).toContain('validate was not run');
   });
 
   it.each([/read \| all/, /rows.*/])('is unknown without %s', (line) => {
-    expect(of(judgeMongodb(told(without(mongodb, line))), 'collections')?.outcome).toBe('unknown');
+    expect(of(evaluateMongodb(told(without(mongodb, line))), 'collections')?.outcome).toBe('unknown');
   });
 });
 
 it.each([
-  [judgePostgresql, 'missing | psql'],
-  [judgePostgresql, 'ready | 0\nserver-status | 2'],
-  [judgePostgresql, ''],
-  [judgeMysql, 'missing | mariadb or mysql'],
-  [judgeMysql, 'server-status | 1'],
-  [judgeRedis, 'login-failed | wrong password'],
-  [judgeMongodb, 'login-failed | authentication failed'],
-  [judgeRedis, ''],
-  [judgeMongodb, 'shell-status | 1'],
+  [evaluatePostgresql, 'missing | psql'],
+  [evaluatePostgresql, 'ready | 0\nserver-status | 2'],
+  [evaluatePostgresql, ''],
+  [evaluateMysql, 'missing | mariadb or mysql'],
+  [evaluateMysql, 'server-status | 1'],
+  [evaluateRedis, 'login-failed | wrong password'],
+  [evaluateMongodb, 'login-failed | authentication failed'],
+  [evaluateRedis, ''],
+  [evaluateMongodb, 'shell-status | 1'],
 ])('silence is unknown: %o %j', (judge, text) => {
   const { findings, figures } = judge(told(text));
   expect([findings.map(({ outcome, decides }) => [outcome, decides]), figures]).toEqual([[['unknown', true]], {}]);
@@ -191,7 +191,7 @@ it.each([
   [3, '', 'disproved', {}],
   [127, '', 'unknown', {}],
 ])('a command that ends with %i', (exitCode, text, outcome, figures) => {
-  const answer = judgeCommand({ kind: 'done', exitCode, text });
+  const answer = evaluateCommand({ kind: 'done', exitCode, text });
   expect(answer).toMatchObject({ findings: [{ outcome }], figures });
   expect(JSON.stringify(answer)).not.toContain('secret');
 });

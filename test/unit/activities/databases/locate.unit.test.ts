@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assign } from '../../../../activities/databases/locate.ts';
+import { assignChecks } from '../../../../activities/databases/locate.ts';
 import type { Pod, Service } from '../../../../activities/kubernetes/api/objects.ts';
 import { type ConsistencyCheck, consistencyCheckSchema } from '../../../../config/schema/consistency.ts';
 
@@ -35,12 +35,12 @@ const none: ReadonlyMap<ConsistencyCheck, Service | null> = new Map();
 describe('checks of the inventory', () => {
   it('run in a ready pod of their selector', () => {
     const pods = [pod('db-0', 'postgres:16', { claim: 'a', ready: false }), pod('db-1', 'postgres:16', { claim: 'b' })];
-    const { checks } = assign([declared], pods, none, false);
+    const { checks } = assignChecks([declared], pods, none, false);
     expect(checks).toMatchObject([{ name: 'orders', pod: 'db-1', container: 'main', claims: ['b'], because: null }]);
   });
 
   it('say why they have no place', () => {
-    expect(assign([declared], [], none, false).checks).toMatchObject([
+    expect(assignChecks([declared], [], none, false).checks).toMatchObject([
       { pod: null, because: expect.stringContaining('app=db') },
     ]);
   });
@@ -55,7 +55,7 @@ describe('checks of the inventory', () => {
     [null, [], { pod: null, because: 'there is no Service shop/web' }],
     [{ ...service, spec: {} }, [], { pod: null, because: 'Service web has no port 80' }],
   ] as const)('of a Service lead to the port of a ready pod: %#', (given, pods, expected) => {
-    expect(assign([page], pods, new Map([[page, given]]), false).checks).toMatchObject([expected]);
+    expect(assignChecks([page], pods, new Map([[page, given]]), false).checks).toMatchObject([expected]);
   });
 });
 
@@ -65,12 +65,12 @@ describe('databases that nobody has named', () => {
       pod('db-0', 'postgres:16', { claim: 'data-db-0' }),
       pod('cache-0', 'redis:7', { claim: 'data-cache-0' }),
     ];
-    const { checks, unchecked } = assign([declared], pods, none, true);
+    const { checks, unchecked } = assignChecks([declared], pods, none, true);
     expect([checks.map(({ name }) => name), unchecked]).toEqual([['orders', 'redis data-cache-0'], []]);
   });
 
   it('are named by their claims where nobody knows how to ask them', () => {
-    const { checks, unchecked } = assign([], [pod('files-0', 'minio', { claim: 'data-files-0' })], none, true);
+    const { checks, unchecked } = assignChecks([], [pod('files-0', 'minio', { claim: 'data-files-0' })], none, true);
     expect([checks, unchecked]).toEqual([
       [],
       [{ claim: 'shop/data-files-0', why: expect.stringContaining('files-0') }],
@@ -128,14 +128,19 @@ describe('a database check vouches for', () => {
     ['its only PVC', 'mariadb:11', { data: '/srv' }, {}, ['data']],
     ['none of several unknown PVCs', 'mariadb:11', { first: '/a', second: '/b' }, {}, []],
   ])('%s', (_title, image, mounts, more, expected) => {
-    const { checks, unchecked } = assign([], [mounting(image, mounts, more)], none, true);
+    const { checks, unchecked } = assignChecks([], [mounting(image, mounts, more)], none, true);
     const others = [...Object.keys(mounts), 'logs'].filter((name) => name !== 'scratch' && !expected.includes(name));
     expect(checks).toMatchObject([{ claims: expected }]);
     expect(unchecked.map(({ claim }) => claim)).toEqual(others.map((name) => `shop/${name}`));
   });
 
   it('the files of the server when a declared check runs in a sidecar', () => {
-    const { checks } = assign([declared], [mounting('postgres:16', { data: '/var/lib/postgresql/data' })], none, true);
+    const { checks } = assignChecks(
+      [declared],
+      [mounting('postgres:16', { data: '/var/lib/postgresql/data' })],
+      none,
+      true,
+    );
     expect(checks).toMatchObject([{ container: 'shipper', claims: ['data'] }]);
   });
 });

@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { AutoScalingRegion } from '../../../../activities/aws/autoscaling/port.ts';
 import { breakCluster } from '../../../../activities/drills/break-cluster.ts';
 import type { BreakInput } from '../../../../activities/drills/contract.ts';
+import { recoveryAnnotations } from '../../../../activities/kubernetes/api/annotations.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../../../activities/kubernetes/api/marks.ts';
 import { FakeEc2Region } from '../../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
@@ -29,7 +29,7 @@ beforeEach(() => {
   dr = new FakeKubernetes();
   volumes = new FakeEc2Region();
   calls = [];
-  dr.add(kinds.namespace, { metadata: { name: 'shop', annotations: recoveryMarks(holder) } });
+  dr.add(kinds.namespace, { metadata: { name: 'shop', annotations: recoveryAnnotations(holder) } });
   dr.add(kinds.namespace, { metadata: { name: 'theirs' } });
   dr.add(kinds.node, { metadata: { name: 'node' }, spec: { providerID: 'aws:///us-east-1a/i-1' } } as never);
 });

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { readDrill } from '../../../../activities/drills/earlier-drills.ts';
-import { judged } from '../../../../activities/drills/probe.ts';
+import { toProbeAnswer } from '../../../../activities/drills/probe.ts';
 import { KeyRing } from '../../../../config/keys/key-ring.ts';
-import { withReportCode } from '../../../../config/keys/report-code.ts';
+import { withReportHmac } from '../../../../config/keys/report-hmac.ts';
 
 const ring = new KeyRing([{ id: 'k', bytes: randomBytes(32) }]);
 const report = {
@@ -13,7 +13,7 @@ const report = {
     ...{ phases: [{ id: 'restore-1', title: 'Restore', seconds: 20 }], problems: [] },
   },
 };
-const stored = (value: object) => withReportCode(ring, JSON.stringify(value));
+const stored = (value: object) => withReportHmac(ring, JSON.stringify(value));
 
 describe('the stored report of an earlier drill', () => {
   it('is believed with its code', () => {
@@ -42,7 +42,7 @@ it('what a pod printed is read by endpoint, and silence is unknown', () => {
     ['prod:6443', '1'],
     ['pay:443', '9'],
   ]);
-  expect(judged({ pod: 'a/b', lines }, false, ['prod:6443', 'pay:443', 'db:5432'])).toEqual({
+  expect(toProbeAnswer({ pod: 'a/b', lines }, false, ['prod:6443', 'pay:443', 'db:5432'])).toEqual({
     from: 'pod a/b',
     control: 'open',
     endpoints: [
@@ -51,6 +51,6 @@ it('what a pod printed is read by endpoint, and silence is unknown', () => {
       { endpoint: 'db:5432', outcome: 'unknown' },
     ],
   });
-  expect(judged(null, false, ['prod:6443'])).toMatchObject({ from: null, control: 'unknown' });
-  expect(judged({ pod: 'a/b', lines }, true, ['prod:6443'])).toMatchObject({ control: 'unknown' });
+  expect(toProbeAnswer(null, false, ['prod:6443'])).toMatchObject({ from: null, control: 'unknown' });
+  expect(toProbeAnswer({ pod: 'a/b', lines }, true, ['prod:6443'])).toMatchObject({ control: 'unknown' });
 });

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Ec2Region } from '../../../../activities/aws/ec2/port.ts';
 import type { S3Region } from '../../../../activities/aws/s3/port.ts';
+import { deleteDrillResources, findDrillResources } from '../../../../activities/drills/clean-up.ts';
+import { leftoversOf } from '../../../../activities/drills/inspect-cluster.ts';
 import { drillKinds, isolate, policyOf } from '../../../../activities/drills/isolate.ts';
-import { findRemains, removeRemains } from '../../../../activities/drills/remove-remains.ts';
-import { leftoversOf } from '../../../../activities/drills/survey-ground.ts';
+import { recoveryAnnotations } from '../../../../activities/kubernetes/api/annotations.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../../../activities/kubernetes/api/marks.ts';
 import { veleroKinds } from '../../../../activities/velero/api/objects.ts';
 import { drillLabel } from '../../../../contracts/marks.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
@@ -19,7 +19,7 @@ const bucket = { list: async () => [] } as unknown as S3Region;
 let dr: FakeKubernetes;
 const pace = new TestPace();
 
-function drillNamespace(name: string, marks = recoveryMarks(holder)) {
+function drillNamespace(name: string, marks = recoveryAnnotations(holder)) {
   return dr.add(kinds.namespace, {
     metadata: { name, labels: { [drillLabel]: holder.recoveryId }, annotations: marks },
   });
@@ -29,7 +29,7 @@ beforeEach(() => {
   dr = new FakeKubernetes();
 });
 
-const find = () => findRemains(dr, ec2, bucket, question, pace.signal());
+const find = () => findDrillResources(dr, ec2, bucket, question, pace.signal());
 
 describe('what a drill has left', () => {
   it('is what carries its mark or belongs to its namespaces, and nothing that somebody else has made', async () => {
@@ -42,7 +42,7 @@ describe('what a drill has left', () => {
       });
     volume('ours', 'drill-shop');
     volume('theirs', 'shop');
-    for (const [name, annotations] of Object.entries({ ours: recoveryMarks(holder), theirs: {} })) {
+    for (const [name, annotations] of Object.entries({ ours: recoveryAnnotations(holder), theirs: {} })) {
       dr.add(veleroKinds.restore, { metadata: { name, namespace: 'velero', annotations } });
       dr.add(veleroKinds.storageLocation, { metadata: { name, namespace: 'velero', annotations } });
     }
@@ -54,7 +54,7 @@ describe('what a drill has left', () => {
   });
 
   it('is no location that a recovery has begun to read from', async () => {
-    const annotations = { ...recoveryMarks(holder), 'rekindle.io/shared-with': 'another' };
+    const annotations = { ...recoveryAnnotations(holder), 'rekindle.io/shared-with': 'another' };
     dr.add(veleroKinds.storageLocation, { metadata: { name: 'rekindle-from-prod', namespace: 'velero', annotations } });
     expect((await find()).locations).toEqual([]);
   });
@@ -66,7 +66,7 @@ describe('what a drill has left', () => {
     dr.add(kinds.namespace, { metadata: { name: 'drill-shop' } });
     dr.add(kinds.deployment, { metadata: { name: 'web', namespace: 'drill-shop' } });
     dr.effects.length = 0;
-    await removeRemains(dr, { ...place, ...holder, remains, limitSeconds: 10 }, pace);
+    await deleteDrillResources(dr, { ...place, ...holder, remains, limitSeconds: 10 }, pace);
     expect(dr.effects).toEqual([]);
     expect(dr.has(kinds.deployment, { name: 'web', namespace: 'drill-shop' })).toBe(true);
   });

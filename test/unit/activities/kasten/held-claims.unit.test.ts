@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withHeldClaims } from '../../../../activities/kasten/activities.ts';
+import { addClaimNames } from '../../../../activities/kasten/activities.ts';
 import type { KubernetesPort } from '../../../../activities/kubernetes/api/port.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 
@@ -28,7 +28,7 @@ it('claims are read of the newest usable snapshot and export of a namespace, and
     { ...usual, content: 'broken', namespace: 'blog' },
     { ...usual, content: 'denied', namespace: 'wiki' },
   ];
-  const read = await withHeldClaims(cluster, points, new AbortController().signal);
+  const read = await addClaimNames(cluster, points, new AbortController().signal);
   expect(read).toHaveLength(points.length);
   expect(read.flatMap(({ content, claims }) => (claims ? `${content}: ${claims}` : []))).toEqual([
     'snapshot: data',

@@ -4,10 +4,10 @@ import type { ChosenPoint, KastenPlan, KastenSurveyInput } from '../../../../act
 import { actionKinds, kastenKinds, profileKind } from '../../../../activities/kasten/kinds.ts';
 import { actionState } from '../../../../activities/kasten/restore-action.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
-import { leftAlone } from '../../../../activities/restore/transform/left-alone.ts';
+import { getSkipReason } from '../../../../activities/restore/transform/skipped-objects.ts';
 import { kastenTransforms } from '../../../../contracts/kasten-schemas.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
-import { judgeAction } from '../../../../workflows/scenarios/namespace-restore/kasten/steps.ts';
+import { evaluateAction } from '../../../../workflows/scenarios/namespace-restore/kasten/steps.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../../adapters/fake-s3.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
@@ -149,7 +149,7 @@ describe('a RestoreAction', () => {
     [undefined, 'unknown'],
   ])('with status %j and all objects present is %s', (status, outcome) => {
     const presence = { present: { count: 2, samples: [] }, missing: { count: 0, samples: [] } };
-    expect(judgeAction('a', status && actionState({ metadata: action, status }), presence).outcome).toBe(outcome);
+    expect(evaluateAction('a', status && actionState({ metadata: action, status }), presence).outcome).toBe(outcome);
   });
 
   it.each([
@@ -165,7 +165,7 @@ describe('a RestoreAction', () => {
 
   it('in a Velero backup is not restored, which would start it', () => {
     const saved = { ...action, resource: 'restoreactions.actions.kio.kasten.io', object: { metadata: action } };
-    expect(leftAlone(saved as never, { usesCsiSnapshots: false })).not.toBeNull();
+    expect(getSkipReason(saved as never, { usesCsiSnapshots: false })).not.toBeNull();
   });
 });
 

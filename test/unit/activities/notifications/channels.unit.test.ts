@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createNotificationActivities } from '../../../../activities/notifications/activities.ts';
-import { type HttpRequest, type Letter, MailRefused, type Outbox } from '../../../../activities/notifications/port.ts';
+import { type Email, type HttpRequest, MailRefused, type Outbox } from '../../../../activities/notifications/port.ts';
 import { parseInventory } from '../../../../config/load.ts';
 import type { Notice } from '../../../../contracts/notifications/contract.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
@@ -50,7 +50,7 @@ const notice: Notice = {
 
 function sending(answer: { status?: number; mail?: Error; http?: Error } = {}) {
   const posts: HttpRequest[] = [];
-  const letters: Letter[] = [];
+  const letters: Email[] = [];
   const outbox: Outbox = {
     async post(request) {
       posts.push(request);

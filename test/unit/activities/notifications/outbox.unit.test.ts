@@ -1,7 +1,7 @@
 import { Webhook } from 'standardwebhooks';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { outbox } from '../../../../activities/notifications/client.ts';
-import { signedNotice } from '../../../../activities/notifications/messages.ts';
+import { signNotice } from '../../../../activities/notifications/messages.ts';
 import type { Notice } from '../../../../contracts/notifications/contract.ts';
 import { Mailbox, Receiver } from '../../../worlds/receivers.ts';
 
@@ -18,7 +18,7 @@ describe('what leaves the worker', () => {
   it('is a webhook that receivers can check with the library of its standard', async () => {
     const secret = `whsec_${Buffer.alloc(32, 7).toString('base64')}`;
     const notice = { id: 'n-1', kind: 'approval', at: '2026-12-24T03:00:00.000Z', title: 'a plan waits' } as Notice;
-    const signed = signedNotice(secret, notice, { title: '', lines: [], link: null }, Date.now());
+    const signed = signNotice(secret, notice, { title: '', lines: [], link: null }, Date.now());
     expect(await outbox.post({ url: receiver.url, ...signed }, signal)).toBe(200);
     const [{ body = '', headers = {} } = {}] = receiver.taken;
     expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toMatchObject({

@@ -6,7 +6,7 @@ import { DeleteVolumeCommand, DescribeVolumesCommand, EC2Client } from '@aws-sdk
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withMiddleware } from '../../../../activities/aws/core/client.ts';
 import { awsConnection } from '../../../../activities/aws/core/connection.ts';
-import { putBackData, setAsideData, swapData } from '../../../../activities/etcd/agent/data/restore-data.ts';
+import { revertData, setAsideData, swapData } from '../../../../activities/etcd/agent/data/restore-data.ts';
 import { startSurvivor } from '../../../../activities/etcd/agent/data/survivor.ts';
 import { startPods } from '../../../../activities/etcd/agent/host/pods.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
@@ -246,7 +246,7 @@ describe('an agent that freezes while it checks that etcd is stopped', () => {
   const actions: Record<string, (here: HostFolder) => Promise<unknown>> = {
     swapData: ({ host }) => swapData(host, 'r1', new TestPace()),
     setAsideData: ({ host }) => setAsideData(host, 'r1', new TestPace()),
-    putBackData: ({ host }) => putBackData(host, 'r1', new TestPace()),
+    putBackData: ({ host }) => revertData(host, 'r1', new TestPace()),
     startSurvivor: ({ host }) => startSurvivor(host, 'r1', new TestPace()),
     startPods: ({ host }) => startPods(host, ['etcd'], 1, false, new TestPace()),
   };

@@ -2,7 +2,7 @@
 
 import { asyncLocalStorage, type Context } from '@temporalio/activity';
 import { expect, it } from 'vitest';
-import { activityRuntime, startOf } from '../../../../activities/runtime/activity-runtime.ts';
+import { activityRuntime, getAttemptStart } from '../../../../activities/runtime/activity-runtime.ts';
 import { poll } from '../../../../activities/runtime/polling.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
 
@@ -28,5 +28,5 @@ it.each([
     scheduleToCloseTimeoutMs,
   };
   const context = { info } as Context;
-  expect(asyncLocalStorage.run(context, () => activityRuntime.ends?.())).toBe(startOf(context) + left);
+  expect(asyncLocalStorage.run(context, () => activityRuntime.ends?.())).toBe(getAttemptStart(context) + left);
 });

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { recoveryAnnotations } from '../../../../activities/kubernetes/api/annotations.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../../../activities/kubernetes/api/marks.ts';
 import type { PersistentVolume } from '../../../../activities/kubernetes/api/objects.ts';
 import { readClaimShape } from '../../../../activities/volume-staging/activities.ts';
-import { moveVolume, removeStaging } from '../../../../activities/volume-staging/leave.ts';
+import { moveVolume, removeStaging } from '../../../../activities/volume-staging/finish.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
 
@@ -18,7 +18,7 @@ const move = {
   lostVolume: null,
 } as const;
 
-function world(name: string, namespace: string, policy = 'Retain', annotations = recoveryMarks(place)) {
+function world(name: string, namespace: string, policy = 'Retain', annotations = recoveryAnnotations(place)) {
   const port = new FakeKubernetes();
   port.add(kinds.namespace, { metadata: { name: scratch, annotations } });
   port.add(kinds.claim, { metadata: { namespace: 'shop', name: 'data', annotations }, spec: {} });

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { every } from '../../../../client/cli/commands/every.ts';
+import { commandLoaders } from '../../../../client/cli/commands/loaders.ts';
 import type { CommandName } from '../../../../client/cli/commands.ts';
 import { examples } from '../../../../client/cli/commands.ts';
 
@@ -24,7 +24,9 @@ it.each(Object.entries(examples).flatMap(([name, lines]) => lines.map((line) => 
   'the example of %s is read by it: %s',
   async (name, line) => {
     const read: string[] = [];
-    const program = reads(new Command('rekindle'), read).addCommand(reads(await every[name as CommandName](), read));
+    const program = reads(new Command('rekindle'), read).addCommand(
+      reads(await commandLoaders[name as CommandName](), read),
+    );
     const [called, ...args] = wordsOf(line.replace(/^.* \| /, ''));
     expect([called, args[0]]).toEqual(['rekindle', name]);
     await program.parseAsync(args, { from: 'user' });

@@ -1,6 +1,6 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import { describe, expect, it } from 'vitest';
-import { begunBefore } from '../../../../client/cli/commands/run.ts';
+import { findUnfinishedRun } from '../../../../client/cli/commands/run.ts';
 import { ClientError } from '../../../../client/recoveries/client-error.ts';
 
 const startedAt = new Date('2026-11-24T03:00:00Z');
@@ -35,33 +35,37 @@ function session(running: readonly { readonly workflowId: string; readonly of?: 
       return { workflowId, status: 'running' };
     },
   };
-  return { given: { client, recoveries } as unknown as Parameters<typeof begunBefore>[0], cancelled };
+  return { given: { client, recoveries } as unknown as Parameters<typeof findUnfinishedRun>[0], cancelled };
 }
 
 describe('what an earlier `rekindle run` left', () => {
   it('is gone on with where it is the same target, with its parts', async () => {
     const { given } = session([{ workflowId: mine }, { workflowId: 'node-replacement/prod', of: mine }]);
-    expect(await begunBefore(given, mine, {})).toMatchObject({ workflowId: mine });
+    expect(await findUnfinishedRun(given, mine, {})).toMatchObject({ workflowId: mine });
   });
 
   it('is continued only by a command of the same kind: a dry run never continues a real recovery', async () => {
     const real = session([{ workflowId: mine }]).given;
-    await expect(begunBefore(real, mine, { dryRun: true })).rejects.toThrow(/unfinished recovery.*without --dry-run/);
+    await expect(findUnfinishedRun(real, mine, { dryRun: true })).rejects.toThrow(
+      /unfinished recovery.*without --dry-run/,
+    );
     const dry = session([{ workflowId: mine }], { dryRun: true }).given;
-    await expect(begunBefore(dry, mine, {})).rejects.toThrow(/unfinished dry run.*with --dry-run/);
-    expect(await begunBefore(dry, mine, { dryRun: true })).toMatchObject({ workflowId: mine });
+    await expect(findUnfinishedRun(dry, mine, {})).rejects.toThrow(/unfinished dry run.*with --dry-run/);
+    expect(await findUnfinishedRun(dry, mine, { dryRun: true })).toMatchObject({ workflowId: mine });
   });
 
   it('is nothing where all has ended', async () => {
-    expect(await begunBefore(session([]).given, mine, {})).toBeNull();
+    expect(await findUnfinishedRun(session([]).given, mine, {})).toBeNull();
   });
 
   it('of other targets goes on only when somebody said so', async () => {
     const { given, cancelled } = session([{ workflowId: 'volume-rebind/prod/b/data' }]);
-    await expect(begunBefore(given, mine, {})).rejects.toThrow(/volume-rebind\/prod\/b\/data, begun 2026-11-24T03:00/);
-    expect(await begunBefore(given, mine, { unfinished: 'go-on' })).toBeNull();
+    await expect(findUnfinishedRun(given, mine, {})).rejects.toThrow(
+      /volume-rebind\/prod\/b\/data, begun 2026-11-24T03:00/,
+    );
+    expect(await findUnfinishedRun(given, mine, { unfinished: 'go-on' })).toBeNull();
     expect(cancelled).toEqual([]);
-    await begunBefore(given, mine, { unfinished: 'cancel' });
+    await findUnfinishedRun(given, mine, { unfinished: 'cancel' });
     expect(cancelled).toEqual(['volume-rebind/prod/b/data']);
   });
 });

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../../../client/cli/render/format.ts';
 import { renderReadiness } from '../../../../client/cli/render/readiness.ts';
-import { proofsOf } from '../../../../client/readiness/proofs.ts';
-import { namedClusters, ReadinessClient } from '../../../../client/readiness/readiness.ts';
+import { collectProofs } from '../../../../client/readiness/proofs.ts';
+import { ReadinessClient, selectClusters } from '../../../../client/readiness/readiness.ts';
 import { ClientError } from '../../../../client/recoveries/client-error.ts';
 import type { ListedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
 import { readinessPage } from '../../../../client/reports/html/readiness-page.ts';
 import type { Inventory } from '../../../../config/schema.ts';
-import { restoredWhole, restoreTarget } from '../../../../contracts/restore-point-key.ts';
-import { judge } from '../../../../workflows/services/readiness/judge.ts';
+import { listFullyRestoredNamespaces, restoreTarget } from '../../../../contracts/restore-point-key.ts';
+import { evaluateReadiness } from '../../../../workflows/services/readiness/evaluate.ts';
 import { facts, now } from '../../workflows/services/readiness/facts.ts';
 import { elementsOf } from '../reports/html/structure.ts';
 
 const place = { address: 'a', namespace: 'n', taskQueue: 'q' };
-const found = judge('prod', facts, now);
+const found = evaluateReadiness('prod', facts, now);
 
 describe('asking for the readiness of a cluster', () => {
   const noWorker = () => Promise.reject(new ClientError('no-worker', 'no answer in time'));
@@ -71,7 +71,7 @@ describe('what past recoveries prove', () => {
     ...{ waitingFor: null, result: 'recovered', startedAt: new Date(0), closedAt: new Date('2026-01-01T00:00:00Z') },
     ...over,
   });
-  const names = (...recoveries: ListedRecovery[]) => proofsOf('prod', recoveries).map(({ name }) => name);
+  const names = (...recoveries: ListedRecovery[]) => collectProofs('prod', recoveries).map(({ name }) => name);
 
   it('is that of the very thing, whole, that came back', () => {
     expect(names(recovery('namespace-restore', 'shop, web from backup nightly'))).toEqual(['shop', 'web']);
@@ -95,16 +95,16 @@ describe('what past recoveries prove', () => {
 
   it('is the newest', () => {
     const earlier = recovery('volume-rebind', 'claim shop/data', { closedAt: new Date('2025-01-01T00:00:00Z') });
-    const proofs = proofsOf('prod', [earlier, recovery('volume-rebind', 'claim shop/data'), earlier]);
+    const proofs = collectProofs('prod', [earlier, recovery('volume-rebind', 'claim shop/data'), earlier]);
     expect(proofs).toEqual([{ kind: 'claim', name: 'shop/data', at: '2026-01-01T00:00:00.000Z' }]);
   });
 
   it('goes by what the restore said that it acts on', () => {
     const namespaces = ['shop', 'web'];
-    expect(restoredWhole(restoreTarget({ namespaces }, 'latest'))).toEqual(namespaces);
-    expect(restoredWhole(restoreTarget({ namespaces, selector: 'a=b' }, 'latest'))).toEqual([]);
-    expect(restoredWhole(restoreTarget({ namespaces, resources: ['configmaps'] }, 'latest'))).toEqual([]);
-    expect(restoredWhole(restoreTarget({}, 'latest'))).toEqual([]);
+    expect(listFullyRestoredNamespaces(restoreTarget({ namespaces }, 'latest'))).toEqual(namespaces);
+    expect(listFullyRestoredNamespaces(restoreTarget({ namespaces, selector: 'a=b' }, 'latest'))).toEqual([]);
+    expect(listFullyRestoredNamespaces(restoreTarget({ namespaces, resources: ['configmaps'] }, 'latest'))).toEqual([]);
+    expect(listFullyRestoredNamespaces(restoreTarget({}, 'latest'))).toEqual([]);
   });
 });
 
@@ -114,12 +114,12 @@ it('is proved for every namespace that a drill brought back, and by no drill tha
       ...{ scenario: 'recovery-drill', target: 'shop, till from backup nightly of prod, in dr', result },
       closedAt: new Date('2026-01-01T00:00:00Z'),
     }) as ListedRecovery;
-  expect(proofsOf('prod', [drill('recovered')]).map(({ name }) => name)).toEqual(['shop', 'till']);
-  expect(proofsOf('prod', [drill('refused'), drill('partial')])).toEqual([]);
+  expect(collectProofs('prod', [drill('recovered')]).map(({ name }) => name)).toEqual(['shop', 'till']);
+  expect(collectProofs('prod', [drill('refused'), drill('partial')])).toEqual([]);
 });
 
 it('is a page that is well formed and says what is missing', () => {
-  const text = readinessPage([judge('prod', { ...facts, proofs: [] }, now)]);
+  const text = readinessPage([evaluateReadiness('prod', { ...facts, proofs: [] }, now)]);
   elementsOf(text);
   expect(text).toContain('no successful restore is on record');
   expect(readinessPage([])).toContain('Nobody could look');
@@ -127,7 +127,7 @@ it('is a page that is well formed and says what is missing', () => {
 
 describe('what a person reads', () => {
   it('is the verdict, then what is missing and what to do, then each thing', () => {
-    const lines = renderReadiness(judge('prod', { ...facts, proofs: [] }, now), plain);
+    const lines = renderReadiness(evaluateReadiness('prod', { ...facts, proofs: [] }, now), plain);
     expect(lines[0]).toMatch(/^prod: partly ready, \d\d of 100 points, at 2026-01-01 05:17 UTC$/);
     expect(lines).toContain('namespace production, namespace staging');
     expect(lines.join('\n')).toMatch(/no successful restore is on record\n {2}Start recovery-drill/);
@@ -137,7 +137,9 @@ describe('what a person reads', () => {
 
 it('a cluster that is not in the inventory is refused with those that are', () => {
   const inventory = { clusters: { prod: {}, dr: {} } } as unknown as Inventory;
-  expect(namedClusters(inventory, undefined)).toEqual(['prod', 'dr']);
-  expect(namedClusters(inventory, 'dr')).toEqual(['dr']);
-  expect(() => namedClusters(inventory, 'prd')).toThrow(/got "prd", the inventory has prod, dr\. Did you mean prod\?$/);
+  expect(selectClusters(inventory, undefined)).toEqual(['prod', 'dr']);
+  expect(selectClusters(inventory, 'dr')).toEqual(['dr']);
+  expect(() => selectClusters(inventory, 'prd')).toThrow(
+    /got "prd", the inventory has prod, dr\. Did you mean prod\?$/,
+  );
 });

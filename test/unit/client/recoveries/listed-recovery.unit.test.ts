@@ -1,11 +1,11 @@
 import { TypedSearchAttributes } from '@temporalio/common';
 import { expect, it } from 'vitest';
-import { listedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
+import { toListedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
 import { memoLimits, recoveryAttributes } from '../../../../contracts/recovery/search-attributes.ts';
 import { restoreTarget } from '../../../../contracts/restore-point-key.ts';
 
 const listedWith = (memo: Record<string, unknown>) =>
-  listedRecovery({
+  toListedRecovery({
     ...{ workflowId: 'w', runId: 'r', startTime: new Date(0), status: { name: 'COMPLETED' }, memo },
     typedSearchAttributes: new TypedSearchAttributes([{ key: recoveryAttributes.target, value: 'its beginning…' }]),
   });

@@ -9,12 +9,12 @@ import {
 } from '@temporalio/client';
 import { ApplicationFailure, NamespaceNotFoundError, RetryState, ValueError } from '@temporalio/common';
 import { describe, expect, it } from 'vitest';
-import { type Asked, translateClientError } from '../../../../client/recoveries/translate.ts';
+import { type CallContext, translateClientError } from '../../../../client/recoveries/translate.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 
 const workflowId = 'volume-rebind/prod/a/b';
 const place = { address: 'temporal:7233', namespace: 'dr', taskQueue: 'rekindle' };
-const asked: Asked = { doing: `show ${workflowId}`, workflowId, place };
+const asked: CallContext = { doing: `show ${workflowId}`, workflowId, place };
 
 function serviceError(code: number, details: string): ServiceError {
   const cause = Object.assign(new Error(details), { code, details, metadata: {} });

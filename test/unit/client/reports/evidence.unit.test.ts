@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type CollectedRun, evidenceOf } from '../../../../client/reports/evidence.ts';
+import { buildEvidence, type CollectedRun } from '../../../../client/reports/evidence.ts';
 import { evidencePage } from '../../../../client/reports/html/evidence-page.ts';
 import { elementsOf } from './html/structure.ts';
 
@@ -22,7 +22,7 @@ function run(day: string, result: string | null, scenario = 'recovery-drill'): C
 }
 
 describe('the evidence of a period', () => {
-  const evidence = evidenceOf(period, [run('2026-05-20', 'recovered'), run('2026-07-05', 'partial')], head);
+  const evidence = buildEvidence(period, [run('2026-05-20', 'recovered'), run('2026-07-05', 'partial')], head);
 
   it('has every quarter that it touches, also those without a drill', () => {
     expect(evidence.drillsByQuarter).toEqual([
@@ -35,7 +35,7 @@ describe('the evidence of a period', () => {
   it('does not count a drill whose report cannot be verified, and is then incomplete', () => {
     const drill = run('2026-05-20', 'recovered');
     const unverified = { ...drill, listed: { ...drill.listed, unverified: 'it has no HMAC' } };
-    const made = evidenceOf(period, [unverified], { ...head, problems: ['report.json cannot be verified'] });
+    const made = buildEvidence(period, [unverified], { ...head, problems: ['report.json cannot be verified'] });
     expect(made).toMatchObject({ complete: false, runs: [{ unverified: 'it has no HMAC' }] });
     expect(made.drillsByQuarter[0]).toEqual({ quarter: '2026-Q2', drills: 1, recovered: 0 });
     expect(evidencePage(made)).toMatch(/This evidence is incomplete.*report\.json cannot be verified/s);

@@ -4,7 +4,7 @@ import { fromMarkdown } from '../../../../client/reports/html/from-markdown.ts';
 import { html } from '../../../../client/reports/html/html.ts';
 import { procedures } from '../../../../client/runbook/procedures.ts';
 import { startCommand } from '../../../../client/runbook/render-procedure.ts';
-import { makeRunbook } from '../../../../client/runbook/runbook.ts';
+import { renderRunbook } from '../../../../client/runbook/runbook.ts';
 import { parseInventory } from '../../../../config/load.ts';
 import { scenarios } from '../../../../workflows/scenarios/index.ts';
 import { namedCluster } from '../../../../workflows/shared/by-hand/procedure.ts';
@@ -41,10 +41,10 @@ clusters:
 );
 const lonely = { ...inventory, contacts: [], clusters: { bare: inventory.clusters.bare ?? never() } };
 const source = { inventory, inventorySha256: 'a'.repeat(64), now: Date.UTC(2026, 10, 5, 3, 4) };
-const runbook = (cluster: string) => makeRunbook({ ...source, cluster }) ?? '';
+const runbook = (cluster: string) => renderRunbook({ ...source, cluster }) ?? '';
 const books: readonly (readonly [string, string])[] = [
   ...Object.keys(inventory.clusters).map((cluster) => [cluster, runbook(cluster)] as const),
-  ['the only cluster', makeRunbook({ ...source, inventory: lonely, cluster: 'bare' }) ?? ''],
+  ['the only cluster', renderRunbook({ ...source, inventory: lonely, cluster: 'bare' }) ?? ''],
 ];
 
 function never(): never {
@@ -112,7 +112,7 @@ describe('the runbook', () => {
   ])('gives each of the hosts %s its own valid shell variable', (names, variables) => {
     const hosts = names.split(', ').map((name) => ({ name }));
     const bare = { ...(inventory.clusters.bare ?? never()), controlPlane: { hosts } };
-    const text = makeRunbook({ ...source, inventory: { ...inventory, clusters: { bare } }, cluster: 'bare' }) ?? '';
+    const text = renderRunbook({ ...source, inventory: { ...inventory, clusters: { bare } }, cluster: 'bare' }) ?? '';
     expect([...new Set(text.match(/^ADDRESS_OF_.*(?==$)/gm))]).toEqual(variables);
   });
 
@@ -133,19 +133,21 @@ describe('the runbook', () => {
     expect(runbook('prod')).toContain(
       `Made on 2026-11-05 03:04 UTC from the inventory with the SHA-256 \`${'a'.repeat(64)}\``,
     );
-    expect(makeRunbook({ ...source, cluster: 'prodd' })).toBeNull();
+    expect(renderRunbook({ ...source, cluster: 'prodd' })).toBeNull();
   });
 });
 
 it('each storage location that it makes has the folder of the backups', () => {
   const alone = { ...inventory, clusters: { prod: inventory.clusters.prod ?? never() } };
-  for (const book of [runbook('prod'), makeRunbook({ ...source, inventory: alone, cluster: 'prod' }) ?? ''])
+  for (const book of [runbook('prod'), renderRunbook({ ...source, inventory: alone, cluster: 'prod' }) ?? ''])
     expect(book).toMatch(/--provider aws .*--bucket \S+ --prefix east /);
 });
 
 it('says why it has no dry runs where nobody answered', () => {
   const plans = { silence: 'Temporal does not answer' };
-  expect(makeRunbook({ ...source, cluster: 'prod', plans })).toContain('None could be made: Temporal does not answer');
+  expect(renderRunbook({ ...source, cluster: 'prod', plans })).toContain(
+    'None could be made: Temporal does not answer',
+  );
 });
 
 describe('as a page', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { blackoutDays } from '../../../../client/schedules/wanted.ts';
+import { blackoutDays } from '../../../../client/schedules/desired-schedules.ts';
 import { scheduleSchema } from '../../../../config/schema/schedules.ts';
 
 it.each([

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { requester } from '../../../../client/cli/reach.ts';
-import { terminalWishes } from '../../../../config/environment/environment.ts';
+import { requester } from '../../../../client/cli/backend.ts';
+import { readTerminalOptions } from '../../../../config/environment/environment.ts';
 import { loadEnvironmentFile } from '../../../../config/environment/environment-file.ts';
 import { sandboxHint } from '../../../../config/settings.ts';
 
@@ -70,6 +70,6 @@ describe('colour', () => {
     [{ NO_COLOR: '1' }, false],
     [{ TERM: 'dumb' }, false],
   ])('with %j is wished for: %s', (variables, colour) => {
-    expect(terminalWishes(variables)).toEqual({ colour });
+    expect(readTerminalOptions(variables)).toEqual({ colour });
   });
 });

@@ -1,9 +1,9 @@
 /** What lies in buckets was written by earlier versions, and must open and count as authentic in all later ones: the texts here never change. */
 import { describe, expect, it } from 'vitest';
 import { KeyRing } from '../../../../config/keys/key-ring.ts';
-import { judgeReport, judgeStoredReport, withReportCode } from '../../../../config/keys/report-code.ts';
+import { verifyReportHmac, verifyStoredReportHmac, withReportHmac } from '../../../../config/keys/report-hmac.ts';
 import { seal, unsealed } from '../../../../config/keys/sealed-document.ts';
-import { authenticityOf, signedRecord } from '../../../../config/keys/signed-record.ts';
+import { checkAuthenticity, signRecord } from '../../../../config/keys/signed-record.ts';
 
 const bytes = Buffer.from('0123456789abcdef0123456789abcdef');
 const ring = new KeyRing([{ id: 'k1', bytes }]);
@@ -44,7 +44,7 @@ describe('a signed record', () => {
   const mac = { keyId: 'k1', value };
 
   it('carries the same code in every version', () => {
-    expect(signedRecord(ring, place, record)).toEqual({ ...record, mac });
+    expect(signRecord(ring, place, record)).toEqual({ ...record, mac });
   });
 
   it.each<[string, object, string]>([
@@ -55,7 +55,7 @@ describe('a signed record', () => {
     ['a code of nothing', { ...record, mac: null }, 'forged'],
     ['a key that is not here', { ...record, mac: { ...mac, keyId: 'k2' } }, 'unsigned'],
   ])('with %s', (_what, stored, authenticity) => {
-    expect(authenticityOf(ring, place, stored)).toBe(authenticity);
+    expect(checkAuthenticity(ring, place, stored)).toBe(authenticity);
   });
 });
 
@@ -69,25 +69,25 @@ describe('a report', () => {
 }`;
 
   it('is ours, also when an editor ended its last line', () => {
-    expect(withReportCode(ring, '{"workflowId":"etcd-restore/prod"}')).toBe(stored);
-    expect(judgeReport(ring, stored).verdict).toBe('ours');
-    expect(judgeReport(ring, `${stored}\n`).verdict).toBe('ours');
-    expect(judgeReport(ring, `\n${stored}`).verdict).toBe('altered');
+    expect(withReportHmac(ring, '{"workflowId":"etcd-restore/prod"}')).toBe(stored);
+    expect(verifyReportHmac(ring, stored).verdict).toBe('ours');
+    expect(verifyReportHmac(ring, `${stored}\n`).verdict).toBe('ours');
+    expect(verifyReportHmac(ring, `\n${stored}`).verdict).toBe('altered');
   });
 
   it('is stored as it is without keys, or where it is no report', () => {
-    expect(withReportCode(null, '{"a":1}')).toBe('{"a":1}');
-    expect(withReportCode(ring, 'null')).toBe('null');
+    expect(withReportHmac(null, '{"a":1}')).toBe('{"a":1}');
+    expect(withReportHmac(ring, 'null')).toBe('null');
   });
 
   it('cannot be told by the name of a key of any length, which is quoted in short', () => {
-    const { verdict, because } = judgeReport(ring, stored.replace('k1', 'k'.repeat(1000)));
+    const { verdict, because } = verifyReportHmac(ring, stored.replace('k1', 'k'.repeat(1000)));
     expect(verdict).toBe('cannot-be-told');
     expect(because.length).toBeLessThan(200);
   });
 
   it('cannot be told without the code that S3 keeps beside it', () => {
-    expect(judgeStoredReport(ring, 'reports/a/report.md', '', bytes)).toEqual({
+    expect(verifyStoredReportHmac(ring, 'reports/a/report.md', '', bytes)).toEqual({
       verdict: 'cannot-be-told',
       because: 'its code names the key "", and the key file holds k1',
     });

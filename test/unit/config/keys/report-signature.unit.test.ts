@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { KeyRing } from '../../../../config/keys/key-ring.ts';
-import { judgeReport, withReportCode } from '../../../../config/keys/report-code.ts';
-import { judgeSignature, readSigningKey, withSignature } from '../../../../config/keys/report-signature.ts';
+import { verifyReportHmac, withReportHmac } from '../../../../config/keys/report-hmac.ts';
+import { readSigningKey, verifyReportSignature, withSignature } from '../../../../config/keys/report-signature.ts';
 import { reportOf } from '../../client/reports/html/report-of.ts';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
@@ -13,26 +13,26 @@ const pem = publicKey.export({ type: 'spki', format: 'pem' }).toString();
 const stranger = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' }).toString();
 const ring = new KeyRing([{ id: 'k', bytes: randomBytes(32) }]);
 const json = JSON.stringify(reportOf());
-const stored = withReportCode(ring, withSignature(privateKey, json));
+const stored = withReportHmac(ring, withSignature(privateKey, json));
 const folder = mkdtempSync(join(tmpdir(), 'rekindle-signing-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe('a signed report', () => {
   it('is ours by the public key alone, and by the codec keys', () => {
-    expect(judgeSignature(pem, stored).verdict).toBe('ours');
-    expect(judgeReport(ring, stored).verdict).toBe('ours');
+    expect(verifyReportSignature(pem, stored).verdict).toBe('ours');
+    expect(verifyReportHmac(ring, stored).verdict).toBe('ours');
   });
 
   it.each([
     ['a changed value', stored.replace('"dryRun": false', '"dryRun": true'), pem, 'altered'],
     ['a field named twice', stored.replace('{', '{ "slug": "other",'), pem, 'altered'],
-    ['no signature', withReportCode(ring, json), pem, 'cannot-be-told'],
+    ['no signature', withReportHmac(ring, json), pem, 'cannot-be-told'],
     ['another key', stored, stranger, 'cannot-be-told'],
     ['no key', stored, 'no key', 'cannot-be-told'],
     ['no report', '[]', pem, 'cannot-be-told'],
   ])('with %s is judged', (_what, text, key, verdict) => {
     expect(text === stored && key === pem).toBe(false);
-    expect(judgeSignature(key, text).verdict).toBe(verdict);
+    expect(verifyReportSignature(key, text).verdict).toBe(verdict);
   });
 });
 

@@ -17,7 +17,7 @@ import { parseStrictJson } from '../../../../config/files/strict-json.ts';
 import { baseFolder, expandPath } from '../../../../config/files/text-file.ts';
 import { readKeyFile } from '../../../../config/keys/key-file.ts';
 import { KeyRing } from '../../../../config/keys/key-ring.ts';
-import { judgeReport, withReportCode } from '../../../../config/keys/report-code.ts';
+import { verifyReportHmac, withReportHmac } from '../../../../config/keys/report-hmac.ts';
 import { checkReportBytes, readSigningKey } from '../../../../config/keys/report-signature.ts';
 import { loadInventory } from '../../../../config/load.ts';
 import { readSecret } from '../../../../config/secret-source.ts';
@@ -273,8 +273,8 @@ describe('JSON', () => {
 
 describe('a report that was saved again', () => {
   const ring = new KeyRing([{ id: 'a', bytes: randomBytes(32) }]);
-  const stored = withReportCode(ring, JSON.stringify({ workflowId: 'w', result: 'partial', by: 'Jürgen' }));
-  const verify = (body: Buffer) => checkReportBytes(body, (bytes) => judgeReport(ring, bytes.toString('utf8')));
+  const stored = withReportHmac(ring, JSON.stringify({ workflowId: 'w', result: 'partial', by: 'Jürgen' }));
+  const verify = (body: Buffer) => checkReportBytes(body, (bytes) => verifyReportHmac(ring, bytes.toString('utf8')));
 
   it.each([
     [Buffer.from(`\ufeff${stored}`), 'cannot-be-told', /with a byte order mark \(BOM\),.*otherwise unchanged/],

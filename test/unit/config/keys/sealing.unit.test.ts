@@ -3,7 +3,7 @@ import { createCipheriv, randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { decryptFor, encryptFor, KeyRing, macFor, openGcm, sameMac } from '../../../../config/keys/key-ring.ts';
 import { seal, unsealed } from '../../../../config/keys/sealed-document.ts';
-import { authenticityOf, signedRecord } from '../../../../config/keys/signed-record.ts';
+import { checkAuthenticity, signRecord } from '../../../../config/keys/signed-record.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import { canonicalJson } from '../../../../lib/canonical-json.ts';
 
@@ -107,8 +107,8 @@ describe('a record in a bucket', () => {
   const record = { cluster: 'prod', members: [{ b: 1, a: 2 }] };
 
   it('is authentic where it was written, whatever the order of its fields', () => {
-    const { mac, members, cluster } = signedRecord(ring, 'here', record);
-    expect(authenticityOf(ring, 'here', { mac, members, cluster })).toBe('authentic');
+    const { mac, members, cluster } = signRecord(ring, 'here', record);
+    expect(checkAuthenticity(ring, 'here', { mac, members, cluster })).toBe('authentic');
     expect(canonicalJson({ b: [{ d: 1, c: null }], a: undefined })).toBe('{"b":[{"c":null,"d":1}]}');
   });
 
@@ -120,14 +120,14 @@ describe('a record in a bucket', () => {
     ['with half a code', 'here', { mac: { keyId: 'newer' } }],
     ['with a code of no key', 'here', { mac: { value: 'abc' } }],
   ])('is forged %s', (_what, place, change) => {
-    expect(authenticityOf(ring, place, { ...signedRecord(ring, 'here', record), ...change })).toBe('forged');
+    expect(checkAuthenticity(ring, place, { ...signRecord(ring, 'here', record), ...change })).toBe('forged');
   });
 
   it('is unsigned without a code, without keys, and with the code of a key that is not here', () => {
-    const signed = signedRecord(ring, 'here', record);
-    expect(signedRecord(null, 'here', record)).toBe(record);
-    expect(authenticityOf(ring, 'here', record)).toBe('unsigned');
-    expect(authenticityOf(null, 'here', signed)).toBe('unsigned');
-    expect(authenticityOf(new KeyRing([older]), 'here', signed)).toBe('unsigned');
+    const signed = signRecord(ring, 'here', record);
+    expect(signRecord(null, 'here', record)).toBe(record);
+    expect(checkAuthenticity(ring, 'here', record)).toBe('unsigned');
+    expect(checkAuthenticity(null, 'here', signed)).toBe('unsigned');
+    expect(checkAuthenticity(new KeyRing([older]), 'here', signed)).toBe('unsigned');
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conflicts, granted, overlaps, without } from '../../../../contracts/lease/contract.ts';
+import { addHolding, findConflicts, overlaps, removeHolding } from '../../../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 
 const holder = (name: string): RecoveryIdentity => ({
@@ -29,30 +29,30 @@ describe('holdings', () => {
   const nodes = { holder: holder('nodes'), scopes: ['nodes', 'asgs/a'] };
 
   it('stand in the way only where they overlap', () => {
-    expect(conflicts([db, nodes], holder('other'), ['namespaces/production'])).toEqual([db]);
-    expect(conflicts([db, nodes], holder('other'), [''])).toEqual([db, nodes]);
-    expect(conflicts([db, nodes], holder('other'), ['asgs/b'])).toEqual([]);
-    expect(conflicts([db, nodes], holder('other'), [])).toEqual([]);
+    expect(findConflicts([db, nodes], holder('other'), ['namespaces/production'])).toEqual([db]);
+    expect(findConflicts([db, nodes], holder('other'), [''])).toEqual([db, nodes]);
+    expect(findConflicts([db, nodes], holder('other'), ['asgs/b'])).toEqual([]);
+    expect(findConflicts([db, nodes], holder('other'), [])).toEqual([]);
   });
 
   it('never stand in the way of their own holder', () => {
-    expect(conflicts([db, nodes], db.holder, ['namespaces/production'])).toEqual([]);
+    expect(findConflicts([db, nodes], db.holder, ['namespaces/production'])).toEqual([]);
   });
 
   it('of an earlier run under the same workflow id stand in the way', () => {
     const later = { ...db.holder, recoveryId: 'a-later-run' };
-    expect(conflicts([db], later, db.scopes)).toEqual([db]);
+    expect(findConflicts([db], later, db.scopes)).toEqual([db]);
   });
 
   it('grow by what the holder is granted beside, without doubles', () => {
-    expect(granted([db, nodes], db.holder, [...db.scopes, 'x'])).toEqual([
+    expect(addHolding([db, nodes], db.holder, [...db.scopes, 'x'])).toEqual([
       nodes,
       { holder: db.holder, scopes: [...db.scopes, 'x'] },
     ]);
   });
 
   it('leave with their holder alone', () => {
-    expect(without([db, nodes], db.holder)).toEqual([nodes]);
-    expect(without([db], holder('stranger'))).toEqual([db]);
+    expect(removeHolding([db, nodes], db.holder)).toEqual([nodes]);
+    expect(removeHolding([db], holder('stranger'))).toEqual([db]);
   });
 });

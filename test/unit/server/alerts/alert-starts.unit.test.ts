@@ -2,15 +2,22 @@ import { describe, expect, it } from 'vitest';
 import { ClientError, type ClientErrorCode } from '../../../../client/recoveries/client-error.ts';
 import type { ListedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
 import type { Recoveries } from '../../../../client/recoveries/recoveries.ts';
-import { AlertStarts, standingOf } from '../../../../server/alerts/alert-starts.ts';
-import type { WantedStart } from '../../../../server/alerts/wanted-start.ts';
+import { AlertStarts, findStartBlocker } from '../../../../server/alerts/alert-starts.ts';
+import type { AlertStartRequest } from '../../../../server/alerts/match-alert.ts';
 
 const now = Date.UTC(2026, 10, 5, 3, 4);
 const minute = 60_000;
 
 const signal = { source: 'alertmanager', startsAt: new Date(now - 60 * minute).toISOString() };
 const wanted = (key: string, workflowId = 'w', cooldownMs = 10 * minute) =>
-  ({ key, workflowId, cooldownMs, work: workflowId, input: { cluster: 'prod' }, signal }) as unknown as WantedStart;
+  ({
+    key,
+    workflowId,
+    cooldownMs,
+    work: workflowId,
+    input: { cluster: 'prod' },
+    signal,
+  }) as unknown as AlertStartRequest;
 const ended = (minutesAgo: number, result = 'recovered') => ({
   runId: `run-${minutesAgo}`,
   startedAt: new Date(now - (minutesAgo + 5) * minute),
@@ -57,9 +64,9 @@ function temporal(
     },
     deferOnce: () => Promise.reject(new Error('only AWS events use it')),
   };
-  const deferred = { add: async (one: WantedStart) => void added.push(one.key) };
+  const deferred = { add: async (one: AlertStartRequest) => void added.push(one.key) };
   /** A server that has just begun. */
-  const bring = async (...all: WantedStart[]) => {
+  const bring = async (...all: AlertStartRequest[]) => {
     const outcomes = await new AlertStarts(recoveries, starts, deferred, () => now).bring(all, (id) => begun.push(id));
     return all.map((one) => outcomes.get(one)?.outcome);
   };
@@ -111,7 +118,7 @@ it.each([
 it('alerts that began after the last run started are deferred once for each input', async () => {
   const { bring, added } = temporal({ w: ended(1) });
   const recent = (key: string, work: string) =>
-    ({ ...wanted(key), work, signal: { ...signal, startsAt: new Date(now).toISOString() } }) as WantedStart;
+    ({ ...wanted(key), work, signal: { ...signal, startsAt: new Date(now).toISOString() } }) as AlertStartRequest;
   await bring(wanted('old'), recent('a', 'group-1'), recent('b', 'group-1'), recent('c', 'group-2'));
   expect(added).toEqual(['a', 'c']);
 });
@@ -126,7 +133,7 @@ describe('the last recovery of a target', () => {
     ['a dry run of a moment ago', ended(1, 'planned'), null],
     ['one that found nothing lost yet', ended(1, 'nothing-to-do'), null],
   ])('%s', (_what, last, expected) => {
-    expect(standingOf(last, 10 * minute, now)).toBe(expected);
+    expect(findStartBlocker(last, 10 * minute, now)).toBe(expected);
   });
 
   it('holds each alert back as long as its own rule says', async () => {

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { usableRules } from '../../../../server/alerts/rules.ts';
+import { validateAlertRules } from '../../../../server/alerts/rules.ts';
 import { inventoryWith, lostClaim } from './inventory-with.ts';
 
 const rule = (fields: string) => `{name: one, match: {alertname: A}, ${fields}}`;
 
 it('a rule is usable when only what a label will say is left open', () => {
-  const [first, second] = usableRules(
+  const [first, second] = validateAlertRules(
     inventoryWith(
       `${lostClaim}, ${rule("cooldownMinutes: 5, scenario: cluster-recovery, input: {cluster: prod, layers: ['{{ layer }}']}")}`,
       'cooldownMinutes: 30, ',
@@ -13,7 +13,7 @@ it('a rule is usable when only what a label will say is left open', () => {
   );
   expect(first).toMatchObject({ name: 'lost-claim', from: 'alertmanager', cooldownMs: 1_800_000 });
   expect(second).toMatchObject({ name: 'one', cooldownMs: 300_000 });
-  expect(usableRules({ clusters: {} })).toEqual([]);
+  expect(validateAlertRules({ clusters: {} })).toEqual([]);
 });
 
 it.each([
@@ -36,8 +36,8 @@ it.each([
   ],
   ['another requester', 'scenario: node-replacement, input: {cluster: prod, requestedBy: jo}', /input\.requestedBy/],
 ])('a rule with %s is refused before an alert comes', (_what, fields, expected) => {
-  expect(() => usableRules(inventoryWith(rule(fields)))).toThrow(expected);
-  expect(() => usableRules(inventoryWith(rule(fields)))).toThrow(
+  expect(() => validateAlertRules(inventoryWith(rule(fields)))).toThrow(expected);
+  expect(() => validateAlertRules(inventoryWith(rule(fields)))).toThrow(
     expect.objectContaining({ code: 'alert-rules-invalid' }),
   );
 });

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
-import { leftOut, notificationSchema } from '../../../../server/alerts/alertmanager.ts';
+import { fetchTruncatedAlerts, notificationSchema } from '../../../../server/alerts/alertmanager.ts';
 
 const alert = (fingerprint: string, alertname = 'ClaimLost') => ({
   fingerprint,
@@ -36,7 +36,7 @@ async function alertmanager(status: number, body: string, headers = {}) {
 
 it('the alerts of the group that did not come are asked of Alertmanager', async () => {
   const { url, asked } = await alertmanager(200, JSON.stringify([alert('a1'), alert('a2'), alert('a3', 'Watchdog')]));
-  expect(await leftOut({ url }, notification)).toEqual([
+  expect(await fetchTruncatedAlerts({ url }, notification)).toEqual([
     {
       source: 'alertmanager',
       fingerprint: 'a2',
@@ -60,7 +60,7 @@ it.each([
   ['sends somewhere else', 302, '', { location: 'http://169.254.169.254/' }, /redirect/],
 ])('an Alertmanager that %s is a reason to repeat', async (_what, status, body, headers, expected) => {
   const { url } = await alertmanager(status, body, headers);
-  await expect(leftOut({ url }, notification)).rejects.toMatchObject({
+  await expect(fetchTruncatedAlerts({ url }, notification)).rejects.toMatchObject({
     code: 'unavailable',
     message: expect.stringMatching(expected),
   });

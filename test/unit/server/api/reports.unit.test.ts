@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { ClientError } from '../../../../client/recoveries/client-error.ts';
-import type { BoundFilter, ListedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
+import type { ListedRecovery, ScopedFilter } from '../../../../client/recoveries/listed-recovery.ts';
 import type { DrillReport } from '../../../../contracts/recovery/drill.ts';
-import { EndedReports } from '../../../../server/api/ended-reports.ts';
+import { ReportCache } from '../../../../server/api/report-cache.ts';
 import { HistoryWorld, reportAt } from '../../client/reports/history-world.ts';
 import { reportOf } from '../../client/reports/html/report-of.ts';
 import { elementsOf } from '../../client/reports/html/structure.ts';
@@ -29,9 +29,9 @@ const other = 'staging: {kind: eks, context: d, region: us-east-1, buckets: {art
 
 /** What is asked of Temporal and of a worker. */
 function kept(listed: readonly ListedRecovery[]) {
-  const lists: BoundFilter[] = [];
+  const lists: ScopedFilter[] = [];
   const reports: unknown[] = [];
-  const list = async (filter: BoundFilter) => {
+  const list = async (filter: ScopedFilter) => {
     lists.push(filter);
     return listed.filter(({ scenario }) => filter.scenario === undefined || filter.scenario === scenario);
   };
@@ -98,7 +98,7 @@ it('shows what was read in three seconds, and goes on at the next look', async (
     now += 2_000;
     return reportOf();
   };
-  const reports = new EndedReports({ report }, () => now);
+  const reports = new ReportCache({ report }, () => now);
   const runs = ['a', 'b', 'c'].map((id) => ({ ...drilled, runId: id }));
   const seen = async () => {
     const found = await reports.of(runs);

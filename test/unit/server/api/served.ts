@@ -4,11 +4,11 @@ import { parseInventory } from '../../../../config/load.ts';
 import type { ReportStore } from '../../../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import { AlertStarts } from '../../../../server/alerts/alert-starts.ts';
-import { usableRules } from '../../../../server/alerts/rules.ts';
-import { EndedReports } from '../../../../server/api/ended-reports.ts';
+import { validateAlertRules } from '../../../../server/alerts/rules.ts';
 import { Metrics } from '../../../../server/api/metrics.ts';
 import type { Api, ServerParts } from '../../../../server/api/operation.ts';
-import { Looks } from '../../../../server/api/progress-cache.ts';
+import { ProgressCache } from '../../../../server/api/progress-cache.ts';
+import { ReportCache } from '../../../../server/api/report-cache.ts';
 import { createServer } from '../../../../server/app.ts';
 import type { AuditEntry } from '../../../../server/auth/audit-log.ts';
 import { type Caller, parseGrant } from '../../../../server/auth/caller.ts';
@@ -76,12 +76,12 @@ export function served(over: Over = {}) {
       schedules: { list: async () => [] } as unknown as Api['schedules'],
       steering: steered as unknown as Api['steering'],
       starts,
-      alertRules: usableRules(inventory),
+      alertRules: validateAlertRules(inventory),
       alertStarts: new AlertStarts(recoveries, starts, { add: async (...args) => void done.push(['defer', ...args]) }),
       deferredStarts: { list: async () => [], resolve: () => ({ start: null, problem: 'none is stored' }) },
-      looks: new Looks(recoveries),
-      historyLooks: new Looks(history),
-      endedReports: new EndedReports(history),
+      looks: new ProgressCache(recoveries),
+      historyLooks: new ProgressCache(history),
+      endedReports: new ReportCache(history),
       readiness: { ask: over.readiness ?? (async () => null) },
       backups: { ask: over.backups ?? (async () => null) },
       metrics: new Metrics(),

@@ -7,8 +7,8 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { readServerEnvironment } from '../../../../config/environment/server-environment.ts';
 import { AuditLog } from '../../../../server/auth/audit-log.ts';
-import { parseGrant, rolesOf } from '../../../../server/auth/caller.ts';
-import { Identity } from '../../../../server/auth/identity.ts';
+import { formatRoles, parseGrant } from '../../../../server/auth/caller.ts';
+import { OidcVerifier } from '../../../../server/auth/identity.ts';
 import { digest, parseTokens } from '../../../../server/auth/tokens.ts';
 
 const long = (text: string) => text.padEnd(24, '-');
@@ -30,7 +30,7 @@ describe('the token file', () => {
     const rolesIn = (role: unknown) => {
       const tokens = [{ name: 'jo', role, sha256: digest('secret') }];
       const jo = parseTokens(JSON.stringify({ tokens }), 'f').tokens.get(digest('secret'));
-      return jo === undefined ? '' : rolesOf(jo);
+      return jo === undefined ? '' : formatRoles(jo);
     };
     const bound = ['viewer', 'approver@staging', 'operator@prod/volume-rebind', 'admin@*/etcd-backup'];
     expect(rolesIn(bound)).toBe(bound.join(', '));
@@ -64,7 +64,7 @@ describe('the token file', () => {
 describe('a token of the identity provider', () => {
   let provider: Server;
   let keys: Awaited<ReturnType<typeof generateKeyPair>>;
-  let identity: Identity;
+  let identity: OidcVerifier;
   const published: object[] = [];
   const issuer = 'https://id.example.com';
 
@@ -80,7 +80,7 @@ describe('a token of the identity provider', () => {
       REKINDLE_OIDC_JWKS: `http://127.0.0.1:${port}/keys`,
     });
     if (environment.identityProvider === null) throw new Error('no identity provider');
-    identity = new Identity(environment.identityProvider);
+    identity = new OidcVerifier(environment.identityProvider);
   });
   afterAll(() => {
     provider.closeAllConnections();

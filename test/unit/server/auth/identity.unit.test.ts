@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type IdentityProvider, readServerEnvironment } from '../../../../config/environment/server-environment.ts';
-import { demand } from '../../../../server/auth/authorize.ts';
-import { type Caller, rolesOf } from '../../../../server/auth/caller.ts';
-import { callerIn, Identity } from '../../../../server/auth/identity.ts';
+import { requireRole } from '../../../../server/auth/authorize.ts';
+import { type Caller, formatRoles } from '../../../../server/auth/caller.ts';
+import { callerFromClaims, OidcVerifier } from '../../../../server/auth/identity.ts';
 import { EntraTenant } from '../../../worlds/integrations/entra.ts';
 
 const tenant = await EntraTenant.start();
@@ -15,7 +15,9 @@ function configure(variables: object = {}): IdentityProvider {
 
 describe('Microsoft Entra ID', () => {
   const jo = { oid: 'jo-id', roles: ['approver@prod'] };
-  const identity = new Identity(configure({ REKINDLE_OIDC_GROUP_ROLES: '{"sre-id": ["viewer", "operator@prod"]}' }));
+  const identity = new OidcVerifier(
+    configure({ REKINDLE_OIDC_GROUP_ROLES: '{"sre-id": ["viewer", "operator@prod"]}' }),
+  );
 
   it.each([
     ['2.0', { preferred_username: 'jo@example.com', email: 'ceo@example.com' }, 'jo@example.com'],
@@ -37,7 +39,7 @@ describe('Microsoft Entra ID', () => {
 
   it('adds the roles of mapped groups to the app roles, and ignores other groups', async () => {
     const token = await tenant.issue('2.0', { ...jo, groups: ['sre-id', 'admin', 'constructor', 7] });
-    expect(rolesOf((await identity.callerOf(token)) as Caller)).toBe('approver@prod, viewer, operator@prod');
+    expect(formatRoles((await identity.callerOf(token)) as Caller)).toBe('approver@prod, viewer, operator@prod');
   });
 
   it.each([{ _claim_names: { groups: 'src1' } }, { hasgroups: true }])(
@@ -49,7 +51,7 @@ describe('Microsoft Entra ID', () => {
         message: expect.stringContaining('overage'),
       });
       const withAppRole = (await identity.callerOf(await tenant.issue('2.0', { ...jo, ...overage }))) as Caller;
-      expect(() => demand(withAppRole, 'admin', null, 'this')).toThrow('overage');
+      expect(() => requireRole(withAppRole, 'admin', null, 'this')).toThrow('overage');
     },
   );
 });
@@ -62,14 +64,14 @@ it.each([
   const issuer = 'https://dex.example.com';
   const provider = configure({ REKINDLE_OIDC_ISSUER: issuer, REKINDLE_OIDC_ROLE_CLAIM: 'groups' });
   const sub = 'CgJqbxIEbGRhcA';
-  expect(callerIn({ sub, groups: ['viewer'], ...claims }, provider)).toMatchObject({
+  expect(callerFromClaims({ sub, groups: ['viewer'], ...claims }, provider)).toMatchObject({
     actor,
     account: { issuer, subject: sub },
   });
 });
 
 it('refuses to start with a group that is mapped to an unknown role', () => {
-  expect(() => new Identity(configure({ REKINDLE_OIDC_GROUP_ROLES: '{"sre": "root"}' }))).toThrow(
+  expect(() => new OidcVerifier(configure({ REKINDLE_OIDC_GROUP_ROLES: '{"sre": "root"}' }))).toThrow(
     '"root" for the group "sre"',
   );
 });

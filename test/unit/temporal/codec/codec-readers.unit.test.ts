@@ -3,8 +3,12 @@ import { randomBytes } from 'node:crypto';
 import { defaultPayloadConverter, type Payload, type SerializationContext } from '@temporalio/common';
 import { describe, expect, it } from 'vitest';
 import { KeyRing } from '../../../../config/keys/key-ring.ts';
-import { distrusted, fromAnybody, fromCodecServer } from '../../../../contracts/unauthenticated.ts';
-import { EncryptionCodec, placeOf, type Reader } from '../../../../temporal/codec/encryption-codec.ts';
+import {
+  findAuthenticityProblem,
+  unwrapAnyValue,
+  unwrapCodecServerValue,
+} from '../../../../contracts/unauthenticated.ts';
+import { EncryptionCodec, formatBinding, type Reader } from '../../../../temporal/codec/encryption-codec.ts';
 
 const ring = new KeyRing([{ id: 'one', bytes: randomBytes(32) }]);
 const prod: SerializationContext = { type: 'workflow', namespace: 'default', workflowId: 'etcd-restore/prod' };
@@ -30,18 +34,18 @@ describe('the codec server', () => {
 describe('a worker', () => {
   it('knows what the codec server encoded for the Temporal UI from what anybody put there', async () => {
     const fromUi = await read(await encrypted(), 'worker', prod);
-    expect(distrusted(fromUi)).toBe('it is bound to no workflow');
-    expect(fromCodecServer(fromUi)).toEqual({ cluster: 'prod' });
+    expect(findAuthenticityProblem(fromUi)).toBe('it is bound to no workflow');
+    expect(unwrapCodecServerValue(fromUi)).toEqual({ cluster: 'prod' });
     for (const payload of [plain, await encrypted(staging)]) {
       const foreign = await read(payload, 'worker', prod);
-      expect(distrusted(foreign)).not.toBeNull();
-      expect(fromCodecServer(foreign)).toBe(foreign);
+      expect(findAuthenticityProblem(foreign)).not.toBeNull();
+      expect(unwrapCodecServerValue(foreign)).toBe(foreign);
     }
   });
 
   it('trusts what it reads without saying where it lies, as long as it is encrypted', async () => {
     expect(await read(await encrypted(staging), 'worker')).toEqual({ cluster: 'prod' });
-    expect(distrusted(await read(plain, 'worker'))).toBe('it is not encrypted');
+    expect(findAuthenticityProblem(await read(plain, 'worker'))).toBe('it is not encrypted');
   });
 
   it.each<[string, Payload]>([
@@ -51,13 +55,13 @@ describe('a worker', () => {
     ['JSON without data', { metadata: { encoding: Buffer.from('json/plain') } }],
   ])('takes no value from %s that nobody encrypted', async (_what, payload) => {
     const value = await read(payload, 'worker', prod);
-    expect(distrusted(value)).toBe('it is not encrypted');
-    expect(fromAnybody(value)).toBeNull();
+    expect(findAuthenticityProblem(value)).toBe('it is not encrypted');
+    expect(unwrapAnyValue(value)).toBeNull();
   });
 
   it('is told in short for whom a payload was written, however long that name is', async () => {
     const foreign = await read(await encrypted({ ...prod, workflowId: 'x'.repeat(5_000) }), 'worker', prod);
-    expect(distrusted(foreign)).toMatch(/^it was written for .{281}$/);
+    expect(findAuthenticityProblem(foreign)).toMatch(/^it was written for .{281}$/);
   });
 });
 
@@ -77,6 +81,6 @@ describe('the place of a payload', () => {
     ['a name that ends with a day', { ...prod, workflowId: 'a-2026-11-24' }, '["default","a-2026-11-24"]'],
     ['nobody', undefined, ''],
   ])('of %s', (_whose, context, place) => {
-    expect(placeOf(context)).toBe(place);
+    expect(formatBinding(context)).toBe(place);
   });
 });

@@ -8,7 +8,7 @@ import proto from '@temporalio/proto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readKeyFile } from '../../../../config/keys/key-file.ts';
 import { KeyRing, type MasterKey } from '../../../../config/keys/key-ring.ts';
-import { distrusted, fromAnybody } from '../../../../contracts/unauthenticated.ts';
+import { findAuthenticityProblem, unwrapAnyValue } from '../../../../contracts/unauthenticated.ts';
 import { EncryptionCodec, type Reader } from '../../../../temporal/codec/encryption-codec.ts';
 
 const key = (id: string): MasterKey => ({ id, bytes: randomBytes(32) });
@@ -75,8 +75,8 @@ describe('the payload codec', () => {
 
     it.each(['worker', 'client', 'agent'] as const)('plain text is marked as such for a %s', async (reader) => {
       const value = await read(payloadOf({ cluster: 'prod' }), activity, reader);
-      expect(distrusted(value)).toBe('it is not encrypted');
-      expect(fromAnybody(value)).toEqual({ cluster: 'prod' });
+      expect(findAuthenticityProblem(value)).toBe('it is not encrypted');
+      expect(unwrapAnyValue(value)).toEqual({ cluster: 'prod' });
     });
 
     it.each([
@@ -86,8 +86,8 @@ describe('the payload codec', () => {
       ['a message to the workflow', etcdRestore],
     ])('what was encrypted for %s is marked where it is put', async (_what, context) => {
       const [payload] = await codecOf(one).encode([payloadOf({ planHash: 'h' })], context);
-      expect(distrusted(await read(payload, context, 'agent'))).toBeNull();
-      expect(distrusted(await read(payload, activity, 'agent'))).toContain('it was written for');
+      expect(findAuthenticityProblem(await read(payload, context, 'agent'))).toBeNull();
+      expect(findAuthenticityProblem(await read(payload, activity, 'agent'))).toContain('it was written for');
     });
 
     it('the name of the place cannot be changed', async () => {
@@ -111,7 +111,9 @@ describe('the payload codec', () => {
       const data = Buffer.concat([Buffer.alloc(12), cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
       const metadata = { encoding: Buffer.from('binary/encrypted'), 'encryption-key-id': Buffer.from('one') };
       expect(await read({ metadata, data }, activity, 'worker')).toBe('before');
-      expect(distrusted(await read({ metadata, data }, activity, 'agent'))).toBe('it is bound to no workflow');
+      expect(findAuthenticityProblem(await read({ metadata, data }, activity, 'agent'))).toBe(
+        'it is bound to no workflow',
+      );
     });
   });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import { checkAwsAccount, checkEksCluster } from '../../../../worker/doctor/check-aws-access.ts';
 import { checkKmsKeys, listVolumeKeys } from '../../../../worker/doctor/check-kms-keys.ts';
-import { checkVeleroBucket } from '../../../../worker/doctor/look-at-bucket.ts';
+import { checkVeleroBucket } from '../../../../worker/doctor/check-storage.ts';
 
 const rejects = (code) => async () => {
   throw new RekindleError(code, `AWS said ${code}`);

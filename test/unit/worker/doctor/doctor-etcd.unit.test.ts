@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../config/schema.ts';
 import type { RecoveryResult } from '../../../../contracts/recovery/result.ts';
-import { type EtcdWitness, lookAtEtcd } from '../../../../worker/doctor/look-at-etcd.ts';
+import { checkEtcd, type EtcdStatusSource } from '../../../../worker/doctor/check-etcd.ts';
 
 const now = Date.parse('2026-01-10T00:00:00.000Z');
 const yesterday = new Date(now - 24 * 60 * 60 * 1000);
@@ -24,7 +24,7 @@ function witness(result: RecoveryResult | null = recovered, endedAt = yesterday,
   return {
     hasAgent: async (_cluster, host) => agents.includes(host),
     lastBackup: async () => (result === null ? null : { endedAt, result }),
-  } satisfies EtcdWitness;
+  } satisfies EtcdStatusSource;
 }
 
 describe('the doctor on the etcd of a cluster', () => {
@@ -36,7 +36,7 @@ describe('the doctor on the etcd of a cluster', () => {
     ['a host has no agent', witness(recovered, yesterday, ['prod-1']), 'host agents', /none on prod-2/],
     ['an instance is not named', witness(), 'instances of hosts', /not named: prod-2/],
   ] as const)('warns when %s', async (_what, asked, check, found) => {
-    const finding = (await lookAtEtcd('prod', cluster, asked, now)).find(
+    const finding = (await checkEtcd('prod', cluster, asked, now)).find(
       (one) => one.check === `cluster prod: ${check}`,
     );
     expect(finding).toMatchObject({
@@ -48,8 +48,8 @@ describe('the doctor on the etcd of a cluster', () => {
 
   it('finds all in order, and has nothing to ask of EKS', async () => {
     const named = { kind: 'self-managed', controlPlane: { hosts: hosts.slice(0, 1) } } as unknown as Cluster;
-    const findings = await lookAtEtcd('prod', named, witness(), now);
+    const findings = await checkEtcd('prod', named, witness(), now);
     expect(findings.map(({ state }) => state)).toEqual(['ok', 'ok', 'ok']);
-    expect(await lookAtEtcd('eks', { kind: 'eks' } as unknown as Cluster, witness(), now)).toEqual([]);
+    expect(await checkEtcd('eks', { kind: 'eks' } as unknown as Cluster, witness(), now)).toEqual([]);
   });
 });

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { AutoScalingRegion, Group } from '../../../../activities/aws/autoscaling/port.ts';
+import {
+  findMissingPermissions,
+  type KubernetesPermission,
+} from '../../../../activities/kubernetes/api/permissions.ts';
 import type { KubernetesObject } from '../../../../activities/kubernetes/api/port.ts';
-import { missingRights, type Right } from '../../../../activities/kubernetes/api/rights.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
-import { neededRights } from '../../../../worker/doctor/look-at-cluster.ts';
-import { lookAtGroups, lookAtQuota } from '../../../../worker/doctor/look-at-nodes.ts';
+import { listRequiredPermissions } from '../../../../worker/doctor/check-cluster.ts';
+import { checkAutoScalingGroups, checkVcpuQuota } from '../../../../worker/doctor/check-nodes.ts';
 
 const group = (suspended: readonly string[] = [], tags = { 'kubernetes.io/cluster/Shop_Prod': 'owned' }) =>
   ({ name: 'workers', members: [{ instanceId: 'i-1' }], suspended, tags }) as unknown as Group;
@@ -41,7 +44,11 @@ describe('the doctor on Auto Scaling groups', () => {
     ['hooks may not be read', ['workers'], region({ launchHooks: denied('Hooks') }), 'fail', /Hooks: AccessDenied/],
     ['machines may not be read', ['workers'], region({ machines: denied('Status') }), 'fail', /Status: AccessDenied/],
   ] as const)('says so when %s', async (_what, names, asked, state, found) => {
-    const findings = await lookAtGroups('prod', { awsName: 'Shop_Prod', inventoryGroups: names, eks: null }, asked);
+    const findings = await checkAutoScalingGroups(
+      'prod',
+      { awsName: 'Shop_Prod', inventoryGroups: names, eks: null },
+      asked,
+    );
     expect(findings).toMatchObject([{ check: 'cluster prod: Auto Scaling groups', state }]);
     expect(findings[0]?.found).toMatch(found);
     expect(findings[0]?.mend === '').toBe(state === 'ok');
@@ -52,7 +59,7 @@ describe('the doctor on Auto Scaling groups', () => {
     [[], /no managed node group/],
   ])('includes the managed node groups %j', async (autoScalingGroups, found) => {
     const eks = { listNodeGroups: async () => autoScalingGroups.map((name) => ({ autoScalingGroups: [name] })) };
-    const findings = await lookAtGroups('prod', { awsName: 'Shop_Prod', inventoryGroups: [], eks }, region());
+    const findings = await checkAutoScalingGroups('prod', { awsName: 'Shop_Prod', inventoryGroups: [], eks }, region());
     expect(findings).toMatchObject([{ state: 'ok', found: expect.stringMatching(found) }]);
   });
 });
@@ -60,8 +67,8 @@ describe('the doctor on Auto Scaling groups', () => {
 describe('the doctor on the vCPU quota', () => {
   it('reads it, and only warns where the right is missing: the recovery goes on without', async () => {
     const machines = async () => [];
-    expect(await lookAtQuota('prod', { standardVcpus: async () => 64, machines })).toMatchObject([{ state: 'ok' }]);
-    const missing = await lookAtQuota('prod', { standardVcpus: denied('GetServiceQuota'), machines });
+    expect(await checkVcpuQuota('prod', { standardVcpus: async () => 64, machines })).toMatchObject([{ state: 'ok' }]);
+    const missing = await checkVcpuQuota('prod', { standardVcpus: denied('GetServiceQuota'), machines });
     expect(missing).toMatchObject([{ state: 'warn', found: 'not read: GetServiceQuota: AccessDenied' }]);
     expect(missing[0]?.mend).toContain('ReadVcpuQuota');
   });
@@ -71,13 +78,13 @@ describe('the doctor on the rights that nodes need', () => {
   it('names each one that the API server denies', async () => {
     const denies = new Set(['patch nodes', 'create pods/eviction']);
     const create = async (_kind: unknown, object: KubernetesObject) => {
-      const { spec } = object as unknown as { spec: { resourceAttributes: Right } };
+      const { spec } = object as unknown as { spec: { resourceAttributes: KubernetesPermission } };
       const { verb, resource, subresource } = spec.resourceAttributes;
       const path = subresource === undefined ? resource : `${resource}/${subresource}`;
       return { ...object, status: { allowed: !denies.has(`${verb} ${path}`) } };
     };
-    const cluster = { create } as unknown as Parameters<typeof missingRights>[0];
-    const nodes = neededRights().find(({ name }) => name === 'node-replacement');
-    expect(await missingRights(cluster, nodes?.rights ?? [])).toEqual(['patch nodes', 'create pods/eviction']);
+    const cluster = { create } as unknown as Parameters<typeof findMissingPermissions>[0];
+    const nodes = listRequiredPermissions().find(({ name }) => name === 'node-replacement');
+    expect(await findMissingPermissions(cluster, nodes?.rights ?? [])).toEqual(['patch nodes', 'create pods/eviction']);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { judgeWorkers } from '../../../../worker/doctor/look-at-temporal.ts';
+import { checkWorkers } from '../../../../worker/doctor/check-temporal.ts';
 
 const of = (buildId: string) => ({
   deploymentOptions: { deploymentName: 'rekindle', buildId, workerVersioningMode: 2 },
@@ -19,12 +19,12 @@ it.each([
   ['the workers of the current version are gone', { pollers: [of('2')], ...current('1') }, '(rekindle 1)'],
   ['a version is current, and the workers have none', { pollers: [plain], ...current('1') }, '(rekindle 1)'],
 ])('new recoveries would wait where %s', (_when, polled, found) => {
-  expect(judgeWorkers('q', polled)).toMatchObject({ state: 'fail', found: expect.stringContaining(found) });
+  expect(checkWorkers('q', polled)).toMatchObject({ state: 'fail', found: expect.stringContaining(found) });
 });
 
 it.each([
   ['workers without a version, and no version is current', { pollers: [plain] }],
   ['a worker of the current version beside an old one', { pollers: [of('1'), of('2')], ...current('2') }],
 ])('they begin with %s', (_what, polled) => {
-  expect(judgeWorkers('q', polled)).toMatchObject({ state: 'ok' });
+  expect(checkWorkers('q', polled)).toMatchObject({ state: 'ok' });
 });

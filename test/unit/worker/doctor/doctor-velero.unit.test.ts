@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import { veleroKinds } from '../../../../activities/velero/api/objects.ts';
-import { lookAtVelero } from '../../../../worker/doctor/look-at-bucket.ts';
+import { checkVelero } from '../../../../worker/doctor/check-storage.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 
 const now = Date.parse('2026-01-01T00:10:00Z');
@@ -21,7 +21,7 @@ it.each([
   const cluster = new FakeKubernetes();
   const metadata = { namespace: 'velero', name: 'default' };
   if (status !== null) cluster.add(veleroKinds.storageLocation, { metadata, spec: { provider: 'aws' }, status });
-  const [finding] = await lookAtVelero('prod', cluster, 'velero', now);
+  const [finding] = await checkVelero('prod', cluster, 'velero', now);
   expect(finding).toMatchObject({ check: 'cluster prod: Velero', state });
   expect(finding?.found).toMatch(found);
   expect(finding?.mend).toMatch(mend);
@@ -55,7 +55,7 @@ it.each([
     },
   };
   if (image !== null) cluster.add(kinds.deployment, { metadata: { namespace: 'velero', name: 'velero' }, spec });
-  const [, finding] = await lookAtVelero('prod', cluster, 'velero', now);
+  const [, finding] = await checkVelero('prod', cluster, 'velero', now);
   expect(finding).toMatchObject({
     check: 'cluster prod: Velero version',
     state,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { look, ok } from '../../../../worker/doctor/finding.ts';
+import { ok, runCheck } from '../../../../worker/doctor/finding.ts';
 
 /** What the process warns of while something runs. */
 async function warningsDuring(run: () => Promise<unknown>): Promise<string[]> {
@@ -23,7 +23,7 @@ const listenOften = async (signal: AbortSignal) => {
 describe('a look of the doctor', () => {
   it('puts fifty requests side by side without a warning of Node among its lines', async () => {
     const warnings = await warningsDuring(() =>
-      look('AWS', 'mend it', async (signal) => {
+      runCheck('AWS', 'mend it', async (signal) => {
         await listenOften(signal);
         return [ok('AWS', 'answers')];
       }),
@@ -32,7 +32,7 @@ describe('a look of the doctor', () => {
   });
 
   it('turns what is thrown into a finding that says how to mend it', async () => {
-    const found = await look('AWS', 'mend it', () => Promise.reject(new Error('no credentials')));
+    const found = await runCheck('AWS', 'mend it', () => Promise.reject(new Error('no credentials')));
     expect(found).toEqual([{ check: 'AWS', state: 'fail', found: 'no credentials', mend: 'mend it' }]);
   });
 });

@@ -7,7 +7,7 @@ import {
   removeServiceCommands,
   serviceCommand,
   withRunCommands,
-} from '../../../../client/cli/ended.ts';
+} from '../../../../client/cli/outcome.ts';
 import { translateClientError } from '../../../../client/recoveries/translate.ts';
 import type { Notice } from '../../../../contracts/notifications/contract.ts';
 import type { Plan } from '../../../../contracts/recovery/plan.ts';

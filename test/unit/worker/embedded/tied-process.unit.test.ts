@@ -2,7 +2,7 @@ import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { holdFolder } from '../../../../worker/embedded/main.ts';
+import { lockDirectory } from '../../../../worker/embedded/main.ts';
 import { spawnTied } from '../../../../worker/embedded/server.ts';
 
 let folder: string;
@@ -40,11 +40,11 @@ describe('a program that is tied to this process', () => {
 
 describe('a folder', () => {
   it('is held by one process at a time, and free again afterwards', async () => {
-    const release = await holdFolder(folder);
+    const release = await lockDirectory(folder);
     expect(release).not.toBeNull();
-    expect(await holdFolder(folder)).toBeNull();
+    expect(await lockDirectory(folder)).toBeNull();
     release?.();
-    const again = await holdFolder(folder);
+    const again = await lockDirectory(folder);
     expect(again).not.toBeNull();
     again?.();
   });
@@ -53,7 +53,7 @@ describe('a folder', () => {
     const program = `require('node:net').createServer().listen(${JSON.stringify(join(folder, 'held'))}, () => process.kill(process.pid, 'SIGKILL'))`;
     const { ended } = spawnTied(process.execPath, ['-e', program], log);
     await ended;
-    const release = await holdFolder(folder);
+    const release = await lockDirectory(folder);
     expect(release).not.toBeNull();
     release?.();
   });

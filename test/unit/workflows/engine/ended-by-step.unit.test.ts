@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { untilSettled } from '../../../../workflows/engine/execute.ts';
+import { runUntilResolved } from '../../../../workflows/engine/execute.ts';
 import { EndedByStep } from '../../../../workflows/engine/failure.ts';
 
-type Run = Parameters<typeof untilSettled>[3];
+type Run = Parameters<typeof runUntilResolved>[3];
 
 function waiting(): { readonly run: Run; readonly parked: string[] } {
   const parked: string[] = [];
@@ -21,13 +21,13 @@ const failing = (error: Error) => () => Promise.reject(error);
 it('a step that ends the recovery by itself asks nobody', async () => {
   const { run, parked } = waiting();
   const end = new EndedByStep({ code: 'drill-not-isolated', target: 'dr', message: 'a pod reaches production' });
-  await expect(untilSettled('prove', 'Prove', ['retry'], run, failing(end))).rejects.toBe(end);
+  await expect(runUntilResolved('prove', 'Prove', ['retry'], run, failing(end))).rejects.toBe(end);
   expect(parked).toEqual([]);
   expect(end.next).toMatch(/network/);
 });
 
 it('any other step that fails waits for a person', async () => {
   const { run, parked } = waiting();
-  expect(await untilSettled('restore', 'Restore', ['skip'], run, failing(new Error('broken')))).toBeNull();
+  expect(await runUntilResolved('restore', 'Restore', ['skip'], run, failing(new Error('broken')))).toBeNull();
   expect(parked).toEqual(['restore']);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../../../contracts/recovery/plan.ts';
 import type { Question } from '../../../../contracts/recovery/questions.ts';
-import { Parts } from '../../../../workflows/engine/parts.ts';
+import { ChildQuestions } from '../../../../workflows/engine/child-questions.ts';
 
 const plan = (hash: string) => ({ hash, summary: `do ${hash}` }) as unknown as Plan;
 const approvalOf = (hash: string, since: number): Question => ({
@@ -17,7 +17,7 @@ const parked = (since: number): Question => ({
 });
 
 function asking(questions: Readonly<Record<string, Question>>) {
-  const parts = new Parts();
+  const parts = new ChildQuestions();
   for (const [from, question] of Object.entries(questions)) {
     parts.begun(from);
     parts.hear({ from, question });

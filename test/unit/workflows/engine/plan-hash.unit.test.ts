@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { PlanDraft } from '../../../../contracts/recovery/plan.ts';
 import { hashJson } from '../../../../lib/canonical-json.ts';
-import { planOf } from '../../../../workflows/engine/plan-of.ts';
+import { buildPlan } from '../../../../workflows/engine/build-plan.ts';
 import type { Step } from '../../../../workflows/engine/scenario.ts';
 
 describe('hash of a plan', () => {
@@ -46,7 +46,7 @@ describe('the hash of planOf', () => {
   };
   const draft: PlanDraft = { summary: 'a', recoveryPoint: { seconds: 1, basis: 'b' }, preconditions: [], warnings: [] };
   const hashOf = (steps: readonly Step[], text: Partial<PlanDraft> = {}) =>
-    planOf('volume-rebind', { snapshotId: 'snap-1' }, { ...draft, ...text }, steps).hash;
+    buildPlan('volume-rebind', { snapshotId: 'snap-1' }, { ...draft, ...text }, steps).hash;
 
   it('ignores text and estimates', () => {
     const reworded = { ...step, title: 'x', target: 'y', expectedSeconds: 9, undo: { ...undo, title: 'z' } };

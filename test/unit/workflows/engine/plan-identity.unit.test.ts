@@ -4,15 +4,15 @@ import type { KastenPlan } from '../../../../activities/kasten/contract.ts';
 import { summarize } from '../../../../activities/restore/core/saved-objects.ts';
 import { hashJson } from '../../../../lib/canonical-json.ts';
 import { identifyPlan as identifyBackup } from '../../../../workflows/scenarios/cluster-backup/decide.ts';
-import type { BackupWork, ClaimRoute } from '../../../../workflows/scenarios/cluster-backup/model.ts';
+import type { BackupPlanData, ClaimRoute } from '../../../../workflows/scenarios/cluster-backup/model.ts';
 import { identifyPlan as identifyCluster } from '../../../../workflows/scenarios/cluster-recovery/decide.ts';
-import type { LeftPart } from '../../../../workflows/scenarios/cluster-recovery/model.ts';
+import type { RefusedChild } from '../../../../workflows/scenarios/cluster-recovery/model.ts';
 import { identifyPlan as identifyEtcd } from '../../../../workflows/scenarios/etcd-restore/decide.ts';
 import type { RestoreFacts } from '../../../../workflows/scenarios/etcd-restore/model.ts';
 import { decideKasten } from '../../../../workflows/scenarios/namespace-restore/kasten/decide.ts';
 import { identifyPlan as identifyRestore } from '../../../../workflows/scenarios/namespace-restore/plan-identity.ts';
 import { identifyPlan as identifyRebind } from '../../../../workflows/scenarios/volume-rebind/decide.ts';
-import type { CopyWork, RebindFacts } from '../../../../workflows/scenarios/volume-rebind/model.ts';
+import type { CopyPlanData, RebindFacts } from '../../../../workflows/scenarios/volume-rebind/model.ts';
 import { nightlyBackup } from '../../../worlds/restores/nightly-backup.ts';
 import { plannedAs } from '../../activities/restore/apply/objects-of.ts';
 import { controlPlane, settings } from '../scenarios/etcd-restore/members-world.ts';
@@ -53,7 +53,7 @@ describe('volume-rebind', () => {
   it('covers which copy of a backup tool is restored, and not its label or duration', () => {
     const identify = (snapshotId: string, label: string) => {
       const source = { kind: 'tool-copy', label, seconds: label.length, staging: { from: { snapshotId } } };
-      return identifyRebind({ ...work, source } as CopyWork, usual, input);
+      return identifyRebind({ ...work, source } as CopyPlanData, usual, input);
     };
     expect(identify('a', 'one')).toEqual(identify('a', 'another'));
     expect(identify('a', 'one')).not.toEqual(identify('b', 'one'));
@@ -134,13 +134,13 @@ describe('namespace-restore', () => {
 
 it('cluster-backup covers which PVCs are not protected, and not the reason given', () => {
   const identify = (route: ClaimRoute['route'], why: string) =>
-    identifyBackup({ claims: [{ namespace: 'a', name: 'b', route, why }] } as unknown as BackupWork);
+    identifyBackup({ claims: [{ namespace: 'a', name: 'b', route, why }] } as unknown as BackupPlanData);
   expect(identify('none', 'one')).toEqual(identify('none', 'another'));
   expect(identify('none', 'one')).not.toEqual(identify('file-system', 'one'));
 });
 
 it('cluster-recovery covers which child recoveries are refused and their error code, and not the advice', () => {
-  const identify = (change: Partial<LeftPart>) => {
+  const identify = (change: Partial<RefusedChild>) => {
     const part = { slug: 'node-replacement', rank: 0, input: { cluster: 'prod' } } as const;
     const left = [{ part, workflowId: 'a', code: 'group-unknown', next: 'one', ...change }];
     const layers = [{ layer: 'nodes', parts: [], left }] as const;

@@ -1,8 +1,8 @@
 import { ApplicationFailure, CancelledFailure } from '@temporalio/common';
 import { describe, expect, it } from 'vitest';
 import type { Evidence } from '../../../../contracts/recovery/result.ts';
-import { mustAsk } from '../../../../workflows/engine/plan-and-approve.ts';
-import { approvalBecause } from '../../../../workflows/engine/plan-of.ts';
+import { approvalBecause } from '../../../../workflows/engine/build-plan.ts';
+import { needsApproval } from '../../../../workflows/engine/plan-and-approve.ts';
 import type { Check } from '../../../../workflows/engine/scenario.ts';
 import { problemsOf, verifyAll } from '../../../../workflows/engine/verify.ts';
 
@@ -72,6 +72,6 @@ describe('who decides about an approval', () => {
     ['a part asks by itself', 'automatic', asked, true, true],
   ] as const)('%s', (_when, approval, plan, partOfPlan, must) => {
     const input = { cluster: 'prod', dryRun: false, approval };
-    expect(mustAsk({ input }, plan, approvalBecause(plan, null), partOfPlan)).toBe(must);
+    expect(needsApproval({ input }, plan, approvalBecause(plan, null), partOfPlan)).toBe(must);
   });
 });

@@ -3,14 +3,14 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
 import type { ClusterBackupInput } from '../contract.ts';
-import type { KastenFacts, KastenRun, KastenWork } from '../model.ts';
+import type { KastenFacts, KastenPlanData, KastenRun } from '../model.ts';
 
 /** Plans the backup if the K10 policies have the expected actions and no others. Pure. */
 export function decideKasten(
   { input }: Pick<Admitted<ClusterBackupInput>, 'input'>,
   facts: KastenFacts,
   now: number,
-): Verdict<KastenWork> {
+): Verdict<KastenPlanData> {
   const { name, ttlHours } = facts.policy;
   const namespaces = facts.policy.namespaces ?? [];
   if (input.restoreTest !== undefined)

@@ -5,13 +5,13 @@ import type { Judgement } from '../../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
 import { listKastenPoints } from '../../../shared/restore-points/proxies.ts';
-import type { BackupMemory, KastenRun, KastenWork } from '../model.ts';
+import type { BackupStepState, KastenPlanData, KastenRun } from '../model.ts';
 import { limits, startKastenRun, watchKastenRun } from '../proxies.ts';
 import { check } from '../safeguards.ts';
 
 export function kastenSteps(
-  { runs, ttlHours }: KastenWork,
-  memory: BackupMemory,
+  { runs, ttlHours }: KastenPlanData,
+  memory: BackupStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   return runs.map(({ cluster, policy: fullName, digest, actions }, index) => ({
@@ -31,12 +31,12 @@ export function kastenSteps(
   }));
 }
 
-export function kastenChecks({ runs, namespaces }: KastenWork, memory: BackupMemory): readonly Check[] {
+export function kastenChecks({ runs, namespaces }: KastenPlanData, memory: BackupStepState): readonly Check[] {
   return runs.map((run, index) =>
     check(`${run.actions.join(' and ')} by K10 in ${run.cluster}`, 'RunAction; LIST restorepointcontents', async () => {
       const { points } = await listKastenPoints({ cluster: run.cluster });
       const recent = points.filter(({ takenAt }) => secondOf(takenAt) >= secondOf(memory.startedAt));
-      return judgeRun(run, memory.runs?.[index], namespaces, recent);
+      return checkKastenRun(run, memory.runs?.[index], namespaces, recent);
     }),
   );
 }
@@ -47,7 +47,7 @@ const secondOf = (time: string | null | undefined) => Math.floor(Date.parse(time
  * `recent` are the restore points created since the run began. `Complete` is not enough, because the policy may select
  * other namespaces.
  */
-export function judgeRun(
+export function checkKastenRun(
   { policy, actions }: KastenRun,
   action: ActionState | undefined,
   namespaces: readonly string[],

@@ -1,5 +1,5 @@
 import type { ByHand } from '../../../shared/by-hand/procedure.ts';
-import { type EtcdHost, lookAtMembers, parked, startPods, stopPods } from '../../../shared/etcd/by-hand.ts';
+import { type EtcdHost, memberStatusStep, parked, startPods, stopPods } from '../../../shared/etcd/by-hand.ts';
 
 const clients = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
@@ -10,7 +10,7 @@ export function replaceMember(hosts: readonly EtcdHost[]): ByHand {
     before:
       'For hosts as kubeadm makes them: static pods, etcd beside the API server. `etcdctl` is of the minor version of the members. One member at a time.',
     steps: [
-      lookAtMembers(hosts),
+      memberStatusStep(hosts),
       {
         what: 'On the broken host, as root: stop its control plane, and put the old data aside.',
         commands: `

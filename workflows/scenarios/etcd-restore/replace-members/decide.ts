@@ -2,32 +2,38 @@ import type { EtcdClusterFacts, HostFacts } from '../../../../activities/etcd/ag
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { refuse } from '../../../engine/scenario.ts';
-import { adviceOn, corruptMembers, namesOf, otherAlarms, room } from '../../../shared/etcd/alarms.ts';
-import { soundCertificates } from '../../../shared/etcd/certificates.ts';
+import {
+  adviceOn,
+  corruptMembers,
+  describeAlarms,
+  diskSpacePrecondition,
+  listUnresolvedAlarms,
+} from '../../../shared/etcd/alarms.ts';
+import { certificatePreconditions } from '../../../shared/etcd/certificates.ts';
 import type { EtcdVerdict } from '../../../shared/etcd/members.ts';
 import { type Refusal, runsWithoutDataDirectory } from '../../../shared/etcd/refusals.ts';
-import type { SeenDisk } from '../../../shared/etcd/slow-disks.ts';
+import type { DiskReading } from '../../../shared/etcd/slow-disks.ts';
 import { type SlowDisk, slowDisks } from '../../../shared/etcd/slow-disks.ts';
 import type { EtcdRestoreInput } from '../contract.ts';
-import { fastDisks } from '../disk-draft.ts';
-import type { ReplaceWork, RestoreFacts, RestoreHost, RestoreWork } from '../model.ts';
-import type { SilentHosts } from '../silent-hosts.ts';
+import { diskPreconditions } from '../disk-draft.ts';
+import type { ReplacePlanData, RestoreFacts, RestoreHost, RestorePlanData } from '../model.ts';
+import type { UnreachableHosts } from '../unreachable-hosts.ts';
 
 /** Decides while etcd has a quorum: reachable broken members are replaced, and unreachable hosts are left alone. */
-export function whileQuorumHolds(
+export function decideWithQuorum(
   admitted: Admitted<EtcdRestoreInput>,
   state: Exclude<EtcdVerdict, { kind: 'lost' | 'two-clusters' }>,
   hosts: readonly HostFacts[],
-  { fenced, running }: SilentHosts,
+  { fenced, running }: UnreachableHosts,
   facts: RestoreFacts,
-): Verdict<RestoreWork> {
+): Verdict<RestorePlanData> {
   const [silent = fenced[0]] = running;
   const slow = slowDisks(facts.disks);
   const agreed = `all members of ${admitted.input.cluster} agree`;
-  const alarms = otherAlarms(facts.etcd, state.kind === 'healthy' ? [] : state.broken);
+  const alarms = listUnresolvedAlarms(facts.etcd, state.kind === 'healthy' ? [] : state.broken);
   if (alarms.length > 0) {
     const seen = state.kind === 'healthy' ? agreed : state.detail;
-    const message = `${seen}; etcd takes no writes because of the alarm ${namesOf(alarms, facts.etcd)}`;
+    const message = `${seen}; etcd takes no writes because of the alarm ${describeAlarms(alarms, facts.etcd)}`;
     return refuse('etcd-alarm', message, adviceOn(alarms));
   }
   if (state.kind === 'minority-broken' && running.length === 0) {
@@ -35,7 +41,7 @@ export function whileQuorumHolds(
     if (broken.length > 0) return replace(admitted, { ...state, broken }, hosts, facts);
   }
   if (silent === undefined) {
-    if (slow.length > 0) return merelySlow(state.kind === 'healthy' ? agreed : state.detail, slow);
+    if (slow.length > 0) return refuseSlowDisks(state.kind === 'healthy' ? agreed : state.detail, slow);
     const unanswered = facts.etcd?.unanswered ?? [];
     if (unanswered.length > 0) {
       return refuse('etcd-unclear', `${agreed}, but nobody answered when asked for ${unanswered.join(' and ')}`);
@@ -55,7 +61,7 @@ function isOn(host: string, member: string, hosts: readonly HostFacts[]): boolea
   return hosts.some((known) => known.host === host && known.etcd.name === member);
 }
 
-export function merelySlow(detail: string, slow: readonly SlowDisk[]): Refusal {
+export function refuseSlowDisks(detail: string, slow: readonly SlowDisk[]): Refusal {
   return refuse(
     'etcd-disk-slow',
     `${detail}; the disk is slow on ${slow.map(({ host, detail: seen }) => `${host} (${seen})`).join('; ')}`,
@@ -67,12 +73,12 @@ function replace(
   state: Extract<EtcdVerdict, { kind: 'minority-broken' }>,
   hosts: readonly HostFacts[],
   { controlPlane, etcd, disks, survivors }: RestoreFacts,
-): Verdict<RestoreWork> {
+): Verdict<RestorePlanData> {
   const broken = state.broken.flatMap(({ name, memberId }) =>
     hosts.filter((host) => host.etcd.name === name).map((host) => ({ ...hostOf(host), memberId })),
   );
   const late = broken.filter(({ member }) => state.broken.some((one) => one.name === member && one.late));
-  const work: ReplaceWork = {
+  const work: ReplacePlanData = {
     remedy: 'replace-members',
     cluster,
     region: controlPlane.region,
@@ -111,10 +117,10 @@ export interface DoubtfulMembers {
 }
 
 function replaceDraft(
-  { cluster, broken }: ReplaceWork,
+  { cluster, broken }: ReplacePlanData,
   hosts: readonly HostFacts[],
   etcd: EtcdClusterFacts | null,
-  disks: readonly SeenDisk[],
+  disks: readonly DiskReading[],
   { whole, late }: DoubtfulMembers,
 ): PlanDraft {
   const names = broken.map(({ host }) => host).join(', ');
@@ -123,11 +129,13 @@ function replaceDraft(
     summary: `the member of etcd on ${names} rejoins ${cluster}, with the data of the others`,
     recoveryPoint: { seconds: 0, basis: 'the members that hold the quorum have everything' },
     preconditions: [
-      ...hosts.filter(({ host }) => broken.some((one) => one.host === host)).map((host) => room(host, bytes * 2)),
-      ...soundCertificates(hosts),
-      ...fastDisks(disks),
+      ...hosts
+        .filter(({ host }) => broken.some((one) => one.host === host))
+        .map((host) => diskSpacePrecondition(host, bytes * 2)),
+      ...certificatePreconditions(hosts),
+      ...diskPreconditions(disks),
     ],
-    ...((whole.length > 0 || late.length > 0) && { approvalBecause: reasonsToAsk({ whole, late }) }),
+    ...((whole.length > 0 || late.length > 0) && { approvalBecause: describeApprovalReasons({ whole, late }) }),
     warnings: [
       `The API server, controller-manager and scheduler of ${names} are stopped meanwhile: what they cached may come from broken data. ` +
         'The API answers through the other hosts.',
@@ -137,7 +145,7 @@ function replaceDraft(
   };
 }
 
-function reasonsToAsk({ whole, late }: DoubtfulMembers): string {
+function describeApprovalReasons({ whole, late }: DoubtfulMembers): string {
   const named = (hosts: readonly RestoreHost[]) => hosts.map(({ host }) => host).join(', ');
   return [
     ...(whole.length === 0

@@ -2,9 +2,9 @@ import { ApplicationFailure } from '@temporalio/workflow';
 import { undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { onHost } from '../../../shared/etcd/on-host.ts';
-import { awaiting, limits } from '../../../shared/etcd/proxies.ts';
-import { hostWork, requireStillBroken } from '../host-work.ts';
-import type { BrokenHost, ReplaceWork, RestoreMemory } from '../model.ts';
+import { hostWaitOptions, limits } from '../../../shared/etcd/proxies.ts';
+import { createHostSteps, requireStillBroken } from '../host-steps.ts';
+import type { BrokenHost, ReplacePlanData, RestoreStepState } from '../model.ts';
 
 /**
  * Replaces each broken member in turn, while the others keep the quorum. Invariants:
@@ -15,7 +15,11 @@ import type { BrokenHost, ReplaceWork, RestoreMemory } from '../model.ts';
  * 4. The broken member's clients stop with it, and restart with empty caches.
  * 5. A CORRUPT alarm blocks all reads and writes. It is cleared only after every diverged member is replaced.
  */
-export function replaceSteps(work: ReplaceWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+export function replaceSteps(
+  work: ReplacePlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+): readonly Step[] {
   const each = work.broken.map((member) => stepsOf(work, member, memory, context));
   return [
     ...each.flatMap(({ join }) => join),
@@ -30,14 +34,19 @@ interface MemberSteps {
   readonly start: readonly Step[];
 }
 
-function stepsOf(work: ReplaceWork, member: BrokenHost, memory: RestoreMemory, context: ScenarioContext): MemberSteps {
+function stepsOf(
+  work: ReplacePlanData,
+  member: BrokenHost,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+): MemberSteps {
   const { cluster, clusterId } = work;
   const { recoveryId } = context;
   const suffix = `-${member.host}`;
-  const onBroken = hostWork(work, [member], context, suffix);
+  const onBroken = createHostSteps(work, [member], context, suffix);
   const { agent, start } = onBroken;
-  const sound = soundHosts(work);
-  const helper = (options = awaiting(limits.membership)) => onHost(cluster, sound[0]?.host ?? '', options);
+  const sound = listHealthyHosts(work);
+  const helper = (options = hostWaitOptions(limits.membership)) => onHost(cluster, sound[0]?.host ?? '', options);
   const endpoints = sound.map(({ clientUrl }) => clientUrl);
   const target = `member ${member.member} of etcd of ${cluster}`;
 
@@ -117,7 +126,7 @@ function stepsOf(work: ReplaceWork, member: BrokenHost, memory: RestoreMemory, c
       skippable: false,
       undo: null,
       run: () =>
-        helper(awaiting(limits.etcd)).promoteEtcdLearner({
+        helper(hostWaitOptions(limits.etcd)).promoteEtcdLearner({
           endpoints: [...endpoints, member.clientUrl],
           memberId: memory.joined[member.host] ?? '',
           limitSeconds: limits.etcd,
@@ -156,14 +165,14 @@ function stepsOf(work: ReplaceWork, member: BrokenHost, memory: RestoreMemory, c
 }
 
 /** The hosts with a healthy member. They form a quorum by themselves. */
-function soundHosts({ hosts, broken }: ReplaceWork) {
+function listHealthyHosts({ hosts, broken }: ReplacePlanData) {
   return hosts.filter(({ host }) => !broken.some((one) => one.host === host));
 }
 
 /** Waits, on a healthy host, until all members agree. */
-export function replacedHealthy(work: ReplaceWork, limitSeconds: number) {
+export function waitForReplacedMembers(work: ReplacePlanData, limitSeconds: number) {
   const { cluster, hosts } = work;
-  return onHost(cluster, soundHosts(work)[0]?.host ?? '', awaiting(limitSeconds)).waitEtcdHealthy({
+  return onHost(cluster, listHealthyHosts(work)[0]?.host ?? '', hostWaitOptions(limitSeconds)).waitEtcdHealthy({
     endpoints: hosts.map(({ clientUrl }) => clientUrl),
     members: hosts.map(({ member }) => member),
     minimumRevision: 0,

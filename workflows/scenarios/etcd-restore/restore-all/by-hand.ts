@@ -5,7 +5,7 @@ import {
   type EtcdHost,
   etcdHosts,
   hostTable,
-  lookAtMembers,
+  memberStatusStep,
   missingAddresses,
   parked,
   startPods,
@@ -28,7 +28,7 @@ export function restoreSnapshot(cluster: NamedCluster): ByHand {
       hostTable(hosts),
     ].join('\n\n'),
     steps: [
-      lookAtMembers(hosts),
+      memberStatusStep(hosts),
       fetchSnapshot(cluster, hosts),
       {
         what: `On ${all}, as root: keep certificates and manifests, and look at the names of the member.`,

@@ -4,19 +4,19 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { hashJson } from '../../../../lib/canonical-json.ts';
 import { type EtcdVerdict, quorumOf } from '../../../shared/etcd/members.ts';
-import { askAbout, type Stranger } from '../../../shared/etcd/refusals.ts';
+import { describeUnknownMembers, type UnknownMember } from '../../../shared/etcd/refusals.ts';
 import type { EtcdRestoreInput } from '../contract.ts';
-import type { RestoreFacts, RestoreWork, SnapshotWork } from '../model.ts';
+import type { RestoreFacts, RestorePlanData, SnapshotPlanData } from '../model.ts';
 import { hostOf } from '../replace-members/decide.ts';
-import type { SilentHosts } from '../silent-hosts.ts';
+import type { UnreachableHosts } from '../unreachable-hosts.ts';
 import { draftOf, survivorDraft } from './draft.ts';
 import {
+  addAlternativeAdvice,
+  checkSnapshotCompatibility,
   damageCodes,
+  findAlternativeSnapshot,
+  listForeignClusterSigns,
   missingSnapshot,
-  orAnother,
-  otherSnapshot,
-  reasonAgainst,
-  signsOfAnother,
 } from './snapshot-reasons.ts';
 
 /**
@@ -28,9 +28,9 @@ const bumpRevision = 1_000_000_000;
 export interface Findings {
   readonly state: EtcdVerdict;
   readonly hosts: readonly HostFacts[];
-  readonly silent: SilentHosts;
+  readonly silent: UnreachableHosts;
   /** Members without an inventory host, which the operator has declared gone. */
-  readonly strangers: readonly Stranger[];
+  readonly strangers: readonly UnknownMember[];
   /** Evidence that the responding members restarted without data, or null. */
   readonly emptied: string | null;
 }
@@ -40,11 +40,11 @@ export function restoreAll(
   findings: Findings,
   facts: RestoreFacts,
   now: number,
-): Verdict<RestoreWork> {
+): Verdict<RestorePlanData> {
   const { cluster, force = false } = input;
   const { state, hosts, silent } = findings;
   const { snapshot, controlPlane } = facts;
-  const workOf = (source: Pick<SnapshotWork, 'snapshot' | 'survivor'>): SnapshotWork => ({
+  const workOf = (source: Pick<SnapshotPlanData, 'snapshot' | 'survivor'>): SnapshotPlanData => ({
     remedy: 'restore-all',
     cluster,
     region: controlPlane.region,
@@ -55,7 +55,7 @@ export function restoreAll(
     forced: force || findings.emptied !== null,
     bumpRevision,
   });
-  const other = otherSnapshot(snapshot?.key ?? '', facts, cluster, hosts, force);
+  const other = findAlternativeSnapshot(snapshot?.key ?? '', facts, cluster, hosts, force);
   // Never rebuild from live data: an operator who forces a restore despite a quorum wants an earlier state.
   const lost = { ...facts, survivors: state.kind === 'lost' ? facts.survivors : [] };
   const [survivor] = lost.survivors.toSorted((left, right) => right.commitIndex - left.commitIndex);
@@ -74,31 +74,36 @@ export function restoreAll(
     return { kind: 'proceed', reason: reasonOf(state), work, draft: survivorDraft(work, findings, facts) };
   }
   if (snapshot.kind === 'bad') {
-    return orAnother({ kind: 'refuse', code: snapshot.code, message: snapshot.message }, other, lost, isNamed);
+    return addAlternativeAdvice(
+      { kind: 'refuse', code: snapshot.code, message: snapshot.message },
+      other,
+      lost,
+      isNamed,
+    );
   }
-  const against = reasonAgainst(snapshot, cluster, hosts, facts.hosts.length, force);
-  if (against !== null) return orAnother(against, other, facts, isNamed);
+  const against = checkSnapshotCompatibility(snapshot, cluster, hosts, facts.hosts.length, force);
+  if (against !== null) return addAlternativeAdvice(against, other, facts, isNamed);
   const { record, bucket, key } = snapshot;
   const { sha256, revision, serviceAccountKey } = record;
   const source = { bucket, key, sha256, revision, serviceAccountKey, recordDigest: hashJson(record) };
   const work = workOf({ snapshot: source, survivor: null });
-  const toAsk = reasonsToAsk(input, findings, record, facts);
+  const toAsk = listApprovalReasons(input, findings, record, facts);
   const reason = findings.emptied ?? reasonOf(state);
   return { kind: 'proceed', reason, work, draft: draftOf(work, record, findings, toAsk, facts, now) };
 }
 
 /** Reasons that require approval regardless of the approval policy. */
-function reasonsToAsk(
+function listApprovalReasons(
   { force }: EtcdRestoreInput,
   { silent, strangers, hosts: reached, emptied }: Findings,
-  record: Parameters<typeof signsOfAnother>[0],
+  record: Parameters<typeof listForeignClusterSigns>[0],
   { hosts, survivors, etcd }: RestoreFacts,
 ): readonly string[] {
   const whole = survivors.map(({ host }) => host).sort();
-  const another = signsOfAnother(record, reached, etcd);
+  const another = listForeignClusterSigns(record, reached, etcd);
   return [
     ...(silent.running.length > 0 ? ['machines are stopped that nobody could look at'] : []),
-    ...askAbout(strangers),
+    ...describeUnknownMembers(strangers),
     ...(record.unsigned === true
       ? ['nothing proves that Rekindle took the snapshot: its record has no code that can be checked']
       : []),

@@ -2,14 +2,14 @@ import type { CountedNames, HostFacts, Rewind } from '../../../../activities/etc
 import type { SnapshotRecord } from '../../../../activities/etcd/cluster/contract.ts';
 import { warnOfUnreadable } from '../../../../contracts/etcd-snapshots.ts';
 import type { PlanDraft, Precondition } from '../../../../contracts/recovery/plan.ts';
-import { room } from '../../../shared/etcd/alarms.ts';
-import { soundCertificates } from '../../../shared/etcd/certificates.ts';
-import { askAbout, type Stranger } from '../../../shared/etcd/refusals.ts';
-import { minorsAhead } from '../../../shared/etcd/seen-host.ts';
-import { fastDisks } from '../disk-draft.ts';
-import type { RestoreFacts, SeenRewind, SnapshotWork } from '../model.ts';
+import { diskSpacePrecondition } from '../../../shared/etcd/alarms.ts';
+import { certificatePreconditions } from '../../../shared/etcd/certificates.ts';
+import { minorsAhead } from '../../../shared/etcd/host-state.ts';
+import { describeUnknownMembers, type UnknownMember } from '../../../shared/etcd/refusals.ts';
+import { diskPreconditions } from '../disk-draft.ts';
+import type { RestoreFacts, RewindImpact, SnapshotPlanData } from '../model.ts';
 
-const standing = [
+const commonWarnings = [
   'Volumes, instances and load balancers that were made since then stay in AWS without their objects; those that were ' +
     'deleted since then come back as objects without anything behind them.',
   'Pods that the snapshot does not know are stopped by their kubelets.',
@@ -20,7 +20,7 @@ const standing = [
 
 /** The plan for a restore from a snapshot. */
 export function draftOf(
-  { cluster, hosts: planned, fenced, snapshot }: SnapshotWork,
+  { cluster, hosts: planned, fenced, snapshot }: SnapshotPlanData,
   record: SnapshotRecord,
   { hosts }: { readonly hosts: readonly HostFacts[] },
   toAsk: readonly string[],
@@ -29,7 +29,7 @@ export function draftOf(
 ): PlanDraft {
   const age = Math.max(0, Math.round((now - Date.parse(record.takenAt)) / 1000));
   const bucket = snapshot?.bucket;
-  const old = oldObjects(record.kubernetesVersion, hosts);
+  const old = describeVersionSkew(record.kubernetesVersion, hosts);
   const names = planned.map(({ host }) => host).join(', ');
   const keepsAgents = checked?.kind === 'good' ? checked.hasAgentDaemonSet : undefined;
   const removal =
@@ -43,16 +43,16 @@ export function draftOf(
     },
     preconditions: [
       // Space for the download, the restored data and etcd's next writes, in addition to the old data.
-      ...hosts.map((host) => room(host, record.bytes * 3)),
+      ...hosts.map((host) => diskSpacePrecondition(host, record.bytes * 3)),
       tokensStayValid(record, hosts),
       objectsCanBeRead(record, hosts),
-      ...soundCertificates(hosts),
-      ...fastDisks(disks),
+      ...certificatePreconditions(hosts),
+      ...diskPreconditions(disks),
     ],
     ...(toAsk.length > 0 && { approvalBecause: toAsk.join('; ') }),
     warnings: [
       `Everything written to the API of ${cluster} after ${record.takenAt} (revision ${record.revision}) is gone afterwards.`,
-      ...standing,
+      ...commonWarnings,
       ...(old === null ? [] : [`${old[0]?.toUpperCase()}${old.slice(1)}.`]),
       ...fenceWarnings(fenced, planned.length),
       ...agentWarnings(hosts, keepsAgents),
@@ -87,7 +87,7 @@ function agentWarnings(hosts: readonly HostFacts[], inSnapshot: boolean | undefi
   ];
 }
 
-function fenceWarnings(fenced: SnapshotWork['fenced'], left: number): string[] {
+function fenceWarnings(fenced: SnapshotPlanData['fenced'], left: number): string[] {
   if (fenced.length === 0) return [];
   const names = fenced.map(({ host, instanceId }) => `${host} (${instanceId})`).join(', ');
   return [
@@ -100,8 +100,8 @@ function fenceWarnings(fenced: SnapshotWork['fenced'], left: number): string[] {
 
 /** The plan for a rebuild from a surviving member, if no snapshot is usable. */
 export function survivorDraft(
-  { cluster, hosts: planned, fenced, survivor }: SnapshotWork,
-  { hosts, strangers }: { readonly hosts: readonly HostFacts[]; readonly strangers: readonly Stranger[] },
+  { cluster, hosts: planned, fenced, survivor }: SnapshotPlanData,
+  { hosts, strangers }: { readonly hosts: readonly HostFacts[]; readonly strangers: readonly UnknownMember[] },
   { survivors, etcd, disks, snapshot, snapshots }: RestoreFacts,
 ): PlanDraft {
   const bytes = Math.max(1_000_000, ...(etcd?.statuses ?? []).map(({ dbBytes }) => dbBytes));
@@ -112,10 +112,17 @@ export function survivorDraft(
       seconds: null,
       basis: `no snapshot serves; the data that goes furthest is kept (${each.join('; ')}). Writes that only other hosts had are gone`,
     },
-    preconditions: [...hosts.map((host) => room(host, bytes * 4)), ...soundCertificates(hosts), ...fastDisks(disks)],
-    approvalBecause: ['acknowledged writes may be gone that only lost hosts had', ...askAbout(strangers)].join('; '),
+    preconditions: [
+      ...hosts.map((host) => diskSpacePrecondition(host, bytes * 4)),
+      ...certificatePreconditions(hosts),
+      ...diskPreconditions(disks),
+    ],
+    approvalBecause: [
+      'acknowledged writes may be gone that only lost hosts had',
+      ...describeUnknownMembers(strangers),
+    ].join('; '),
     warnings: [
-      ...standing,
+      ...commonWarnings,
       ...fenceWarnings(fenced, planned.length),
       ...warnOfUnreadable(snapshots?.unreadable),
       ...(snapshot?.kind === 'bad' ? [`The only snapshot, ${snapshot.key}, is of no use: ${snapshot.message}.`] : []),
@@ -154,7 +161,7 @@ function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: 
     fix: "Run API servers of the snapshot's Kubernetes version for the restore, and upgrade afterwards.",
   } as const;
   const unknown = hosts.filter(({ kubernetesVersion }) => minorsAhead(kubernetesVersion, stored) === null);
-  const old = oldObjects(stored, hosts);
+  const old = describeVersionSkew(stored, hosts);
   if (old !== null) return { ...about, met: false, detail: old };
   if (unknown.length > 0) {
     const names = unknown
@@ -171,7 +178,7 @@ function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: 
 }
 
 /** Describes a skew of more than one minor version. Null if there is none. */
-export function oldObjects(stored: string | null, hosts: readonly HostFacts[]): string | null {
+export function describeVersionSkew(stored: string | null, hosts: readonly HostFacts[]): string | null {
   const far = hosts.find(({ kubernetesVersion }) => (minorsAhead(kubernetesVersion, stored) ?? 0) > 1);
   if (far === undefined) return null;
   return (
@@ -183,13 +190,13 @@ export function oldObjects(stored: string | null, hosts: readonly HostFacts[]): 
 const unreadable = 'What there is now cannot be read: no member answers and no data of a member is whole.';
 
 /** The lines of the plan that list what the restore reverts. */
-export function lossesOf(rewind: SeenRewind | null): readonly string[] {
+export function lossesOf(rewind: RewindImpact | null): readonly string[] {
   if (rewind === null) return [unreadable];
   const { objects, cloud } = rewind;
   return [
-    ...told('gone afterwards, made since the snapshot', objects.lost, objects),
-    ...told('back afterwards, deleted since the snapshot', objects.returning, objects),
-    ...told('as they were then, changed since the snapshot', objects.changed, objects),
+    ...describeObjects('gone afterwards, made since the snapshot', objects.lost, objects),
+    ...describeObjects('back afterwards, deleted since the snapshot', objects.returning, objects),
+    ...describeObjects('as they were then, changed since the snapshot', objects.changed, objects),
     ...(cloud ?? ['EC2 and Auto Scaling could not be asked.']),
   ];
 }
@@ -198,7 +205,7 @@ export function lossesOf(rewind: SeenRewind | null): readonly string[] {
  * Whether a plan with these losses could name objects at all: it then has a line for each kind of change, otherwise a single line. The plan
  * may come from a checkpoint of another release, so its wording is not compared. Pure.
  */
-export function couldBeRead(losses: readonly string[]): boolean {
+export function listsObjects(losses: readonly string[]): boolean {
   return losses.length > 1;
 }
 
@@ -206,7 +213,10 @@ export function couldBeRead(losses: readonly string[]): boolean {
  * The reverted objects that the plan did not list, because they were written after planning. Both lists are truncated,
  * so the result is approximate.
  */
-export function beyondPlan(losses: readonly string[], { lost, returning, changed }: Rewind): readonly string[] {
+export function findUnplannedLosses(
+  losses: readonly string[],
+  { lost, returning, changed }: Rewind,
+): readonly string[] {
   const named = new Set(losses.flatMap((line) => line.replace(moreNames, '').split(between)));
   const unnamed = (what: string, { names }: CountedNames) =>
     names.filter((name) => !named.has(name)).map((name) => `${what} ${name}`);
@@ -216,7 +226,7 @@ export function beyondPlan(losses: readonly string[], { lost, returning, changed
 const between = '; ';
 const moreNames = /, and \d+ more$/;
 
-function told(what: string, { count, kinds, names }: CountedNames, { basis }: Rewind): string[] {
+function describeObjects(what: string, { count, kinds, names }: CountedNames, { basis }: Rewind): string[] {
   if (count === 0) return [`0 objects ${what} (by ${basis})`];
   const each = Object.entries(kinds).sort(([, left], [, right]) => right - left);
   const counts = each.map(([kind, number]) => `${number} ${kind}`).join(', ');

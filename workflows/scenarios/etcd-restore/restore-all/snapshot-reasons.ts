@@ -10,9 +10,9 @@ import {
 } from '../../../../contracts/etcd-snapshots.ts';
 import { type Code, entryOf } from '../../../../errors/codes.ts';
 import { refuse } from '../../../engine/scenario.ts';
+import { etcdVersionOf, minorOf, minorsAhead } from '../../../shared/etcd/host-state.ts';
 import type { Refusal } from '../../../shared/etcd/refusals.ts';
-import { etcdVersionOf, minorOf, minorsAhead } from '../../../shared/etcd/seen-host.ts';
-import type { AskedSnapshot, CheckedSnapshot, RestoreFacts, RestoreRevisions } from '../model.ts';
+import type { CheckedSnapshot, RequestedSnapshot, RestoreFacts, RestoreRevisions } from '../model.ts';
 
 /** The snapshot's bytes are unusable. Every other refusal can be fixed. */
 export const damageCodes: readonly Code[] = ['snapshot-tampered', 'snapshot-broken', 'no-etcd-snapshot'];
@@ -27,11 +27,11 @@ export function missingSnapshot({ controlPlane, snapshots, survivors }: RestoreF
       : unusable > 0
         ? `none of the ${unusable} snapshots in ${bucket} has a record that fits it`
         : `no snapshot in ${bucket}`;
-  return refuse('no-etcd-snapshot', message, withoutSnapshot(controlPlane, survivors, isNamed));
+  return refuse('no-etcd-snapshot', message, adviseWithoutSnapshot(controlPlane, survivors, isNamed));
 }
 
 /** Advice if no listed snapshot is usable. */
-function withoutSnapshot(
+function adviseWithoutSnapshot(
   { bucket }: RestoreFacts['controlPlane'],
   survivors: RestoreFacts['survivors'],
   isNamed: boolean,
@@ -51,8 +51,8 @@ function withoutSnapshot(
  * Refuses a snapshot outside the inventory's etcd buckets or the cluster's prefix. Permission to start a recovery must
  * not allow loading arbitrary content into a cluster.
  */
-export function reasonAgainstPlace(
-  { bucket, key }: AskedSnapshot,
+export function checkSnapshotLocation(
+  { bucket, key }: RequestedSnapshot,
   cluster: string,
   { bucket: own, snapshotBuckets = own === null ? [] : [own] }: RestoreFacts['controlPlane'],
 ): Refusal | null {
@@ -67,7 +67,7 @@ export function reasonAgainstPlace(
 }
 
 /** `known` is the number of hosts in the inventory, fenced ones included. */
-export function reasonAgainst(
+export function checkSnapshotCompatibility(
   { key: asked, record }: Extract<CheckedSnapshot, { kind: 'good' }>,
   cluster: string,
   hosts: readonly HostFacts[],
@@ -118,7 +118,7 @@ export function reasonAgainst(
 }
 
 /** The newest other listed snapshot with no known problem, or null. */
-export function otherSnapshot(
+export function findAlternativeSnapshot(
   key: string,
   facts: RestoreFacts,
   cluster: string,
@@ -129,13 +129,13 @@ export function otherSnapshot(
   if (bucket === null) return null;
   const fits = (record: SnapshotRecord) => {
     const as = { kind: 'good', bucket, key: record.key, record } as const;
-    return record.key !== key && reasonAgainst(as, cluster, hosts, facts.hosts.length, force) === null;
+    return record.key !== key && checkSnapshotCompatibility(as, cluster, hosts, facts.hosts.length, force) === null;
   };
   return facts.snapshots?.records.find(fits) ?? null;
 }
 
 /** Extends a refusal's advice with an alternative snapshot, or with the remaining options. */
-export function orAnother(
+export function addAlternativeAdvice(
   refusal: Refusal,
   other: SnapshotRecord | null,
   { controlPlane, survivors }: RestoreFacts,
@@ -144,7 +144,10 @@ export function orAnother(
   const { bucket } = controlPlane;
   if (other === null || bucket === null) {
     if (refusal.next !== undefined || !damageCodes.includes(refusal.code)) return refusal;
-    return { ...refusal, next: `${entryOf(refusal.code).next} ${withoutSnapshot(controlPlane, survivors, isNamed)}` };
+    return {
+      ...refusal,
+      next: `${entryOf(refusal.code).next} ${adviseWithoutSnapshot(controlPlane, survivors, isNamed)}`,
+    };
   }
   const instead = `start again with \`snapshot\` s3://${bucket}/${other.key} (of ${other.takenAt}).`;
   const first = refusal.code === 'format-unsupported' ? entryOf(refusal.code).next : refusal.next;
@@ -156,7 +159,7 @@ export function orAnother(
  * Signs that the snapshot comes from an earlier cluster with the same name, one clause each. The cluster id alone is
  * no sign, because every restore changes it. A rebuilt cluster has different keys.
  */
-export function signsOfAnother(
+export function listForeignClusterSigns(
   record: SnapshotRecord,
   hosts: readonly HostFacts[],
   etcd: RestoreFacts['etcd'],

@@ -4,28 +4,32 @@ import { changing, reading, undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { onEveryHost, onHost } from '../../../shared/etcd/on-host.ts';
 import {
-  awaiting,
   fencing,
+  hostWaitOptions,
   limits,
   listEtcdSnapshots,
   makeRestoreToken,
-  preparing,
   proveFenced,
+  snapshotTransferOptions,
 } from '../../../shared/etcd/proxies.ts';
-import { clients, hostWork, requireStillLost } from '../host-work.ts';
+import { clients, createHostSteps, requireStillLost } from '../host-steps.ts';
 import type { Survivor } from '../model.ts';
-import { type RestoreMemory, type SnapshotWork, sourceOf, targetRevision } from '../model.ts';
+import { type RestoreStepState, type SnapshotPlanData, sourceOf, targetRevision } from '../model.ts';
 import { chooseRevisions, revisionsOnHosts } from './snapshot-reasons.ts';
 
 /**
  * The steps that restore all members. Each step completes on all hosts before the next begins, and `prove-stopped`
  * verifies every host again just before any data is moved.
  */
-export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+export function restoreAllSteps(
+  work: SnapshotPlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+): readonly Step[] {
   const { cluster, region, hosts } = work;
   const { recoveryId, workflowId } = context;
   const identity = { recoveryId, workflowId };
-  const onHosts = hostWork(work, hosts, context);
+  const onHosts = createHostSteps(work, hosts, context);
   const { target, each, agent } = onHosts;
 
   const readHostRevisions = async () => revisionsOnHosts(await each((host) => agent(host, reading).readHostFacts()));
@@ -33,7 +37,7 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
   const prepareData = async (): Promise<string> => {
     const { bucket, key, sha256, revision } = sourceOf(work, memory);
     const prepared = await each((host) =>
-      agent(host, preparing).prepareEtcdData({
+      agent(host, snapshotTransferOptions).prepareEtcdData({
         ...identity,
         snapshot: { region, bucket, key },
         sha256,
@@ -186,7 +190,7 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
         // One at a time: a starting member compares its data with its peers, and simultaneous starts wait for each
         // other.
         for (const host of hosts) await onHosts.start(host, ['etcd']);
-        const facts = await restoredHealthy(work, memory, limits.etcd, true);
+        const facts = await waitForRestoredMembers(work, memory, limits.etcd, true);
         const cleared = (facts.clearedAlarms ?? []).map(
           ({ alarm, memberId }) => `; cleared: alarm ${alarm} of former member ${memberId}`,
         );
@@ -202,15 +206,15 @@ export function restoreAllSteps(work: SnapshotWork, memory: RestoreMemory, conte
 }
 
 /** Waits, on the first host, until all members agree. */
-export function restoredHealthy(
-  work: SnapshotWork,
-  memory: RestoreMemory,
+export function waitForRestoredMembers(
+  work: SnapshotPlanData,
+  memory: RestoreStepState,
   limitSeconds: number,
   clearLeftAlarms = false,
 ) {
   const { cluster, hosts } = work;
   const [first] = hosts;
-  return onHost(cluster, first?.host ?? '', awaiting(limitSeconds)).waitEtcdHealthy({
+  return onHost(cluster, first?.host ?? '', hostWaitOptions(limitSeconds)).waitEtcdHealthy({
     endpoints: hosts.map(({ clientUrl }) => clientUrl),
     members: hosts.map(({ member }) => member),
     minimumRevision: targetRevision(work, memory),
@@ -220,7 +224,10 @@ export function restoredHealthy(
 }
 
 /** Fences unreachable hosts first, so that their etcd cannot run while the others change. */
-function fenceSteps({ region, fenced }: SnapshotWork, { recoveryId, workflowId }: ScenarioContext): readonly Step[] {
+function fenceSteps(
+  { region, fenced }: SnapshotPlanData,
+  { recoveryId, workflowId }: ScenarioContext,
+): readonly Step[] {
   if (fenced.length === 0) return [];
   const order = {
     region,
@@ -253,9 +260,9 @@ function fenceSteps({ region, fenced }: SnapshotWork, { recoveryId, workflowId }
  * while all other members are stopped.
  */
 function survivorSteps(
-  { cluster, region }: SnapshotWork,
+  { cluster, region }: SnapshotPlanData,
   { host, commitIndex, bucket }: Survivor,
-  memory: RestoreMemory,
+  memory: RestoreStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   const agent = (options = changing) => onHost(cluster, host, options);
@@ -272,7 +279,7 @@ function survivorSteps(
         title: 'End it and take the copy away',
         run: () => agent(undoing).endSurvivor({ recoveryId }),
       },
-      run: () => agent(awaiting(limits.start)).startSurvivor({ recoveryId }),
+      run: () => agent(hostWaitOptions(limits.start)).startSurvivor({ recoveryId }),
     },
     {
       id: 'save-survivor',
@@ -283,7 +290,13 @@ function survivorSteps(
       skippable: false,
       undo: null,
       run: async () => {
-        const taken = await agent(preparing).takeEtcdSnapshot({ region, bucket, recoveryId, workflowId, lockDays: 0 });
+        const taken = await agent(snapshotTransferOptions).takeEtcdSnapshot({
+          region,
+          bucket,
+          recoveryId,
+          workflowId,
+          lockDays: 0,
+        });
         const { key, sha256, revision, serviceAccountKey } = taken;
         memory.snapshot = { bucket, key, sha256, revision, serviceAccountKey };
         return `s3://${bucket}/${key}, revision ${revision}, ${taken.totalKeys} keys`;
@@ -297,7 +310,7 @@ function survivorSteps(
       expectedSeconds: 10,
       skippable: false,
       undo: null,
-      run: () => agent(awaiting(limits.stop)).endSurvivor({ recoveryId }),
+      run: () => agent(hostWaitOptions(limits.stop)).endSurvivor({ recoveryId }),
     },
   ];
 }

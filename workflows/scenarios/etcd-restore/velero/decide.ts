@@ -2,14 +2,14 @@
 
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { refuse } from '../../../engine/scenario.ts';
-import type { RestoreFacts, RestoreWork, SeenBackup, VeleroWave, VeleroWork } from '../model.ts';
+import type { PriorityBackup, RestoreFacts, RestorePlanData, VeleroPlanData, VeleroWave } from '../model.ts';
 
-export function viaVelero(
+export function planVeleroFallback(
   cluster: string,
   reason: string,
   { controlPlane, backups }: RestoreFacts,
   now: number,
-): Verdict<RestoreWork> {
+): Verdict<RestorePlanData> {
   if (controlPlane.criticalNamespaces.length === 0) {
     return refuse('no-critical-namespaces', `the inventory names none for ${cluster}`);
   }
@@ -21,7 +21,7 @@ export function viaVelero(
     const there = others.length === 0 ? 'there is none at all' : `there is: ${others.join('; ')}`;
     return refuse('no-backup', `${cluster} has no such backup that holds ${missing.join(', ')}; ${there}`);
   }
-  const work: VeleroWork = { remedy: 'velero', cluster, waves, missing };
+  const work: VeleroPlanData = { remedy: 'velero', cluster, waves, missing };
   return { kind: 'proceed', reason, work, draft: veleroDraft(work, backups, now) };
 }
 
@@ -40,7 +40,7 @@ const firstKinds = [
 ];
 
 /** Two waves per priority, from the same backup: `firstKinds`, then the rest. */
-function wavesOf(seen: readonly SeenBackup[]): readonly VeleroWave[] {
+function wavesOf(seen: readonly PriorityBackup[]): readonly VeleroWave[] {
   return seen.flatMap(({ priority, namespaces, found }) => {
     if (found.backup === null) return [];
     const backup = found.backup.name;
@@ -51,7 +51,11 @@ function wavesOf(seen: readonly SeenBackup[]): readonly VeleroWave[] {
   });
 }
 
-function veleroDraft({ cluster, waves, missing }: VeleroWork, seen: readonly SeenBackup[], now: number): PlanDraft {
+function veleroDraft(
+  { cluster, waves, missing }: VeleroPlanData,
+  seen: readonly PriorityBackup[],
+  now: number,
+): PlanDraft {
   const rest = waves.filter(({ resources }) => resources === null);
   const each = rest.map(({ namespaces, backup }) => `${namespaces.join(', ')} from ${backup}`);
   const taken = seen.flatMap(({ found }) => (found.backup === null ? [] : [found.backup.startedAt]));

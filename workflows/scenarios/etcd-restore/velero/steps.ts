@@ -11,9 +11,9 @@ import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { findBackup, readVeleroSettings } from '../../../shared/velero/proxies.ts';
 import { type NamespaceRestoreInput, workflowId, workflowType } from '../../namespace-restore/contract.ts';
 import type { EtcdRestoreInput } from '../contract.ts';
-import type { RestoreMemory, SeenBackup, VeleroWave, VeleroWork } from '../model.ts';
+import type { PriorityBackup, RestoreStepState, VeleroPlanData, VeleroWave } from '../model.ts';
 
-export function veleroSteps(work: VeleroWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+export function veleroSteps(work: VeleroPlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   return work.waves.map((wave) => ({
     id: wave.id,
     title: wave.resources === null ? 'Restore the rest' : `Restore ${wave.resources.join(', ')}`,
@@ -42,7 +42,7 @@ export function veleroSteps(work: VeleroWork, memory: RestoreMemory, context: Sc
 }
 
 async function restoreWave(
-  { cluster }: VeleroWork,
+  { cluster }: VeleroPlanData,
   { namespaces, backup, resources }: VeleroWave,
   { workflowId: parent, requester, partBegun, partEnded }: ScenarioContext,
 ): Promise<{ result: RecoveryResult; detail: string }> {
@@ -66,7 +66,7 @@ async function restoreWave(
     parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
   });
   const result = await restore.finally(() => partEnded(id));
-  return { result, detail: `${id} ended ${told(result)}` };
+  return { result, detail: `${id} ended ${describeResult(result)}` };
 }
 
 /** An empty wave is not a failure. Children of earlier releases refuse if there is nothing to do. */
@@ -74,7 +74,7 @@ function nothingLeft({ reason }: Extract<RecoveryResult, { status: 'refused' }>)
   return reason === 'nothing-to-restore' || reason === 'nothing-selected';
 }
 
-function told(result: RecoveryResult): string {
+function describeResult(result: RecoveryResult): string {
   const detail = detailOf(result);
   if (result.status === 'refused') return `refused as ${detail}`;
   if (result.status === 'nothing-to-do') return `with nothing to do: ${detail}`;
@@ -85,7 +85,7 @@ function told(result: RecoveryResult): string {
  * One check per wave, from the result of its child recovery. An empty first wave is skipped, because the wave of all
  * kinds covers the same namespaces.
  */
-export function veleroChecks({ waves, missing }: VeleroWork, memory: RestoreMemory): readonly Check[] {
+export function veleroChecks({ waves, missing }: VeleroPlanData, memory: RestoreStepState): readonly Check[] {
   const claimed = waves.filter(({ id, resources }) => resources === null || memory.waves[id]?.nothing !== true);
   const restored = claimed.map(({ id, namespaces }): Check => {
     const about = { claim: 'restored', target: `namespaces ${namespaces.join(', ')} (${id})` } as const;
@@ -102,10 +102,10 @@ export function veleroChecks({ waves, missing }: VeleroWork, memory: RestoreMemo
       },
     };
   });
-  return [...restored, ...missing.map(absent)];
+  return [...restored, ...missing.map(missingNamespaceCheck)];
 }
 
-function absent(namespace: string): Check {
+function missingNamespaceCheck(namespace: string): Check {
   const about = { claim: 'restored', target: `namespace ${namespace}` } as const;
   const next = 'Name another backup with `backup`, or bring the namespace back by other means.';
   return {
@@ -124,10 +124,10 @@ function absent(namespace: string): Check {
  * Resolves the backup of each priority once, so that the plan names it and all its waves use it. Empty unless the
  * fallback was requested.
  */
-export async function seeBackups(
+export async function findBackupsByPriority(
   { cluster, fallback, backup = 'latest' }: EtcdRestoreInput,
   { criticalNamespaces }: Pick<ControlPlane, 'criticalNamespaces'>,
-): Promise<readonly SeenBackup[]> {
+): Promise<readonly PriorityBackup[]> {
   if (fallback !== 'velero' || criticalNamespaces.length === 0) return [];
   const { veleroNamespace } = await readVeleroSettings({ cluster });
   const priorities = [...new Set(criticalNamespaces.map(({ priority }) => priority))].sort((a, b) => a - b);

@@ -10,22 +10,22 @@ import type {
   RestoreSurvey,
   SnapshotVolume,
 } from '../../../../activities/restore/core/contract.ts';
-import { claimGuards } from '../../../../contracts/finalizers.ts';
+import { listBlockingPvcFinalizers } from '../../../../contracts/finalizers.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
 import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
 import { formatStartCommand } from '../../../../contracts/runbook.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import { usableSnapshot, volumeToMake } from '../../../shared/volumes/snapshot-volume.ts';
+import { planVolumeFromSnapshot, usableSnapshot } from '../../../shared/volumes/snapshot-volume.ts';
 import { planVolumeObject } from '../../../shared/volumes/volume-object.ts';
 import { quiesce } from '../../volume-rebind/part.ts';
 import type { ClaimDataFacts } from '../model.ts';
-import type { ClaimDataWork, MismatchProblem, NewVolume, Replacement } from './work.ts';
+import type { ClaimVolumesPlanData, MismatchProblem, NewVolume, Replacement } from './model.ts';
 
 export interface ClaimDataPlan {
   /** Absent if the engines restore every PVC. */
-  readonly work?: ClaimDataWork;
+  readonly work?: ClaimVolumesPlanData;
   readonly obstacles: readonly string[];
   readonly approvalReasons: readonly string[];
   readonly warnings: readonly string[];
@@ -48,7 +48,7 @@ export function planClaimData(
     obstacles.push(`PVC ${namespace}/${name}: EC2 has no completed snapshot ${one.snapshotId}. Name another backup`);
     return [];
   });
-  const workloads = new Map<string, ClaimDataWork['workloads'][number]>();
+  const workloads = new Map<string, ClaimVolumesPlanData['workloads'][number]>();
   const replacements = claimData.replacements.flatMap((one, index) => {
     const facts = replacedClaims[index];
     const replacement = planReplacement(one, facts);
@@ -81,7 +81,7 @@ export function planClaimData(
 }
 
 /** Continues the plan's summary. */
-export function summarizeClaimData(work: ClaimDataWork | undefined): string {
+export function summarizeClaimData(work: ClaimVolumesPlanData | undefined): string {
   const { retainedCount = 0, replacements = [] } = work ?? {};
   const retained = retainedCount === 0 ? '' : `; ${retainedCount} PVCs bound to their retained PVs`;
   return `${retained}${replacements.length === 0 ? '' : `; volumes of ${replacements.length} PVCs replaced`}`;
@@ -89,7 +89,7 @@ export function summarizeClaimData(work: ClaimDataWork | undefined): string {
 
 function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): NewVolume {
   const { volume: saved, claim, zone } = wanted;
-  const volume = volumeToMake(cluster, wanted, snapshot);
+  const volume = planVolumeFromSnapshot(cluster, wanted, snapshot);
   const { namespace = '', name } = claim.metadata;
   return {
     volume,
@@ -112,7 +112,7 @@ function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined
   const { claim, volume, consumers } = facts;
   const stop = quiesce(consumers, claim.accessModes, true);
   if (stop.kind === 'impossible') return stop.message;
-  const guards = claimGuards(claim.finalizers ?? []);
+  const guards = listBlockingPvcFinalizers(claim.finalizers ?? []);
   if (guards.length > 0) return `finalizer ${guards.join(', ')} prevents its deletion`;
   const definition = claim.definition as PersistentVolumeClaim;
   // A PVC binds only to a PV of its class that is large enough.

@@ -6,7 +6,7 @@ import { patched } from '@temporalio/workflow';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { reserveVolumes } from '../../../shared/velero/proxies.ts';
-import { makeVolume } from '../../../shared/volumes/make-volume.ts';
+import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
 import { omitShared, startWorkload } from '../../../shared/volumes/paused-workloads.ts';
 import {
   deleteRecoveryVolume,
@@ -23,19 +23,19 @@ import {
 } from '../../../shared/volumes/proxies.ts';
 import { volumeObject } from '../../../shared/volumes/volume-object.ts';
 import { directInput } from '../direct-steps.ts';
-import type { RestoreMemory, RestoreWork } from '../model.ts';
+import type { RestorePlanData, RestoreStepState } from '../model.ts';
 import { directName } from '../restore-object.ts';
-import type { ClaimDataWork, NewVolume, Replacement } from './work.ts';
+import type { ClaimVolumesPlanData, NewVolume, Replacement } from './model.ts';
 
 interface Run {
-  readonly work: RestoreWork;
-  readonly memory: RestoreMemory;
+  readonly work: RestorePlanData;
+  readonly memory: RestoreStepState;
   readonly context: ScenarioContext;
   readonly identity: { readonly cluster: string; readonly recoveryId: string; readonly workflowId: string };
 }
 
 /** All PVCs are replaced while all their workloads are stopped, so no pod starts on a mix of old and new volumes. */
-export function listClaimDataSteps(work: RestoreWork, memory: RestoreMemory, context: ScenarioContext): Step[] {
+export function listClaimDataSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step[] {
   const { claimData, cluster } = work;
   if (claimData === undefined) return [];
   const { newVolumes, replacements, workloads } = claimData;
@@ -83,7 +83,7 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
       memory.volumeTries ??= {};
       const tries = { attempt: memory.volumeTries[pvName] ?? 1 };
       try {
-        const { volumeId } = await makeVolume({ ...volume, ...holder }, tries, context);
+        const { volumeId } = await createAvailableVolume({ ...volume, ...holder }, tries, context);
         const bound = volumeObject(object, { volumeId, zone, claimUid: '' });
         // Without a uid the claimRef reserves the PV for the next PVC of that name.
         const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
@@ -97,12 +97,12 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
 }
 
 /** Without the reconcilers that an earlier workload or the whole restore still needs paused. */
-function getReleaseInput({ work, identity }: Run, held: ClaimDataWork['workloads'][number], index: number) {
+function getReleaseInput({ work, identity }: Run, held: ClaimVolumesPlanData['workloads'][number], index: number) {
   const earlier = [{ reconcilers: work.reconcilers ?? [] }, ...(work.claimData?.workloads.slice(0, index) ?? [])];
   return { ...identity, ...omitShared(held, earlier) };
 }
 
-function stopWorkloadStep(run: Run, held: ClaimDataWork['workloads'][number], index: number): Step {
+function stopWorkloadStep(run: Run, held: ClaimVolumesPlanData['workloads'][number], index: number): Step {
   const { kind, namespace, name } = held.workload;
   const input = { ...run.identity, ...held };
   const target = `${kind} ${namespace}/${name}`;
@@ -127,7 +127,7 @@ function stopWorkloadStep(run: Run, held: ClaimDataWork['workloads'][number], in
 
 function waitUnusedStep(
   { work: { cluster }, memory, identity }: Run,
-  { replacements, workloads }: ClaimDataWork,
+  { replacements, workloads }: ClaimVolumesPlanData,
 ): Step {
   const wait = async () => {
     if (memory.isStopReverted) for (const held of workloads) await holdWorkload({ ...identity, ...held });
@@ -162,7 +162,7 @@ function waitUnusedStep(
   };
 }
 
-function reserveStep({ work, memory, context }: Run, { reserved }: ClaimDataWork): Step {
+function reserveStep({ work, memory, context }: Run, { reserved }: ClaimVolumesPlanData): Step {
   return {
     id: 'reserve-volumes',
     title: 'Reserve the PVs for their PVCs, and create the missing PVCs',
@@ -215,7 +215,7 @@ function replaceClaimStep({ identity }: Run, replacement: Replacement, index: nu
   };
 }
 
-function startWorkloadsStep(run: Run, { workloads }: ClaimDataWork): Step {
+function startWorkloadsStep(run: Run, { workloads }: ClaimVolumesPlanData): Step {
   return {
     id: 'start-workloads',
     title: 'Start the workloads on the new volumes',

@@ -3,10 +3,10 @@ import type { Judgement } from '../../../../contracts/recovery/result.ts';
 import type { Check } from '../../../engine/scenario.ts';
 import { findSnapshots, readClaimFacts } from '../../../shared/volumes/proxies.ts';
 import type { ClaimDataFacts } from '../model.ts';
-import type { MismatchProblem } from './work.ts';
+import type { MismatchProblem } from './model.ts';
 
 /** A PVC passes only if it is bound to the volume that the plan promised. Pure. */
-export function judgeClaimData(bound: Judgement, data: ClaimDataCheck | undefined): Judgement {
+export function evaluateClaimData(bound: Judgement, data: ClaimDataCheck | undefined): Judgement {
   if (data === undefined) return bound;
   const { verified, wrong, inconclusive, performance = [] } = data;
   const findings = [...wrong, ...inconclusive, ...performance.map((one) => one.detail)];

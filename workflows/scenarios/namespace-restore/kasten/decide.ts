@@ -5,22 +5,22 @@ import { isNarrowed } from '../../../../contracts/restore-point-key.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
-import { stillTerminating } from '../decide.ts';
-import { extendDraft, objectLines } from '../draft.ts';
+import { refuseIfTerminating } from '../decide.ts';
+import { describeObjectActions, extendDraft } from '../draft.ts';
 import { listIgnoredByKasten } from '../ignored-options.ts';
-import type { KastenWork } from '../model.ts';
+import type { KastenPlanData } from '../model.ts';
 
 /** Plans a K10 restore of the missing objects. Pure. */
 export function decideKasten(
   { input, settings }: Admitted<NamespaceRestoreInput>,
   survey: KastenSurvey,
   now: number,
-): Verdict<KastenWork> {
+): Verdict<KastenPlanData> {
   if (survey.kind === 'refused') return refuse(survey.code, survey.message);
   const { counts, samples, list, expected, namespaces } = survey;
-  const refusal = stillTerminating(namespaces);
+  const refusal = refuseIfTerminating(namespaces);
   if (refusal !== null) return refusal;
-  const source = namesOf(survey.points);
+  const source = describePoints(survey.points);
   if (counts.create === 0 && counts.unserved > 0) {
     return refuse(
       'nothing-restorable',
@@ -41,7 +41,7 @@ export function decideKasten(
   const points = survey.points.filter((point) =>
     namespaces.some(({ from, changes }) => from === point.from && changes > 0),
   );
-  const work: KastenWork = {
+  const work: KastenPlanData = {
     ...{ cluster: input.cluster, region: settings.region, artefactBucket: settings.artefactBucket },
     ...{ points, list, expected, unserved: counts.unserved },
     ...(isNarrowed(input) && { narrowed: true }),
@@ -49,14 +49,14 @@ export function decideKasten(
     transforms: input.transforms ?? [],
     targets: points.map(({ target }) => target),
     namespaceMapping: input.namespaceMapping ?? {},
-    ...{ emptyClaims: [], claimsWithData: expected.claims, dataFrom: oldestOf(points) },
+    ...{ emptyClaims: [], claimsWithData: expected.claims, dataFrom: getOldestTime(points) },
   };
   return {
     kind: 'proceed',
     reason: `${counts.create} objects of ${source} are missing`,
     work,
     draft: extendDraft(
-      draftOf(work, survey, now),
+      draftPlan(work, survey, now),
       input.volumeSource === 'backup' ? [] : (survey.retained ?? []).slice(0, 5).map(describeRetained),
       [...mismatchedClaims.map(describeMismatch), ...listIgnoredByKasten(input, work)],
     ),
@@ -68,24 +68,28 @@ function describeRetained({ claim, volumeName }: { readonly claim: string; reado
 }
 
 /** The time of the oldest restore point, which determines the data loss. */
-export function oldestOf(points: readonly ChosenPoint[]): string {
+export function getOldestTime(points: readonly ChosenPoint[]): string {
   return new Date(Math.min(...points.map(({ takenAt }) => Date.parse(takenAt)))).toISOString();
 }
 
-export function namesOf(points: readonly Pick<ChosenPoint, 'name'>[]): string {
+export function describePoints(points: readonly Pick<ChosenPoint, 'name'>[]): string {
   return `K10 restore point ${points.map(({ name }) => name).join(', ')}`;
 }
 
-function draftOf({ cluster, points, dataFrom, transforms }: KastenWork, survey: KastenPlan, now: number): PlanDraft {
+function draftPlan(
+  { cluster, points, dataFrom, transforms }: KastenPlanData,
+  survey: KastenPlan,
+  now: number,
+): PlanDraft {
   return {
-    summary: `${survey.counts.create} objects created in ${cluster} from ${namesOf(points)}`,
+    summary: `${survey.counts.create} objects created in ${cluster} from ${describePoints(points)}`,
     recoveryPoint: {
       seconds: Math.max(0, Math.round((now - Date.parse(dataFrom)) / 1000)),
-      basis: `${namesOf(points)} was taken at ${dataFrom}`,
+      basis: `${describePoints(points)} was taken at ${dataFrom}`,
     },
     preconditions: [],
     warnings: [
-      ...objectLines(survey, { keep: 'existing and kept, not compared' }),
+      ...describeObjectActions(survey, { keep: 'existing and kept, not compared' }),
       ...points.map(({ name, profile }) =>
         profile === null
           ? `${name} is a snapshot in the cluster's own storage: the restore fails if that was lost too`

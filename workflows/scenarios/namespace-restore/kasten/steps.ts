@@ -1,8 +1,8 @@
 import type { ActionInput, ActionState, ChosenPoint, Presence } from '../../../../activities/kasten/contract.ts';
 import type { Check, ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
-import { listed } from '../direct-steps.ts';
-import type { Judged } from '../judge-evidence.ts';
-import type { KastenWork, RestoreMemory } from '../model.ts';
+import { buildListInput } from '../direct-steps.ts';
+import type { CheckResult } from '../evaluate-evidence.ts';
+import type { KastenPlanData, RestoreStepState } from '../model.ts';
 import { locateList } from '../model.ts';
 import { restoreName } from '../restore-object.ts';
 import { failure } from '../run-restore.ts';
@@ -10,7 +10,7 @@ import { runningChecks } from '../verify.ts';
 import { cancelKastenRestore, findKastenRestored, limits, startKastenRestore, watchKastenRestore } from './proxies.ts';
 
 /** One RestoreAction for each namespace, in the order of the input. */
-export function kastenSteps(work: KastenWork, memory: RestoreMemory, context: ScenarioContext): readonly Step[] {
+export function kastenSteps(work: KastenPlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   return work.points.map((point, index) => {
     const name = () => actionName(memory, context, index);
     return {
@@ -31,34 +31,42 @@ export function kastenSteps(work: KastenWork, memory: RestoreMemory, context: Sc
         const before = memory.actions?.[name()];
         if (before !== undefined && before.state !== 'Complete')
           memory.attempts[index] = (memory.attempts[index] ?? 1) + 1;
-        await startKastenRestore({ ...listed(work, context), name: name(), point, transforms: work.transforms });
-        const ended = await untilEnded({ cluster: work.cluster, namespace: point.target, name: name() }, context);
+        await startKastenRestore({
+          ...buildListInput(work, context),
+          name: name(),
+          point,
+          transforms: work.transforms,
+        });
+        const ended = await waitForAction({ cluster: work.cluster, namespace: point.target, name: name() }, context);
         memory.actions = { ...memory.actions, [name()]: ended };
-        if (ended.state !== 'Complete') throw failure('kasten-restore-failed', described(name(), ended));
-        return described(name(), ended);
+        if (ended.state !== 'Complete') throw failure('kasten-restore-failed', describeAction(name(), ended));
+        return describeAction(name(), ended);
       },
     };
   });
 }
 
 /** The name for the current attempt. */
-export function actionName({ attempts }: RestoreMemory, { recoveryId }: ScenarioContext, index: number): string {
+export function actionName({ attempts }: RestoreStepState, { recoveryId }: ScenarioContext, index: number): string {
   return restoreName(recoveryId, index + 1, attempts[index] ?? 1);
 }
 
-export function described(name: string, { state, ended, percent, problems }: ActionState): string {
+export function describeAction(name: string, { state, ended, percent, problems }: ActionState): string {
   return [`RestoreAction ${name} is ${state}${ended || percent === null ? '' : ` at ${percent}%`}`, ...problems].join(
     '; ',
   );
 }
 
-async function untilEnded(action: Omit<ActionInput, 'limitSeconds'>, context: ScenarioContext): Promise<ActionState> {
+async function waitForAction(
+  action: Omit<ActionInput, 'limitSeconds'>,
+  context: ScenarioContext,
+): Promise<ActionState> {
   let shown = '';
   let changedAt = Date.now();
   for (;;) {
     const current = await watchKastenRestore({ ...action, limitSeconds: shown === '' ? 2 : limits.watch });
     if (current.ended) return current;
-    const line = described(action.name, current);
+    const line = describeAction(action.name, current);
     if (line !== shown) changedAt = Date.now();
     shown = line;
     context.report(line);
@@ -68,7 +76,7 @@ async function untilEnded(action: Omit<ActionInput, 'limitSeconds'>, context: Sc
 }
 
 async function cancel(
-  work: KastenWork,
+  work: KastenPlanData,
   { target: namespace }: ChosenPoint,
   name: string,
   context: ScenarioContext,
@@ -82,8 +90,8 @@ async function cancel(
     recoveryId,
     workflowId,
   });
-  const { present } = await findKastenRestored({ ...listed(work, context), namespace });
-  const action = `${described(name, current)}${current.ended ? '' : ' and goes on despite the cancel'}`;
+  const { present } = await findKastenRestored({ ...buildListInput(work, context), namespace });
+  const action = `${describeAction(name, current)}${current.ended ? '' : ' and goes on despite the cancel'}`;
   if (current.ended && present.count === 0)
     return `${action}; nothing was restored, and namespace ${namespace} is not deleted`;
   const partial =
@@ -94,18 +102,22 @@ async function cancel(
 }
 
 /** Checks the action and the objects of each namespace, then runs the checks common to all restores. */
-export function kastenChecks(work: KastenWork, memory: RestoreMemory, context: ScenarioContext): readonly Check[] {
+export function kastenChecks(
+  work: KastenPlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+): readonly Check[] {
   const namespaces = work.points.map(({ target: namespace }, index) =>
-    restored(`namespace ${namespace}`, async () => {
+    createRestoredCheck(`namespace ${namespace}`, async () => {
       const name = actionName(memory, context, index);
-      return judgeAction(
+      return evaluateAction(
         name,
         memory.actions?.[name],
-        await findKastenRestored({ ...listed(work, context), namespace }),
+        await findKastenRestored({ ...buildListInput(work, context), namespace }),
       );
     }),
   );
-  const unserved = restored(`${work.unserved} objects of kinds that are not served`, async () => ({
+  const unserved = createRestoredCheck(`${work.unserved} objects of kinds that are not served`, async () => ({
     outcome: 'disproved',
     detail: `they were left out; ${locateList(work.list)} names them`,
     next: 'Install what defines these kinds, then start again.',
@@ -113,7 +125,7 @@ export function kastenChecks(work: KastenWork, memory: RestoreMemory, context: S
   return [...namespaces, ...(work.unserved > 0 ? [unserved] : []), ...runningChecks(work, memory, context)];
 }
 
-function restored(target: string, judge: () => Promise<Judged>): Check {
+function createRestoredCheck(target: string, judge: () => Promise<CheckResult>): Check {
   const about = { claim: 'restored', target, source: 'RestoreAction; LIST of every kind' } as const;
   return { ...about, run: async () => ({ ...about, ...(await judge()) }) };
 }
@@ -121,9 +133,13 @@ function restored(target: string, judge: () => Promise<Judged>): Check {
 /**
  * Both are needed: a `Complete` action may have skipped objects, and a PVC exists before its data is restored. Pure.
  */
-export function judgeAction(name: string, action: ActionState | undefined, { present, missing }: Presence): Judged {
+export function evaluateAction(
+  name: string,
+  action: ActionState | undefined,
+  { present, missing }: Presence,
+): CheckResult {
   const detail = [
-    action === undefined ? `the end of RestoreAction ${name} was not seen` : described(name, action),
+    action === undefined ? `the end of RestoreAction ${name} was not seen` : describeAction(name, action),
     `${present.count} objects exist, not compared with the restore point`,
     ...(missing.count > 0 ? [`${missing.count} are missing: ${missing.samples.join(', ')}`] : []),
   ].join('; ');

@@ -3,12 +3,12 @@ import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
-import { settledSurvey } from '../../../shared/velero/proxies.ts';
+import { surveyUntilSettled } from '../../../shared/velero/proxies.ts';
 import { assess } from '../assess.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { surveyKastenRestore } from '../kasten/proxies.ts';
 import type { RestoreFacts, ToolFacts } from '../model.ts';
-import { againstKasten, againstVelero } from './choose.ts';
+import { findKastenOnlyOptions, findVeleroOnlyOptions } from './choose.ts';
 
 /** Queries the tools that the input allows. A backup name that both tools know refers to Velero's. */
 export async function assessTools(
@@ -16,8 +16,8 @@ export async function assessTools(
   context: ScenarioContext,
 ): Promise<ToolFacts> {
   const { input } = admitted;
-  const fitsKasten = againstKasten(input) === null;
-  if (againstVelero(input) !== null) return fitsKasten ? { kasten: await askKasten(admitted, context) } : {};
+  const fitsKasten = findVeleroOnlyOptions(input) === null;
+  if (findKastenOnlyOptions(input) !== null) return fitsKasten ? { kasten: await assessKasten(admitted, context) } : {};
   const latest = input.backup === 'latest';
   // K10 is queried even if an option excludes it, so that the plan can name its newer restore points.
   const mayAsk = () => input.tool === undefined && input.namespaces !== undefined && patched('restore-by-kasten');
@@ -26,15 +26,15 @@ export async function assessTools(
     velero = await assess(admitted, context);
   } catch (error) {
     if (isCancellation(error) || !fitsKasten || !mayAsk()) throw error;
-    const kasten = await askKasten(admitted, context);
+    const kasten = await assessKasten(admitted, context);
     if (kasten.kind !== 'planned') throw error;
     return { kasten, veleroFailure: failureFacts(error).message };
   }
   if ((!latest && velero.found.backup !== null) || !mayAsk()) return { velero };
-  return { velero, kasten: await askKasten(admitted, context) };
+  return { velero, kasten: await assessKasten(admitted, context) };
 }
 
-function askKasten(
+function assessKasten(
   { input, settings }: Admitted<NamespaceRestoreInput>,
   context: ScenarioContext,
 ): Promise<KastenSurvey> {
@@ -50,5 +50,5 @@ function askKasten(
   const { recoveryId, workflowId } = context;
   const lists = { region: settings.region, bucket: settings.artefactBucket };
   const wanted = { cluster, backup, namespaces, resources, selector, namespaceMapping, profile };
-  return settledSurvey(() => surveyKastenRestore({ ...wanted, lists, recoveryId, workflowId }), context);
+  return surveyUntilSettled(() => surveyKastenRestore({ ...wanted, lists, recoveryId, workflowId }), context);
 }

@@ -9,10 +9,10 @@ import { ownValue } from '../../../../lib/objects.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { decide } from '../decide.ts';
-import { decideKasten, namesOf, oldestOf } from '../kasten/decide.ts';
-import type { KastenWork, RestoreFacts, RestoreWork, ToolFacts } from '../model.ts';
+import { decideKasten, describePoints, getOldestTime } from '../kasten/decide.ts';
+import type { KastenPlanData, RestoreFacts, RestorePlanData, ToolFacts } from '../model.ts';
 
-type Either = Verdict<RestoreWork | KastenWork>;
+type ToolVerdict = Verdict<RestorePlanData | KastenPlanData>;
 
 interface Note {
   readonly line: string;
@@ -21,41 +21,49 @@ interface Note {
 }
 
 /** Refusals that mean a tool has no backup, rather than an unreachable one. */
-const hasNothing: readonly string[] = ['no-backup', 'nothing-selected', 'velero-not-installed', 'kasten-not-installed'];
+const noBackupCodes: readonly string[] = [
+  'no-backup',
+  'nothing-selected',
+  'velero-not-installed',
+  'kasten-not-installed',
+];
 
-export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: ToolFacts, now: number): Either {
+export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: ToolFacts, now: number): ToolVerdict {
   const { velero, veleroFailure, kasten } = facts;
   const { input } = admitted;
-  const against = againstKasten(input);
+  const against = findVeleroOnlyOptions(input);
   if (velero === undefined) {
     if (kasten === undefined)
-      return refuse('option-not-supported', `${againstVelero(input)} needs K10, and ${against} needs Velero`);
+      return refuse('option-not-supported', `${findKastenOnlyOptions(input)} needs K10, and ${against} needs Velero`);
     const failed =
       veleroFailure === undefined ? [] : [{ line: `Velero may have a newer backup: ${veleroFailure}`, asks: true }];
-    return noted(decideKasten(admitted, kasten, now), [...failed, ...passedPoints(kasten, timeOf(kasten))]);
+    return addNotes(decideKasten(admitted, kasten, now), [
+      ...failed,
+      ...noteSkippedPoints(kasten, getPointTime(kasten)),
+    ]);
   }
   const byVelero = decide(admitted, velero, now);
   const unreadable = (velero.unreadable ?? []).map((name) => ({
     line: `Velero backup ${name} cannot be read`,
     asks: true,
   }));
-  if (kasten === undefined) return noted(byVelero, unreadable);
+  if (kasten === undefined) return addNotes(byVelero, unreadable);
   const ruledOut = kasten.kind === 'planned' && against !== null;
   const byKasten = ruledOut
-    ? refuse('option-not-supported', `${against} needs Velero, which cannot restore ${namesOf(kasten.points)}`)
+    ? refuse('option-not-supported', `${against} needs Velero, which cannot restore ${describePoints(kasten.points)}`)
     : decideKasten(admitted, kasten, now);
-  if (byVelero.kind === 'refuse' && byKasten.kind === 'refuse') return bothRefuse(byVelero, byKasten);
+  if (byVelero.kind === 'refuse' && byKasten.kind === 'refuse') return mergeRefusals(byVelero, byKasten);
 
   const veleroAt = Date.parse(velero.found.backup?.startedAt ?? '') || 0;
-  const kastenAt = timeOf(kasten);
-  const flaw = flawOf(byVelero, velero);
+  const kastenAt = getPointTime(kasten);
+  const flaw = findVeleroFlaw(byVelero, velero);
   if (byKasten.kind === 'refuse' || (flaw === null && veleroAt >= kastenAt)) {
     const notes = [
-      ...silenceOf(kasten),
-      ...passedPoints(kasten, veleroAt),
-      ...unusedPoints(kasten, byKasten, veleroAt),
+      ...noteKastenUnreachable(kasten),
+      ...noteSkippedPoints(kasten, veleroAt),
+      ...noteUnusedPoints(kasten, byKasten, veleroAt),
     ];
-    return noted(byVelero, [
+    return addNotes(byVelero, [
       ...unreadable,
       ...notes.map(({ line, asks }) => ({ line, asks: asks && against === null })),
     ]);
@@ -63,23 +71,23 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
   if (input.backup !== 'latest') return byKasten;
   // An object that the newer restore point never contained may still be missing.
   if (byKasten.kind === 'nothing-to-do' && byVelero.kind === 'proceed') {
-    return noted(byVelero, [...unreadable, { line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
+    return addNotes(byVelero, [...unreadable, { line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
   }
-  const behind = aboutVelero(velero, byVelero, veleroAt > kastenAt || veleroAt === 0 ? flaw : null);
-  return noted(byKasten, [
+  const behind = noteVeleroBackup(velero, byVelero, veleroAt > kastenAt || veleroAt === 0 ? flaw : null);
+  return addNotes(byKasten, [
     ...unreadable,
-    ...passedPoints(kasten, kastenAt),
+    ...noteSkippedPoints(kasten, kastenAt),
     ...behind,
-    ...fewerClaims(byKasten, byVelero),
+    ...noteFewerClaims(byKasten, byVelero),
   ]);
 }
 
-function timeOf(kasten: KastenSurvey): number {
-  return kasten.kind === 'planned' ? Date.parse(oldestOf(kasten.points)) : 0;
+function getPointTime(kasten: KastenSurvey): number {
+  return kasten.kind === 'planned' ? Date.parse(getOldestTime(kasten.points)) : 0;
 }
 
 /** Why even an older K10 restore point is preferable to Velero's backup, or null. */
-function flawOf(verdict: Verdict<RestoreWork>, { found, survey }: RestoreFacts): string | null {
+function findVeleroFlaw(verdict: Verdict<RestorePlanData>, { found, survey }: RestoreFacts): string | null {
   if (verdict.kind === 'refuse') return verdict.message;
   if (survey?.emptyNamespaces.length) return `it holds nothing of ${survey.emptyNamespaces.join(', ')}`;
   const empty = verdict.kind === 'proceed' ? verdict.work.emptyClaims : [];
@@ -87,45 +95,50 @@ function flawOf(verdict: Verdict<RestoreWork>, { found, survey }: RestoreFacts):
 }
 
 /** Uses the code of the tool that has a backup, and the messages of both. */
-function bothRefuse(velero: ReturnType<typeof refuse>, kasten: ReturnType<typeof refuse>): Either {
+function mergeRefusals(velero: ReturnType<typeof refuse>, kasten: ReturnType<typeof refuse>): ToolVerdict {
   if (kasten.code === 'kasten-not-installed' || kasten.message === velero.message) return velero;
   const kastenFirst =
-    velero.code === 'velero-not-installed' || (hasNothing.includes(velero.code) && !hasNothing.includes(kasten.code));
+    velero.code === 'velero-not-installed' ||
+    (noBackupCodes.includes(velero.code) && !noBackupCodes.includes(kasten.code));
   const [first, second] = kastenFirst ? [kasten, velero] : [velero, kasten];
   return refuse(first.code, `${first.message}; also, ${second.message}`);
 }
 
-function silenceOf(kasten: KastenSurvey): Note[] {
+function noteKastenUnreachable(kasten: KastenSurvey): Note[] {
   const silent = kasten.kind === 'refused' && (kasten.code === 'kasten-down' || kasten.code === 'kasten-not-allowed');
   return silent ? [{ line: `K10 may have a newer restore point: ${kasten.message}`, asks: true }] : [];
 }
 
 /** An export of the same age as the chosen snapshot is listed, but needs no approval. */
-function passedPoints({ passedOver }: KastenSurvey, chosenAt: number): Note[] {
+function noteSkippedPoints({ passedOver }: KastenSurvey, chosenAt: number): Note[] {
   return passedOver.flatMap((point) => {
     const at = point.takenAt === null ? Number.POSITIVE_INFINITY : Date.parse(point.takenAt);
-    const line = `Passed over: ${namesOf([point])} (${point.takenAt ?? 'age unknown'}): ${point.why}`;
+    const line = `Passed over: ${describePoints([point])} (${point.takenAt ?? 'age unknown'}): ${point.why}`;
     return at < chosenAt ? [] : { line, asks: at > chosenAt && point.code !== 'nothing-selected' };
   });
 }
 
-function unusedPoints(kasten: KastenSurvey, verdict: Either, chosenAt: number): Note[] {
+function noteUnusedPoints(kasten: KastenSurvey, verdict: ToolVerdict, chosenAt: number): Note[] {
   const why =
     verdict.kind === 'refuse'
       ? verdict.message
       : 'that of another namespace is older: restore this one by itself to use it';
   return (kasten.kind === 'planned' ? kasten.points : [])
     .filter(({ takenAt }) => Date.parse(takenAt) > chosenAt)
-    .map((point) => ({ line: `Passed over: ${namesOf([point])} (${point.takenAt}): ${why}`, asks: true }));
+    .map((point) => ({ line: `Passed over: ${describePoints([point])} (${point.takenAt}): ${why}`, asks: true }));
 }
 
 /** `flaw` is null if Velero's backup is known to be older. */
-function aboutVelero({ found: { backup, others } }: RestoreFacts, verdict: Either, flaw: string | null): Note[] {
+function noteVeleroBackup(
+  { found: { backup, others } }: RestoreFacts,
+  verdict: ToolVerdict,
+  flaw: string | null,
+): Note[] {
   const unfit =
     others.length === 0 ? [] : [{ line: `Velero backups that were passed over: ${others.join('; ')}`, asks: false }];
   const code = verdict.kind === 'refuse' ? verdict.code : '';
   if (backup === null)
-    return hasNothing.includes(code)
+    return noBackupCodes.includes(code)
       ? unfit
       : [...unfit, { line: `Velero may have a newer backup: ${flaw}`, asks: true }];
   const name = `Velero backup ${backup.name} (${backup.startedAt ?? 'age unknown'})`;
@@ -134,13 +147,13 @@ function aboutVelero({ found: { backup, others } }: RestoreFacts, verdict: Eithe
 }
 
 /** A K10 policy may exclude PVCs without recording that in the restore point. */
-function fewerClaims(chosen: Either, other: Either): Note[] {
+function noteFewerClaims(chosen: ToolVerdict, other: ToolVerdict): Note[] {
   if (chosen.kind !== 'proceed' || other.kind !== 'proceed') return [];
   const [kasten, velero] = [chosen.work.claimsWithData, other.work.claimsWithData];
   return kasten < velero ? [{ line: `Velero would bring back ${velero} claims, K10 only ${kasten}`, asks: true }] : [];
 }
 
-function noted(verdict: Either, notes: readonly Note[]): Either {
+function addNotes(verdict: ToolVerdict, notes: readonly Note[]): ToolVerdict {
   if (notes.length === 0) return verdict;
   const doubts = notes.filter(({ asks }) => asks).map(({ line }) => line);
   if (verdict.kind !== 'proceed') {
@@ -157,8 +170,8 @@ function noted(verdict: Either, notes: readonly Note[]): Either {
 }
 
 /** The options that exclude Velero, or null. An unsupported option excludes a tool instead of being ignored. */
-export function againstVelero({ tool, profile, transforms = [] }: NamespaceRestoreInput): string | null {
-  return named({
+export function findKastenOnlyOptions({ tool, profile, transforms = [] }: NamespaceRestoreInput): string | null {
+  return joinSetOptions({
     '`tool: kasten-k10`': tool === 'kasten-k10',
     '`profile`': profile !== undefined,
     '`transforms`': transforms.length > 0,
@@ -166,10 +179,10 @@ export function againstVelero({ tool, profile, transforms = [] }: NamespaceResto
 }
 
 /** The options that exclude K10, or null. */
-export function againstKasten(input: NamespaceRestoreInput): string | null {
+export function findVeleroOnlyOptions(input: NamespaceRestoreInput): string | null {
   const { tool, namespaces, namespaceMapping = {}, existing = 'keep', engine = 'auto', modifiers = [] } = input;
   const targets = new Set(namespaces?.map((name) => ownValue(namespaceMapping, name) ?? name));
-  return named({
+  return joinSetOptions({
     '`tool: velero`': tool === 'velero',
     'a restore without `namespaces`': namespaces === undefined,
     'a `namespaceMapping` that merges namespaces': targets.size < new Set(namespaces).size,
@@ -187,7 +200,7 @@ export function againstKasten(input: NamespaceRestoreInput): string | null {
   });
 }
 
-function named(options: Readonly<Record<string, boolean>>): string | null {
+function joinSetOptions(options: Readonly<Record<string, boolean>>): string | null {
   return (
     Object.keys(options)
       .filter((name) => options[name])

@@ -4,12 +4,12 @@ import { EndedByStep } from '../../../engine/failure.ts';
 import { undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import { onHost } from '../../../shared/etcd/on-host.ts';
-import { awaiting, limits } from '../../../shared/etcd/proxies.ts';
+import { hostWaitOptions, limits } from '../../../shared/etcd/proxies.ts';
 import * as etcdBackup from '../../etcd-backup/contract.ts';
-import type { DrillMemory } from '../model.ts';
+import type { DrillStepState } from '../model.ts';
 
 /** Without a snapshot from after the restore, recovering etcd would discard what the drill restored. */
-export async function saveEtcd(cluster: string, memory: DrillMemory, context: ScenarioContext): Promise<string> {
+export async function saveEtcd(cluster: string, memory: DrillStepState, context: ScenarioContext): Promise<string> {
   const { workflowId: drill } = context;
   const input: etcdBackup.EtcdBackupInput = { cluster, lockDays: 0, approval: 'automatic', reason: `drill ${drill}` };
   const workflowId = etcdBackup.workflowId(input);
@@ -23,14 +23,14 @@ export async function saveEtcd(cluster: string, memory: DrillMemory, context: Sc
 
 /** Simulates a failed disk: stops etcd and moves its data directory aside. Nothing is deleted. */
 export async function loseEtcdData(cluster: string, host: string, recoveryId: string): Promise<string> {
-  const agent = onHost(cluster, host, awaiting(limits.stop));
+  const agent = onHost(cluster, host, hostWaitOptions(limits.stop));
   await agent.stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
   const aside = await agent.setAsideEtcdData({ recoveryId });
   return `etcd of ${host} is stopped and has no data any more; what it had is in ${aside?.path ?? 'no place: it had none'}`;
 }
 
 /** Moves the data back only if etcd is still down. Otherwise the recovered data is newer. */
-export async function mendEtcd(cluster: string, host: string, recoveryId: string): Promise<string> {
+export async function restoreEtcdData(cluster: string, host: string, recoveryId: string): Promise<string> {
   const agent = onHost(cluster, host, undoing);
   const { etcd } = await agent.readHostFacts();
   if (etcd.status !== null) return `etcd of ${host} answers; what it had before the drill stays beside its data`;

@@ -5,7 +5,7 @@ import { detailOf } from '../../../../contracts/recovery/result.ts';
 import type { ChildRecovery } from '../../../engine/child-recovery.ts';
 import { runChildRecovery } from '../../../engine/child-recovery.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
-import type { Foreseen } from '../../../engine/preview-plan.ts';
+import type { PlanPreview } from '../../../engine/preview-plan.ts';
 import { previewPlan } from '../../../engine/preview-plan.ts';
 import type { Scenario, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { readVolume } from '../../../shared/volumes/proxies.ts';
@@ -18,7 +18,7 @@ import * as nodeContract from '../../node-replacement/contract.ts';
 import { scenario as nodeReplacement } from '../../node-replacement/part.ts';
 import * as volumeContract from '../../volume-rebind/contract.ts';
 import { scenario as volumeRebind } from '../../volume-rebind/part.ts';
-import type { Chaos, DrillMemory, DrillWork, LostVolume } from '../model.ts';
+import type { Chaos, DrillPlanData, DrillStepState, LostVolume } from '../model.ts';
 import {
   breakDrillCluster,
   findDrillRemains,
@@ -27,12 +27,12 @@ import {
   readGroups,
   resumeReplacement,
 } from '../proxies.ts';
-import { loseEtcdData, mendEtcd, saveEtcd } from './etcd.ts';
+import { loseEtcdData, restoreEtcdData, saveEtcd } from './etcd.ts';
 
 const pauseSeconds = 5;
 
 /** Injects a failure into the drill cluster, then runs the production scenario for it as a child recovery. */
-export function chaosSteps(work: DrillWork, memory: DrillMemory, context: ScenarioContext): readonly Step[] {
+export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): readonly Step[] {
   const { chaos, cluster } = work;
   if (chaos === null) return [];
   const { host, instanceIds } = chaos;
@@ -65,17 +65,17 @@ export function chaosSteps(work: DrillWork, memory: DrillMemory, context: Scenar
         undo: {
           kind: 'put-back',
           title: 'Give etcd its data back if nothing else did',
-          run: () => mendEtcd(cluster, host, recoveryId),
+          run: () => restoreEtcdData(cluster, host, recoveryId),
         },
       }),
       ...(instanceIds.length > 0 && {
         undo: {
           kind: 'put-back',
           title: 'Let the Auto Scaling groups replace dead nodes again',
-          run: () => letGroupsReplace(work, memory, context),
+          run: () => resumeGroups(work, memory, context),
         },
       }),
-      run: () => breakOnPurpose(work, chaos, memory, context),
+      run: () => injectFailure(work, chaos, memory, context),
     },
     {
       ...common,
@@ -88,16 +88,16 @@ export function chaosSteps(work: DrillWork, memory: DrillMemory, context: Scenar
   ];
 }
 
-async function breakOnPurpose(
-  work: DrillWork,
+async function injectFailure(
+  work: DrillPlanData,
   chaos: Chaos,
-  memory: DrillMemory,
+  memory: DrillStepState,
   context: ScenarioContext,
 ): Promise<string> {
   const { cluster } = work;
   const { kind, instanceIds, namespaces, host } = chaos;
   const { recoveryId, workflowId } = context;
-  memory.heldGroups = await groupsInTheWay(work, chaos);
+  memory.heldGroups = await findGroupsToSuspend(work, chaos);
   if (kind === 'volume') memory.lostVolume = await chooseVolume(work, memory, context);
   const volumeIds = memory.lostVolume === null ? [] : [memory.lostVolume.volumeId];
   const { region } = work.restore.restore;
@@ -109,13 +109,18 @@ async function breakOnPurpose(
   return host === null ? told : loseEtcdData(cluster, host, recoveryId);
 }
 
-async function recover(work: DrillWork, chaos: Chaos, memory: DrillMemory, context: ScenarioContext): Promise<string> {
+async function recover(
+  work: DrillPlanData,
+  chaos: Chaos,
+  memory: DrillStepState,
+  context: ScenarioContext,
+): Promise<string> {
   const { recoveryId, workflowId } = context;
   const { cluster, source, names: namespaces } = work;
   // The NetworkPolicies were deleted with the namespaces.
   if (chaos.kind === 'namespace') await isolateNamespaces({ source, cluster, namespaces, recoveryId, workflowId });
   const { child, foresees } = recoveryOf(work, chaos, memory, context);
-  const foreseen = await untilPlanned(foresees, context);
+  const foreseen = await waitForFailure(foresees, context);
   // If the plan requires approval, the drill's approval covers this hash. Other plans may change before they start.
   const asks = foreseen.kind === 'planned' && foreseen.plan.approvalBecause !== undefined;
   const planHash = asks ? { planHash: foreseen.plan.hash } : {};
@@ -128,7 +133,7 @@ async function recover(work: DrillWork, chaos: Chaos, memory: DrillMemory, conte
 }
 
 /** Polls until there is something to recover. Kubernetes marks a node NotReady only after its grace period. */
-async function untilPlanned(foresees: () => Promise<Foreseen>, context: ScenarioContext): Promise<Foreseen> {
+async function waitForFailure(foresees: () => Promise<PlanPreview>, context: ScenarioContext): Promise<PlanPreview> {
   for (let waited = 0; ; waited += pauseSeconds) {
     const foreseen = await foresees();
     if (foreseen.kind !== 'nothing-to-do' || waited >= limits.noticing) return foreseen;
@@ -154,8 +159,8 @@ const replacing = 'ReplaceUnhealthy';
  * The groups that would replace the nodes before the recovery starts. A real incident starts when they fail to. A
  * group that already has the process suspended is skipped, so that the drill does not resume it.
  */
-async function groupsInTheWay(
-  { cluster, restore: { restore } }: DrillWork,
+async function findGroupsToSuspend(
+  { cluster, restore: { restore } }: DrillPlanData,
   { instanceIds }: Chaos,
 ): Promise<readonly string[]> {
   if (instanceIds.length === 0) return [];
@@ -173,9 +178,9 @@ async function groupsInTheWay(
     .map(({ name }) => name);
 }
 
-function letGroupsReplace(
-  { cluster, restore: { restore } }: DrillWork,
-  { heldGroups: groups }: DrillMemory,
+function resumeGroups(
+  { cluster, restore: { restore } }: DrillPlanData,
+  { heldGroups: groups }: DrillStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): Promise<string> {
   return resumeReplacement({ cluster, region: restore.region, groups, recoveryId, workflowId });
@@ -186,8 +191,8 @@ function letGroupsReplace(
  * one.
  */
 async function chooseVolume(
-  { cluster, store, names, restore: { restore } }: DrillWork,
-  { volumeIds }: DrillMemory,
+  { cluster, store, names, restore: { restore } }: DrillPlanData,
+  { volumeIds }: DrillStepState,
   { recoveryId }: ScenarioContext,
 ): Promise<LostVolume> {
   const { region, veleroNamespace } = restore;
@@ -212,7 +217,7 @@ async function chooseVolume(
 export interface ProductionRecovery {
   readonly child: ChildRecovery;
   /** Previews its plan. */
-  readonly foresees: () => Promise<Foreseen>;
+  readonly foresees: () => Promise<PlanPreview>;
 }
 
 interface Contract<Input> {
@@ -222,9 +227,9 @@ interface Contract<Input> {
 
 /** The recovery that an on-call engineer would start for this failure. */
 export function recoveryOf(
-  { cluster, names, restore: { restore } }: DrillWork,
+  { cluster, names, restore: { restore } }: DrillPlanData,
   { kind }: Chaos,
-  { lostVolume }: DrillMemory,
+  { lostVolume }: DrillStepState,
   context: ScenarioContext,
 ): ProductionRecovery {
   const by = <Input extends RecoveryInput, Facts, Work, Memory>(

@@ -1,8 +1,8 @@
-import type { DrillGround, NamesInDrill, WorkerNode } from '../../../../activities/drills/contract.ts';
+import type { DrillClusterFacts, NamesInDrill, WorkerNode } from '../../../../activities/drills/contract.ts';
 import type { DrillKind } from '../contract.ts';
 import type { Chaos } from '../model.ts';
 
-interface Ground extends Pick<DrillGround, 'workers'> {
+interface Ground extends Pick<DrillClusterFacts, 'workers'> {
   /** The control-plane hosts of the drill cluster; empty if its etcd is not accessible. */
   readonly etcdHosts: readonly string[];
 }

@@ -25,12 +25,12 @@ export function chooseClusterSnapshot(
   const { driver, named } = context;
   if (named !== null) return chooseNamed(snapshots, named, context);
   const ready = snapshots
-    .filter((snapshot) => unusable(snapshot, driver) === null && snapshot.content.readyToUse)
+    .filter((snapshot) => findUnusableReason(snapshot, driver) === null && snapshot.content.readyToUse)
     .toSorted((left, right) => createdAt(right).localeCompare(createdAt(left)));
-  const chosen = ready.find((snapshot) => otherLife(snapshot, context) === null) ?? ready[0];
-  if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen, doubt: otherLife(chosen, context) };
+  const chosen = ready.find((snapshot) => explainEarlierClaim(snapshot, context) === null) ?? ready[0];
+  if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen, doubt: explainEarlierClaim(chosen, context) };
   const reasons = snapshots.map(
-    (snapshot) => `${nameOf(snapshot)} ${unusable(snapshot, driver) ?? 'is not ready yet'}`,
+    (snapshot) => `${nameOf(snapshot)} ${findUnusableReason(snapshot, driver) ?? 'is not ready yet'}`,
   );
   const found = reasons.length === 0 ? '' : `: ${reasons.slice(0, 5).join('; ')}`;
   return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot of driver ${driver}${found}` };
@@ -43,24 +43,31 @@ function chooseNamed(
 ): ClusterSnapshotChoice {
   const { driver } = context;
   const found = snapshots.filter(({ matches }) => matches.includes('named'));
-  const snapshot = found.find((one) => unusable(one, driver) === null);
-  if (snapshot !== undefined) return { kind: 'chosen', snapshot, doubt: otherLife(snapshot, context) };
-  const others = snapshots.filter((one) => unusable(one, driver) === null && one.content.readyToUse).map(nameOf);
+  const snapshot = found.find((one) => findUnusableReason(one, driver) === null);
+  if (snapshot !== undefined) return { kind: 'chosen', snapshot, doubt: explainEarlierClaim(snapshot, context) };
+  const others = snapshots
+    .filter((one) => findUnusableReason(one, driver) === null && one.content.readyToUse)
+    .map(nameOf);
   const known = others.length === 0 ? 'and no other of the claim' : `but ${others.slice(0, 5).join(', ')}`;
   const [broken] = found;
   const why =
-    broken === undefined ? `the cluster has no snapshot ${named}, ${known}` : `${named} ${unusable(broken, driver)}`;
+    broken === undefined
+      ? `the cluster has no snapshot ${named}, ${known}`
+      : `${named} ${findUnusableReason(broken, driver)}`;
   return { kind: 'refused', code: 'snapshot-unknown', message: why };
 }
 
-function unusable({ content }: ClusterSnapshot, driver: string): string | null {
+function findUnusableReason({ content }: ClusterSnapshot, driver: string): string | null {
   if (content.driver !== driver) return `is of driver ${content.driver}, not of ${driver}`;
   if (content.error !== null) return `failed: ${content.error.slice(0, 200)}`;
   return content.snapshotHandle === null ? 'has no handle yet' : null;
 }
 
 /** PVC names are unique at any time, so a snapshot taken during this PVC's lifetime belongs to it. */
-function otherLife(snapshot: ClusterSnapshot, { claimCreatedAt, volumeHandle }: ClusterSnapshotContext): string | null {
+function explainEarlierClaim(
+  snapshot: ClusterSnapshot,
+  { claimCreatedAt, volumeHandle }: ClusterSnapshotContext,
+): string | null {
   const { content, matches } = snapshot;
   if (matches.includes('volume-handle')) return null;
   const taken = createdAt(snapshot);

@@ -3,16 +3,16 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import {
-  claimDefinition,
-  databaseOf,
   definitionsToSave,
-  oldVolumeOf,
-  ownersLeftOut,
-  standingOf,
+  findClaimDefinition,
+  findDatabase,
+  getClaimLifecycle,
+  getOldVolume,
+  warnOfDroppedOwners,
 } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
-import type { RebindFacts, RebindWork, SnapshotWork } from '../model.ts';
+import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
+import type { CsiPlanData, RebindFacts, RebindPlanData } from '../model.ts';
 import { quiesce } from '../quiesce.ts';
 import type { StorageRoute } from '../storage.ts';
 import { chooseClusterSnapshot } from './choose-snapshot.ts';
@@ -26,12 +26,12 @@ export function decideCsi(
   facts: RebindFacts,
   { driver, handle: handleOfClaim }: Extract<StorageRoute, { kind: 'csi' }>,
   now: number,
-): Verdict<RebindWork> {
+): Verdict<RebindPlanData> {
   const { namespace, pvc, force = false } = input;
   const { cluster: observed, saved, clusterSnapshots } = facts;
   const { claim, volume, consumers, storageClass } = observed;
   const target = `claim ${namespace}/${pvc}`;
-  const lifecycle = standingOf(claim);
+  const lifecycle = getClaimLifecycle(claim);
   if (volume !== null && !force) {
     const message = `${target}: nothing shows whether the volume of driver ${driver} is lost`;
     return { kind: 'refuse', code: 'volume-state-unknown', message };
@@ -53,7 +53,7 @@ export function decideCsi(
   const { content, object } = snapshot;
   const restoreBytes = object?.restoreSizeBytes ?? content.restoreSizeBytes;
   const restoreGiB = restoreBytes === null ? null : gibibytes(restoreBytes);
-  const found = claimDefinition(namespace, pvc, observed, saved, restoreGiB);
+  const found = findClaimDefinition(namespace, pvc, observed, saved, restoreGiB);
   if (found === null) {
     return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
   }
@@ -65,7 +65,7 @@ export function decideCsi(
     ...(grows && { storage: `${restoreGiB}Gi` }),
   });
   const handle = content.snapshotHandle ?? '';
-  const work: SnapshotWork = {
+  const work: CsiPlanData = {
     cluster: input.cluster,
     region: settings.region,
     bucket: settings.artefactBucket,
@@ -75,7 +75,7 @@ export function decideCsi(
     newClaim: { desired, replaceUid: claim?.uid ?? null },
     undoClaim:
       lifecycle === 'bound' && volume !== null ? claimToCreate(found.definition, { volumeName: volume.name }) : null,
-    oldVolume: oldVolumeOf(observed),
+    oldVolume: getOldVolume(observed),
     volumeObject: null,
     source: {
       kind: 'csi-snapshot',
@@ -89,12 +89,12 @@ export function decideCsi(
     },
     workloads: stop.workloads,
     save: definitionsToSave(facts),
-    database: databaseOf(facts),
+    database: findDatabase(facts),
     dataFrom: content.createdAt ?? object?.createdAt ?? 'unknown',
   };
-  const draft = draftOf({
+  const draft = draftPlan({
     summary: `Bind ${target} to a new volume that driver ${driver} fills from ${handle}`,
-    recoveryPoint: recoveryPointOf(handle, content.createdAt ?? object?.createdAt ?? null, now),
+    recoveryPoint: computeRecoveryPoint(handle, content.createdAt ?? object?.createdAt ?? null, now),
     targetSeconds: settings.targets.recoveryPointSeconds,
     workloads: stop.workloads,
     consumers,
@@ -110,7 +110,7 @@ export function decideCsi(
       input.snapshotId === undefined ? null : doubt,
       volume === null && !force ? `driver ${driver} cannot be asked whether the old volume still exists` : null,
       `the claim is recreated from ${found.basis}; its uid changes, because a claim's source cannot be changed`,
-      ownersLeftOut(found.definition),
+      warnOfDroppedOwners(found.definition),
       volume === null
         ? null
         : `the old PersistentVolume ${volume.name} stays, Retain and released, for a person to judge`,

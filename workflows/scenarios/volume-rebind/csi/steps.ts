@@ -9,14 +9,14 @@ import {
   waitClusterSnapshotReady,
 } from '../../../shared/volumes/proxies.ts';
 import { recreateClaimInput, restoreClaimInput } from '../effects.ts';
-import type { RebindMemory, SnapshotWork } from '../model.ts';
+import type { CsiPlanData, RebindStepState } from '../model.ts';
 import { claimTarget, identityOf } from '../model.ts';
 
 /**
  * Creates temporary snapshot objects in the PVC's namespace. Their deletion policy is `Retain`, so deleting them
  * cannot delete the snapshot. They are removed however the run ends.
  */
-export function importSnapshot(work: SnapshotWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+export function importSnapshot(work: CsiPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   const { cluster, namespace, claim } = work;
   const { snapshot } = work.source;
   const identity = identityOf(work, context);
@@ -67,7 +67,7 @@ export function importSnapshot(work: SnapshotWork, memory: RebindMemory, context
 }
 
 /** A PVC's data source is immutable, so the PVC is deleted and recreated from the snapshot. */
-export function replaceClaim(work: SnapshotWork, memory: RebindMemory, context: ScenarioContext): Step {
+export function replaceClaim(work: CsiPlanData, memory: RebindStepState, context: ScenarioContext): Step {
   const { undoClaim } = work;
   const { replaceUid } = work.newClaim;
   return {
@@ -92,7 +92,7 @@ export function replaceClaim(work: SnapshotWork, memory: RebindMemory, context: 
   };
 }
 
-function snapshotNameOf({ snapshotName }: RebindMemory): string {
+function snapshotNameOf({ snapshotName }: RebindStepState): string {
   if (snapshotName !== null) return snapshotName;
   throw ApplicationFailure.nonRetryable('an earlier step left no snapshot', 'internal');
 }

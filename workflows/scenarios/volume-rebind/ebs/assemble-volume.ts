@@ -12,8 +12,8 @@ import {
 import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
 import { classTags, classWarnings, parameterOf } from '../../../shared/volumes/class-parameters.ts';
 import { newVolumeObject, planVolumeObject, type VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
-import { wantedShape } from '../../../shared/volumes/volume-shape.ts';
-import type { DataSource, EbsWork, RebindFacts } from '../model.ts';
+import { planVolumeShape } from '../../../shared/volumes/volume-shape.ts';
+import type { DataSource, EbsPlanData, RebindFacts } from '../model.ts';
 import { savedVolume } from '../storage.ts';
 
 export interface VolumeParts {
@@ -36,7 +36,7 @@ export interface VolumeParts {
 }
 
 export interface AssembledVolume {
-  readonly source: EbsWork['source'];
+  readonly source: EbsPlanData['source'];
   readonly volumeObject: VolumeObjectPlan;
   /** The reduced request of a recreated PVC if the volume is smaller than its definition; otherwise null. */
   readonly smallerRequest: string | null;
@@ -67,7 +67,7 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
   const made =
     snapshot === null
       ? null
-      : newVolume({
+      : planNewVolume({
           ...parts,
           snapshot,
           volumeName: name,
@@ -141,12 +141,12 @@ export interface NewVolume {
 }
 
 /** The EBS volume to create from the snapshot, as its driver would have provisioned it. Pure. */
-export function newVolume(facts: NewVolumeFacts): NewVolume {
+export function planNewVolume(facts: NewVolumeFacts): NewVolume {
   const { cluster, clusterNames, namespace, claimName, volumeName, zone, snapshot, old, storageClass } = facts;
-  const { basis, warnings, ...shape } = wantedShape({ ...facts, old: old?.shape ?? null });
+  const { basis, warnings, ...shape } = planVolumeShape({ ...facts, old: old?.shape ?? null });
   const made = { namespace, claim: claimName, volumeName };
   const inherited = old === null || Object.keys(old.tags).length === 0 ? snapshot.tags : old.tags;
-  const attachable = tagOfDriver(facts);
+  const attachable = getAutoModeTag(facts);
   const rate = facts.initializationRateMiBps ?? (Number(parameterOf(storageClass, 'volumeInitializationRate')) || null);
   return {
     volume: {
@@ -181,7 +181,7 @@ export function newVolume(facts: NewVolumeFacts): NewVolume {
 }
 
 /** EKS Auto Mode attaches only volumes that are tagged with its cluster name. */
-function tagOfDriver({ driver, cluster, clusterNames, awsClusterName, old, snapshot }: NewVolumeFacts): {
+function getAutoModeTag({ driver, cluster, clusterNames, awsClusterName, old, snapshot }: NewVolumeFacts): {
   readonly tags: Readonly<Record<string, string>>;
   readonly warnings: readonly string[];
 } {

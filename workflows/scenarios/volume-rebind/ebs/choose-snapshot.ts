@@ -26,7 +26,7 @@ export interface SnapshotContext {
   /** The cluster's names in tags. */
   readonly clusterNames: readonly string[];
   /** Used to recognise snapshots of an earlier PVC of this name. */
-  readonly life: ClaimLife;
+  readonly life: ClaimIdentity;
 }
 
 /**
@@ -40,12 +40,12 @@ export function chooseSnapshot(
   const { snapshotId, claim } = context;
   const usability = (candidate: SnapshotCandidate): SnapshotChoice | null => {
     const obstacle = snapshotObstacle(candidate, vantage);
-    return obstacle === null ? null : refused(obstacle.code, obstacle.message);
+    return obstacle === null ? null : refuseChoice(obstacle.code, obstacle.message);
   };
   if (snapshotId !== null) {
     const named = candidates.find((candidate) => candidate.snapshotId === snapshotId);
     if (named === undefined || named.state === 'missing' || missing.includes(snapshotId)) {
-      return refused(
+      return refuseChoice(
         'snapshot-unknown',
         `EC2 does not know ${snapshotId} in account ${vantage.accountId}, ${vantage.region}`,
       );
@@ -55,12 +55,12 @@ export function chooseSnapshot(
     const alone = named.matches.every((match) => match === 'named');
     const warning = alone
       ? `only the operator says that ${snapshotId} is of this claim`
-      : otherLife(named, context.life);
-    const doubt = isForeign(named, context.clusterNames) ? namesCluster(named) : null;
+      : explainEarlierClaim(named, context.life);
+    const doubt = isForeign(named, context.clusterNames) ? describeClusterTag(named) : null;
     return { kind: 'chosen', snapshot: named, reason: 'named by the operator', warning, doubt };
   }
   if (candidates.length === 0) {
-    return refused(
+    return refuseChoice(
       'no-snapshot',
       `no snapshot of claim ${claim} was found in account ${vantage.accountId}, ${vantage.region}`,
     );
@@ -68,50 +68,50 @@ export function chooseSnapshot(
   const usable = candidates.filter((candidate) => usability(candidate) === null);
   if (usable.length === 0) {
     const own = candidates.filter((candidate) => !isForeign(candidate, context.clusterNames));
-    return usability(newest(own.length > 0 ? own : candidates)) as SnapshotChoice;
+    return usability(pickNewest(own.length > 0 ? own : candidates)) as SnapshotChoice;
   }
 
   const certain = usable.filter((candidate) => isCertain(candidate, context.clusterNames));
   if (certain.length > 0) {
-    const own = certain.filter((candidate) => otherLife(candidate, context.life) === null);
-    const snapshot = newest(own.length > 0 ? own : certain);
-    const doubt = otherLife(snapshot, context.life);
-    return { kind: 'chosen', snapshot, reason: reasonFor(snapshot, certain.length), warning: null, doubt };
+    const own = certain.filter((candidate) => explainEarlierClaim(candidate, context.life) === null);
+    const snapshot = pickNewest(own.length > 0 ? own : certain);
+    const doubt = explainEarlierClaim(snapshot, context.life);
+    return { kind: 'chosen', snapshot, reason: explainChoice(snapshot, certain.length), warning: null, doubt };
   }
   const choice = chooseUncertain(usable);
-  return choice.kind === 'chosen' ? { ...choice, doubt: otherLife(choice.snapshot, context.life) } : choice;
+  return choice.kind === 'chosen' ? { ...choice, doubt: explainEarlierClaim(choice.snapshot, context.life) } : choice;
 }
 
 /** These match only by tags, none of which names this cluster. */
 function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
-  const best = Math.max(...usable.map(strength));
-  const equals = usable.filter((candidate) => strength(candidate) === best);
+  const best = Math.max(...usable.map(rankMatch));
+  const equals = usable.filter((candidate) => rankMatch(candidate) === best);
   const clusters = new Set(equals.map((candidate) => candidate.clusters.join('+')));
   if (clusters.size > 1) {
     const listed = equals.map(
       ({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster named'})`,
     );
-    return refused('snapshot-ambiguous', `equally good snapshots of different clusters: ${listed.join(', ')}`);
+    return refuseChoice('snapshot-ambiguous', `equally good snapshots of different clusters: ${listed.join(', ')}`);
   }
-  const snapshot = newest(equals);
+  const snapshot = pickNewest(equals);
   const of = snapshot.clusters.join(', ');
-  const chosen = { kind: 'chosen', snapshot, reason: reasonFor(snapshot, equals.length), doubt: null } as const;
+  const chosen = { kind: 'chosen', snapshot, reason: explainChoice(snapshot, equals.length), doubt: null } as const;
   if (of === '') return { ...chosen, warning: null };
   if (best < 2) {
-    return refused(
+    return refuseChoice(
       'snapshot-foreign-cluster',
       `${snapshot.snapshotId} is of a claim of this name, but of cluster ${of}`,
     );
   }
-  return { ...chosen, warning: namesCluster(snapshot) };
+  return { ...chosen, warning: describeClusterTag(snapshot) };
 }
 
-function namesCluster({ snapshotId, clusters }: SnapshotCandidate): string {
+function describeClusterTag({ snapshotId, clusters }: SnapshotCandidate): string {
   return `${snapshotId} carries the name of cluster ${clusters.join(' or ')}`;
 }
 
 /** 3: the same volume. 2: a PV with a unique name. 1: a PVC of the same name, in any cluster. */
-function strength(candidate: SnapshotCandidate): number {
+function rankMatch(candidate: SnapshotCandidate): number {
   const { matches, tags } = candidate;
   const has = (match: SnapshotMatch) => matches.includes(match);
   if (isOfVolume(candidate)) return 3;
@@ -122,11 +122,11 @@ function strength(candidate: SnapshotCandidate): number {
 function isCertain(candidate: SnapshotCandidate, ours: readonly string[]): boolean {
   const { clusters } = candidate;
   if (clusters.length > 0) return clusters.some((name) => ours.includes(name));
-  return strength(candidate) >= 2;
+  return rankMatch(candidate) >= 2;
 }
 
 /** Copies sort after all originals, because the age of their data is unknown. */
-function newest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate {
+function pickNewest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate {
   const later = (left: string | null, right: string | null) => (right ?? '').localeCompare(left ?? '');
   const sorted = candidates.toSorted(
     (left, right) => later(dataTime(left), dataTime(right)) || later(left.startedAt, right.startedAt),
@@ -134,7 +134,7 @@ function newest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate {
   return sorted[0] as SnapshotCandidate;
 }
 
-const inWords: Readonly<Record<SnapshotMatch, string>> = {
+const matchLabels: Readonly<Record<SnapshotMatch, string>> = {
   named: 'named by the operator',
   'volume-id': 'taken of the lost volume',
   'backed-up-volume': 'which AWS Backup took of the lost volume',
@@ -144,18 +144,18 @@ const inWords: Readonly<Record<SnapshotMatch, string>> = {
   'velero-pv': 'tagged by Velero with the PersistentVolume',
 };
 
-function reasonFor({ matches, tags }: SnapshotCandidate, of: number): string {
-  const how = matches.map((match) => inWords[match]).join(', ');
+function explainChoice({ matches, tags }: SnapshotCandidate, of: number): string {
+  const how = matches.map((match) => matchLabels[match]).join(', ');
   const maker = snapshotMaker(tags);
   return `newest completed of ${of}; ${how}${maker === 'unknown' ? '' : `; made by ${snapshotMakers[maker]}`}`;
 }
 
-function refused(code: RefusalCode, message: string): SnapshotChoice {
+function refuseChoice(code: RefusalCode, message: string): SnapshotChoice {
   return { kind: 'refused', code, message };
 }
 
 /** Identifies the current or last PVC, whose name may have been used before for other data. */
-export interface ClaimLife {
+export interface ClaimIdentity {
   /** Null if the PVC was deleted. */
   readonly claimCreatedAt: string | null;
   readonly pvName: string | null;
@@ -166,9 +166,9 @@ export interface ClaimLife {
  * Why a snapshot may belong to an earlier PVC of the same name, or null. PVC names are unique at any time, so a
  * snapshot taken during this PVC's lifetime belongs to it, whichever volume it had. Pure.
  */
-export function otherLife(
+export function explainEarlierClaim(
   { snapshotId, matches, startedAt, tags, volumeId }: SnapshotCandidate,
-  life: ClaimLife,
+  life: ClaimIdentity,
 ): string | null {
   const samePv = matches.includes('created-for-pv') || matches.includes('velero-pv');
   if (

@@ -4,14 +4,14 @@ import type { Consumer } from '../../../../activities/kubernetes/workloads/contr
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { standingOf } from '../claim-plan.ts';
+import { getClaimLifecycle } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
-import { cameBackEmpty, namesInTags } from './other-volumes.ts';
-import { fromSnapshot } from './snapshot-source.ts';
-import { judgeLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
+import { explainIfRecreatedEmpty, listClusterTagNames } from './other-volumes.ts';
+import { chooseSnapshotSource } from './snapshot-source.ts';
+import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
 /**
  * Prefers an existing volume to any snapshot, because it loses no data. Only `force` skips an existing volume, and the
@@ -21,42 +21,46 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
   const { input } = admitted;
   const { force = false, volumeId } = input;
   const { claim, volume, consumers } = facts.cluster;
-  const current = judgeLoss(facts.ec2Volume, volume?.zone ?? null);
+  const current = classifyLoss(facts.ec2Volume, volume?.zone ?? null);
   // A manually recreated PVC may name a PV that is still reserved for the earlier PVC, and then never binds.
   const reserved = volume?.claimUid ?? null;
-  const inPlace = standingOf(claim) === 'bound' && volume !== null && (reserved === null || reserved === claim?.uid);
+  const inPlace =
+    getClaimLifecycle(claim) === 'bound' && volume !== null && (reserved === null || reserved === claim?.uid);
   if (inPlace && current.kind === 'alive' && (!force || volumeId === facts.ec2Volume?.volumeId)) {
     const impaired = facts.ec2Volume && refuseImpaired(facts.ec2Volume, input);
     if (impaired) return impaired;
     const health = facts.ec2Volume && describeHealth(facts.ec2Volume);
-    const [emptied, held] = [cameBackEmpty(facts, namesInTags(admitted, facts)), stillHeld(consumers)];
+    const [emptied, held] = [
+      explainIfRecreatedEmpty(facts, listClusterTagNames(admitted, facts)),
+      describeHeldWorkloads(consumers),
+    ];
     const message = `${current.basis}${health ? `, but ${health}` : ''}${emptied}${held}`;
     if (emptied !== '') return stopWithRefusal('claim-perhaps-emptied', message);
     if (held !== '') return stopWithRefusal('workload-still-held', message);
     if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
     return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
   }
-  if (volumeId !== undefined) return namedVolume(volumeId, facts, admitted);
+  if (volumeId !== undefined) return chooseNamedVolume(volumeId, facts, admitted);
   // Runs that started before the search for all volumes use only the known volume.
   if (volume !== null || facts.volumes === undefined) {
     return current.kind === 'alive' && !force && facts.ec2Volume !== null
-      ? bindAgain(facts.ec2Volume, 'its PersistentVolume names it', [], facts, admitted)
-      : fromSnapshot(admitted, facts, facts.ec2Volume);
+      ? rebindVolume(facts.ec2Volume, 'its PersistentVolume names it', [], facts, admitted)
+      : chooseSnapshotSource(admitted, facts, facts.ec2Volume);
   }
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
   if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
-  if (choice?.kind === 'chosen') return bindAgain(choice.volume, choice.reason, choice.doubts, facts, admitted);
+  if (choice?.kind === 'chosen') return rebindVolume(choice.volume, choice.reason, choice.doubts, facts, admitted);
   // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
-  return fromSnapshot(admitted, facts, current.kind === 'alive' && !force ? null : facts.ec2Volume);
+  return chooseSnapshotSource(admitted, facts, current.kind === 'alive' && !force ? null : facts.ec2Volume);
 }
 
-function namedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<VolumeRebindInput>): SourceChoice {
+function chooseNamedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<VolumeRebindInput>): SourceChoice {
   const volume = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId);
   if (volume === undefined)
-    return stopWithRefusal('volume-unknown', `EC2 does not know ${volumeId}${whereAsked(facts)}`);
-  const { kind, basis } = judgeLoss(volume, null);
+    return stopWithRefusal('volume-unknown', `EC2 does not know ${volumeId}${describeSearchScope(facts)}`);
+  const { kind, basis } = classifyLoss(volume, null);
   if (kind !== 'alive') return stopWithRefusal('volume-unknown', basis);
-  const choice = bindAgain(volume, 'named by the operator', [], facts, admitted);
+  const choice = rebindVolume(volume, 'named by the operator', [], facts, admitted);
   if (choice.kind !== 'volume') return choice;
   const alone = volume.matches.every((match) => match === 'named');
   const word = `only the operator says that ${volumeId} is of this claim`;
@@ -64,7 +68,7 @@ function namedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<Vo
 }
 
 /** Rebinds the volume only if nothing else uses it. */
-function bindAgain(
+function rebindVolume(
   own: VolumeFacts,
   reason: string,
   doubts: readonly string[],
@@ -75,12 +79,12 @@ function bindAgain(
   const { volumeId, sourceSnapshotId, tags } = own;
   const impaired = facts.ec2Volume?.volumeId === volumeId && refuseImpaired(facts.ec2Volume, input);
   if (impaired) return impaired;
-  const use = exclusivity(own, facts.volumeUsers, facts.cluster.volume?.name ?? null);
+  const use = checkExclusivity(own, facts.volumeUsers, facts.cluster.volume?.name ?? null);
   if (use.kind === 'taken')
     return stopWithRefusal('volume-shared', `${volumeId} has its data, but it is used by ${use.by}`);
   const { clusters = [] } = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId) ?? {};
   const foreign = clusters.length > 0 && !listOwnNames(cluster, settings).some((name) => clusters.includes(name));
-  const loss = judgeLoss(own, null);
+  const loss = classifyLoss(own, null);
   return {
     kind: 'volume',
     own,
@@ -107,7 +111,7 @@ function bindAgain(
   };
 }
 
-function whereAsked({ volumes }: RebindFacts): string {
+function describeSearchScope({ volumes }: RebindFacts): string {
   return volumes === undefined ? '' : ` in account ${volumes.vantage.accountId}, ${volumes.vantage.region}`;
 }
 
@@ -121,7 +125,7 @@ export type Exclusivity =
  * Checks that no other PV refers to the volume and no instance outside the cluster has it attached. Kubernetes would
  * bind it twice without an error, and two databases would write to it. Pure.
  */
-export function exclusivity(
+export function checkExclusivity(
   { volumeId, attachments }: VolumeFacts,
   users: VolumeUsers | undefined,
   ownObject: string | null,
@@ -129,7 +133,7 @@ export function exclusivity(
   // Runs that started before this check skip it.
   if (users === undefined) return { kind: 'free', doubts: [] };
   const other = users.objects.find((user) => user.volumeId === volumeId && user.name !== ownObject);
-  if (other !== undefined) return { kind: 'taken', by: inWords(other) };
+  if (other !== undefined) return { kind: 'taken', by: describeVolumeUser(other) };
   const doubts = (users.skipped ?? []).map(
     (member) => `a PersistentVolume could not be read, and may stand for ${volumeId}: ${member}`,
   );
@@ -145,7 +149,7 @@ export function exclusivity(
   return { kind: 'free', doubts };
 }
 
-function inWords({ name, phase, claim, reclaimPolicy }: VolumeUser): string {
+function describeVolumeUser({ name, phase, claim, reclaimPolicy }: VolumeUser): string {
   const object = `PersistentVolume ${name}`;
   if (phase === 'Bound' && claim !== null) return `claim ${claim.namespace}/${claim.name}, through ${object}`;
   const retain =
@@ -159,7 +163,7 @@ function inWords({ name, phase, claim, reclaimPolicy }: VolumeUser): string {
  * Advice for workloads that a terminated recovery left stopped after it had replaced the volume. Empty if there are
  * none. Pure.
  */
-export function stillHeld(consumers: readonly Consumer[]): string {
+export function describeHeldWorkloads(consumers: readonly Consumer[]): string {
   const workloads = consumers
     .filter(({ heldBy }) => heldBy.length > 0)
     .map(({ kind, namespace, name, replicas, heldBy, reconcilers }) => {

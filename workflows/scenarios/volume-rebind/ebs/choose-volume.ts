@@ -17,7 +17,7 @@ export type VolumeChoice =
   | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
 
 /** Existing volumes, attached or not, newest first. */
-export function livingVolumes({ volumes }: Pick<RebindFacts, 'volumes'>): readonly VolumeCandidate[] {
+export function listExistingVolumes({ volumes }: Pick<RebindFacts, 'volumes'>): readonly VolumeCandidate[] {
   return volumes?.candidates.filter(({ state }) => state === 'available' || state === 'in-use') ?? [];
 }
 
@@ -26,23 +26,23 @@ export function livingVolumes({ volumes }: Pick<RebindFacts, 'volumes'>): readon
  * because it may be reused or exist in other clusters. Equally likely candidates are refused. Pure.
  */
 export function chooseVolume(facts: RebindFacts, clusterNames: readonly string[]): VolumeChoice {
-  const living = livingVolumes(facts);
+  const living = listExistingVolumes(facts);
   const pvName = facts.cluster.claim?.volumeName ?? null;
   if (pvName !== null) {
-    const own = living.filter((volume) => pvNamesOf(volume).includes(pvName));
+    const own = living.filter((volume) => listTaggedPvNames(volume).includes(pvName));
     const unique = isGeneratedName(pvName);
     const doubts = () => (unique ? [] : [`an earlier PersistentVolume may have been called ${pvName} as well`]);
-    if (own.length > 0) return oneOf(own, facts, `it was made for PersistentVolume ${pvName}`, doubts);
+    if (own.length > 0) return pickVolume(own, facts, `it was made for PersistentVolume ${pvName}`, doubts);
   }
   const likely = living
     // The PVC names its PV, so a volume created for another PV belonged to an earlier PVC.
-    .filter((volume) => pvName === null || pvNamesOf(volume).length === 0)
+    .filter((volume) => pvName === null || listTaggedPvNames(volume).length === 0)
     .filter(({ clusters }) => clusters.length === 0 || clusters.some((name) => clusterNames.includes(name)));
   if (likely.length === 0) return { kind: 'none' };
-  return oneOf(likely, facts, 'it is the only one that belongs to a claim of this name', doubtsOf);
+  return pickVolume(likely, facts, 'it is the only one that belongs to a claim of this name', listOwnershipDoubts);
 }
 
-function doubtsOf({ volumeId, clusters, matches }: VolumeCandidate): readonly string[] {
+function listOwnershipDoubts({ volumeId, clusters, matches }: VolumeCandidate): readonly string[] {
   return [
     ...(clusters.length > 0 ? [] : [`no tag of ${volumeId} names a cluster, and others may have a claim of this name`]),
     ...(matches.includes('created-for-claim')
@@ -51,7 +51,7 @@ function doubtsOf({ volumeId, clusters, matches }: VolumeCandidate): readonly st
   ];
 }
 
-function oneOf(
+function pickVolume(
   volumes: readonly VolumeCandidate[],
   facts: RebindFacts,
   reason: string,
@@ -59,7 +59,7 @@ function oneOf(
 ): VolumeChoice {
   const [only, ...others] = volumes;
   if (only !== undefined && others.length === 0) return { kind: 'chosen', volume: only, reason, doubts: doubts(only) };
-  const saved = savedOne(volumes, facts);
+  const saved = findSavedVolume(volumes, facts);
   if (saved !== null) {
     return { kind: 'chosen', volume: saved, reason: 'the newest saved definition names it', doubts: doubts(saved) };
   }
@@ -71,7 +71,7 @@ function oneOf(
 }
 
 /** The volume in the saved definition, unless a newer volume may have replaced it. */
-function savedOne(volumes: readonly VolumeCandidate[], { saved, savedAt }: RebindFacts): VolumeCandidate | null {
+function findSavedVolume(volumes: readonly VolumeCandidate[], { saved, savedAt }: RebindFacts): VolumeCandidate | null {
   const known = knownVolumeId(null, saved);
   const volume = volumes.find(({ volumeId }) => volumeId === known?.volumeId);
   if (volume === undefined || !savedAt) return null;
@@ -83,7 +83,7 @@ function savedOne(volumes: readonly VolumeCandidate[], { saved, savedAt }: Rebin
 }
 
 /** The PV names in the volume's tags. */
-export function pvNamesOf({ tags }: Pick<VolumeCandidate, 'tags'>): readonly string[] {
+export function listTaggedPvNames({ tags }: Pick<VolumeCandidate, 'tags'>): readonly string[] {
   const inTree = /^kubernetes-dynamic-(.+)$/.exec(tags.Name ?? '')?.[1];
   const names = [
     tags['kubernetes.io/created-for/pv/name'],

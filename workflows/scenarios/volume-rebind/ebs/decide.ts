@@ -5,24 +5,24 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import {
-  claimDefinition,
-  databaseOf,
   definitionsToSave,
-  oldVolumeOf,
-  ownersLeftOut,
-  standingOf,
+  findClaimDefinition,
+  findDatabase,
+  getClaimLifecycle,
+  getOldVolume,
+  warnOfDroppedOwners,
 } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
-import type { EbsWork, RebindFacts, RebindWork } from '../model.ts';
+import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
+import type { EbsPlanData, RebindFacts, RebindPlanData } from '../model.ts';
 import { quiesce } from '../quiesce.ts';
 import { type StorageRoute, savedVolume } from '../storage.ts';
 import { assembleVolume } from './assemble-volume.ts';
 import { chooseSource } from './choose-source.ts';
-import { pvNamesOf } from './choose-volume.ts';
+import { listTaggedPvNames } from './choose-volume.ts';
 import { describeHealth } from './impaired.ts';
-import { namesInTags } from './other-volumes.ts';
-import { newestCondition } from './passed-over.ts';
+import { listClusterTagNames } from './other-volumes.ts';
+import { newestCondition } from './skipped-snapshots.ts';
 import type { FoundSource } from './source-choice.ts';
 
 /** Plans a new EBS volume from a snapshot, or rebinds the existing volume if only the PV or PVC was deleted. Pure. */
@@ -31,13 +31,13 @@ export function decideEbs(
   facts: RebindFacts,
   { driver }: Extract<StorageRoute, { kind: 'ebs' }>,
   now: number,
-): Verdict<RebindWork> {
+): Verdict<RebindPlanData> {
   const { input, settings } = admitted;
   const { namespace, pvc, force = false } = input;
   const { cluster: observed, saved } = facts;
   const { claim, volume, zones, consumers } = observed;
   const target = `claim ${namespace}/${pvc}`;
-  const lifecycle = standingOf(claim);
+  const lifecycle = getClaimLifecycle(claim);
   const chosen = chooseSource(admitted, facts);
   if (chosen.kind === 'stop') return { ...chosen.verdict, message: `${target}: ${chosen.verdict.message}` };
   const { own, snapshot, loss } = chosen;
@@ -45,24 +45,24 @@ export function decideEbs(
   const stop = quiesce(consumers, claim?.accessModes ?? [], lifecycle === 'going');
   if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
 
-  const found = claimDefinition(namespace, pvc, observed, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
+  const found = findClaimDefinition(namespace, pvc, observed, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
   if (found === null) {
     return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
   }
   const originalZone = volume?.zone ?? own?.zone ?? null;
   const placed =
     chosen.kind === 'volume'
-      ? zoneOfVolume(zones, own?.zone ?? '', input.zone ?? null)
+      ? keepVolumeZone(zones, own?.zone ?? '', input.zone ?? null)
       : chooseZone(zones, originalZone, input.zone ?? null);
   if (placed.kind === 'refused')
     return { kind: 'refuse', code: 'no-schedulable-zone', message: `${target}: ${placed.message}` };
   const { zone } = placed;
 
-  const name = volumeName(facts, namespace, pvc, chosen);
+  const name = choosePvName(facts, namespace, pvc, chosen);
   const assembled = assembleVolume(
     {
       cluster: input.cluster,
-      clusterNames: namesInTags(admitted, facts),
+      clusterNames: listClusterTagNames(admitted, facts),
       awsClusterName: settings.awsClusterName,
       namespace,
       claimName: pvc,
@@ -77,7 +77,7 @@ export function decideEbs(
   );
   const { source, volumeObject, smallerRequest, attributes } = assembled;
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
-  const work: EbsWork = {
+  const work: EbsPlanData = {
     cluster: input.cluster,
     region: settings.region,
     bucket: settings.artefactBucket,
@@ -94,21 +94,21 @@ export function decideEbs(
           replaceUid: claim?.uid ?? null,
         },
     undoClaim: null,
-    oldVolume: oldVolumeOf(observed),
+    oldVolume: getOldVolume(observed),
     volumeObject,
     source,
     ...(attributes !== undefined && { attributes }),
     workloads: stop.workloads,
     save: definitionsToSave(facts),
-    database: databaseOf(facts),
+    database: findDatabase(facts),
     dataFrom: snapshot === null ? 'now' : (dataTime(snapshot) ?? 'unknown'),
   };
-  const draft = draftOf({
-    summary: summaryOf(target, source, assembled.basis, placed),
+  const draft = draftPlan({
+    summary: summarizePlan(target, source, assembled.basis, placed),
     recoveryPoint:
       snapshot === null
         ? { seconds: 0, basis: `the volume itself is there: ${loss.basis}` }
-        : recoveryPointOf(snapshot.snapshotId, dataTime(snapshot), now),
+        : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
     doubts: chosen.doubts,
     conditions: chosen.kind === 'snapshot' ? [newestCondition(chosen.passedOver)] : [],
     targetSeconds: settings.targets.recoveryPointSeconds,
@@ -125,7 +125,7 @@ export function decideEbs(
       placed.warning,
       placed.moved ? `the volume moves from zone ${originalZone} to ${zone}: ${placed.reason}` : null,
       keeps ? null : `the claim is recreated from ${found.basis}; its uid changes`,
-      keeps ? null : ownersLeftOut(found.definition),
+      keeps ? null : warnOfDroppedOwners(found.definition),
       loss.kind === 'lost'
         ? null
         : force
@@ -140,20 +140,20 @@ export function decideEbs(
 }
 
 /** A surviving PVC names its PV, so that name must be kept. Otherwise the old name is reused if known. */
-function volumeName(facts: RebindFacts, namespace: string, pvc: string, source: FoundSource): string {
+function choosePvName(facts: RebindFacts, namespace: string, pvc: string, source: FoundSource): string {
   const { claim, volume } = facts.cluster;
   const known = volume?.name ?? claim?.volumeName ?? savedVolume(facts.saved)?.metadata.name;
   if (known) return known;
   if (claim !== null) return `pvc-${claim.uid}`;
   const { own, snapshot } = source;
-  const tagged = pvNamesOf(snapshot ?? own ?? { tags: {} }).find((tag) => subdomain.accepts(tag));
+  const tagged = listTaggedPvNames(snapshot ?? own ?? { tags: {} }).find((tag) => subdomain.accepts(tag));
   const mark = (snapshot?.snapshotId ?? own?.volumeId ?? '').replace(/^(snap|vol)-/, '');
   return tagged ?? `rekindle-${namespace}-${pvc}-${mark}`.slice(0, 253);
 }
 
-function summaryOf(
+function summarizePlan(
   target: string,
-  source: EbsWork['source'],
+  source: EbsPlanData['source'],
   basis: string | null,
   { zone, reason }: { readonly zone: string; readonly reason: string },
 ): string {
@@ -180,7 +180,7 @@ export type ZoneChoice =
 export function chooseZone(fits: readonly ZoneFit[], original: string | null, requested: string | null): ZoneChoice {
   if (requested !== null) {
     const moved = original !== null && original !== requested;
-    return { kind: 'chosen', zone: requested, reason: 'asked for', moved, warning: withoutNodes(fits, requested) };
+    return { kind: 'chosen', zone: requested, reason: 'asked for', moved, warning: warnIfNoNodes(fits, requested) };
   }
   const there = fits.find(({ zone }) => zone === original);
   if (there !== undefined && there.fittingNodes > 0) {
@@ -190,7 +190,7 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, re
     .filter(({ fittingNodes }) => fittingNodes > 0)
     .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
   if (best === undefined)
-    return { kind: 'refused', message: `no zone has a node that takes the pods; ${describe(fits)}` };
+    return { kind: 'refused', message: `no zone has a node that takes the pods; ${describeZones(fits)}` };
   const count = `${best.fittingNodes} nodes there take the pods`;
   if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning: null };
   const why = there === undefined ? 'it has no node' : there.reasons.join(', ');
@@ -204,18 +204,18 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, re
 }
 
 /** An existing volume cannot change its zone. Pure. */
-export function zoneOfVolume(
+export function keepVolumeZone(
   fits: readonly ZoneFit[],
   zone: string,
   requested: string | null,
 ): ZoneChoice & { kind: 'chosen' } {
   const elsewhere =
     requested !== null && requested !== zone ? `the volume stays in ${zone}: it cannot move to ${requested}` : null;
-  const warning = elsewhere ?? withoutNodes(fits, zone);
+  const warning = elsewhere ?? warnIfNoNodes(fits, zone);
   return { kind: 'chosen', zone, reason: 'the volume lies there', moved: false, warning };
 }
 
-function withoutNodes(fits: readonly ZoneFit[], wanted: string): string | null {
+function warnIfNoNodes(fits: readonly ZoneFit[], wanted: string): string | null {
   const fit = fits.find(({ zone }) => zone === wanted);
   if (fit !== undefined && fit.fittingAlone > 0) return null;
   const why = fit === undefined ? 'it has none' : fit.reasons.join(', ');
@@ -223,7 +223,7 @@ function withoutNodes(fits: readonly ZoneFit[], wanted: string): string | null {
 }
 
 /** Describes why no zone can run the pods. */
-function describe(fits: readonly ZoneFit[]): string {
+function describeZones(fits: readonly ZoneFit[]): string {
   if (fits.length === 0) return 'the cluster has no node with a zone';
   return fits.map(({ zone, nodes, reasons }) => `${zone}: none of ${nodes} nodes (${reasons.join(', ')})`).join('; ');
 }

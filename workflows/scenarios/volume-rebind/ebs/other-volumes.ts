@@ -1,20 +1,20 @@
 import type { SnapshotCandidate, SnapshotMatch, VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
-import { agreedName, clustersOf, listOwnNames } from '../../../../contracts/cluster-tags.ts';
+import { clustersOf, inferClusterName, listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
-import { describeVolume, livingVolumes } from './choose-volume.ts';
+import { describeVolume, listExistingVolumes } from './choose-volume.ts';
 
 /** Up to five existing volumes, other than the current one, that are tagged with the PVC's name. */
-export function otherVolumes(facts: RebindFacts, ownId: string | null): readonly VolumeCandidate[] {
-  return livingVolumes(facts)
+export function listOtherVolumes(facts: RebindFacts, ownId: string | null): readonly VolumeCandidate[] {
+  return listExistingVolumes(facts)
     .filter(({ volumeId, matches }) => volumeId !== ownId && matches.some((match) => match !== 'named'))
     .slice(0, 5);
 }
 
 /** A suffix for a refusal that names volumes which may hold the data. Empty if there are none. */
-export function orBindVolume(facts: RebindFacts, ownId: string | null): string {
-  const others = otherVolumes(facts, ownId);
+export function suggestOtherVolumes(facts: RebindFacts, ownId: string | null): string {
+  const others = listOtherVolumes(facts, ownId);
   if (others.length === 0) return '';
   const verb = others.length === 1 ? 'exists and carries' : 'exist and carry';
   return `. But ${others.map(describeVolume).join(', ')} ${verb} the name of the claim: to bind it to one, start again with volumeId`;
@@ -24,14 +24,14 @@ export function orBindVolume(facts: RebindFacts, ownId: string | null): string {
  * A PVC that its StatefulSet recreated is bound to an empty volume and looks healthy. A previous volume or snapshot
  * that is older than the PVC reveals this. `ours`: this cluster's names in tags.
  */
-export function cameBackEmpty(facts: RebindFacts, ours: readonly string[]): string {
+export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly string[]): string {
   const { cluster, ec2Snapshots, ec2Volume } = facts;
   const created = cluster.claim?.createdAt ?? null;
   // A volume created from a snapshot is not empty.
   if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return '';
   const before = (time: string | null) => time !== null && Date.parse(time) < Date.parse(created);
   const again = 'if it was deleted and came back empty, start again with force and';
-  const volume = otherVolumes(facts, ec2Volume?.volumeId ?? null).find(({ createdAt }) => before(createdAt));
+  const volume = listOtherVolumes(facts, ec2Volume?.volumeId ?? null).find(({ createdAt }) => before(createdAt));
   if (volume !== undefined) {
     return `. The claim (${created}) is younger than ${describeVolume(volume)}, which carries its name: ${again} volumeId ${volume.volumeId}`;
   }
@@ -50,14 +50,14 @@ export function cameBackEmpty(facts: RebindFacts, ours: readonly string[]): stri
  * lost volume or its snapshots, or else the inventory name. Other inventory clusters are excluded, because Velero
  * keeps the source's name on restored volumes unless `AWS_CLUSTER_NAME` is set. Pure.
  */
-export function namesInTags(
+export function listClusterTagNames(
   { input: { cluster }, settings }: Admitted<VolumeRebindInput>,
   { ec2Volume, volumeIdBasis, ec2Snapshots }: Pick<RebindFacts, 'ec2Volume' | 'volumeIdBasis' | 'ec2Snapshots'>,
 ): readonly string[] {
   const { awsClusterName, otherClusters = [] } = settings;
   // A volume that is known only from a snapshot may belong to another cluster.
   const ofVolume = volumeIdBasis === 'snapshot' ? [] : clustersOf(ec2Volume?.tags ?? {});
-  const bySnapshots = agreedName((ec2Snapshots?.candidates ?? []).filter(isOfVolume), otherClusters);
+  const bySnapshots = inferClusterName((ec2Snapshots?.candidates ?? []).filter(isOfVolume), otherClusters);
   const tagged = new Set([...ofVolume, ...bySnapshots]);
   const ours = [...tagged].filter((name) => !otherClusters.includes(name));
   if (awsClusterName !== undefined) return [...new Set([...listOwnNames(cluster, settings), ...ours])];

@@ -6,12 +6,12 @@ import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
 import { chooseSnapshot, type SnapshotChoice, type SnapshotContext } from './choose-snapshot.ts';
 import { describeVolume } from './choose-volume.ts';
-import { namesInTags, orBindVolume, otherVolumes } from './other-volumes.ts';
-import { passedOver, waysLeft } from './passed-over.ts';
-import { judgeLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
+import { listClusterTagNames, listOtherVolumes, suggestOtherVolumes } from './other-volumes.ts';
+import { listSkippedSnapshots, suggestOtherSnapshots } from './skipped-snapshots.ts';
+import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
 /** Chooses a snapshot after the PVC's volume was lost or given up. `own` is that volume, if known. Pure. */
-export function fromSnapshot(
+export function chooseSnapshotSource(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
   own: VolumeFacts | null,
@@ -19,13 +19,13 @@ export function fromSnapshot(
   const { input } = admitted;
   const { force = false, snapshotId } = input;
   const { volume } = facts.cluster;
-  const loss = judgeLoss(own, volume?.zone ?? null);
-  const ours = namesInTags(admitted, facts);
+  const loss = classifyLoss(own, volume?.zone ?? null);
+  const ours = listClusterTagNames(admitted, facts);
   const choice = choose(admitted, facts);
-  const others = otherVolumes(facts, own?.volumeId ?? null);
+  const others = listOtherVolumes(facts, own?.volumeId ?? null);
   if (choice.kind === 'refused') {
-    const ways = waysLeft(choice.message, snapshotId ?? null, facts, ours);
-    return stopWithRefusal(choice.code, `${choice.message}${orBindVolume(facts, own?.volumeId ?? null)}${ways}`);
+    const ways = suggestOtherSnapshots(choice.message, snapshotId ?? null, facts, ours);
+    return stopWithRefusal(choice.code, `${choice.message}${suggestOtherVolumes(facts, own?.volumeId ?? null)}${ways}`);
   }
   if (loss.kind === 'unknown' && !force && (volume !== null || own !== null)) {
     return stopWithRefusal('volume-state-unknown', loss.basis);
@@ -46,12 +46,12 @@ export function fromSnapshot(
     own,
     snapshot,
     loss,
-    reason: `${loss.basis}${basisInWords(facts, own)}; ${snapshot.snapshotId}: ${choice.reason}`,
+    reason: `${loss.basis}${describeVolumeIdSource(facts, own)}; ${snapshot.snapshotId}: ${choice.reason}`,
     doubts: [
       ...(doubt === null ? [] : [doubt]),
       ...(asked ? [] : newer.map((other) => `${describeVolume(other)} exists and may have newer data of the claim`)),
     ],
-    passedOver: passedOver(snapshot, facts, ours),
+    passedOver: listSkippedSnapshots(snapshot, facts, ours),
     warnings: [
       ...(warning === null ? [] : [warning]),
       ...(snapshot.volumeId === unrelatedVolume
@@ -72,16 +72,16 @@ function choose(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): Snap
   if (ec2Snapshots === null) {
     return { kind: 'refused', code: 'no-snapshot', message: 'EC2 was not asked for snapshots' };
   }
-  return chooseSnapshot(facts.fetched ?? ec2Snapshots, snapshotContextOf(admitted, facts));
+  return chooseSnapshot(facts.fetched ?? ec2Snapshots, buildSnapshotContext(admitted, facts));
 }
 
-export function snapshotContextOf(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotContext {
+export function buildSnapshotContext(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotContext {
   const { input } = admitted;
   const { cluster, ec2Volume, volumeIdBasis } = facts;
   return {
     claim: `${input.namespace}/${input.pvc}`,
     snapshotId: input.snapshotId ?? null,
-    clusterNames: namesInTags(admitted, facts),
+    clusterNames: listClusterTagNames(admitted, facts),
     life: {
       claimCreatedAt: cluster.claim?.createdAt ?? null,
       pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
@@ -92,7 +92,7 @@ export function snapshotContextOf(admitted: Admitted<VolumeRebindInput>, facts: 
 }
 
 /** Names the record that identified the volume, because the volume may have been replaced since. */
-function basisInWords({ volumeIdBasis, savedAt }: RebindFacts, own: VolumeFacts | null): string {
+function describeVolumeIdSource({ volumeIdBasis, savedAt }: RebindFacts, own: VolumeFacts | null): string {
   if (own === null || volumeIdBasis === null || volumeIdBasis === 'PersistentVolume') return '';
   return volumeIdBasis === 'snapshot'
     ? ', which a snapshot of the claim names'

@@ -1,11 +1,11 @@
 import type { SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
-import type { RebindWork } from '../model.ts';
+import type { RebindPlanData } from '../model.ts';
 
-import type { PassedOver } from './passed-over.ts';
+import type { SkippedSnapshot } from './skipped-snapshots.ts';
 
-interface Found {
+interface ChoiceDetails {
   /** For display. */
   readonly reason: string;
   readonly loss: Loss;
@@ -16,15 +16,15 @@ interface Found {
 
 /** The source of the PVC's data. */
 export type SourceChoice =
-  | (Found & { readonly kind: 'volume'; readonly own: VolumeFacts; readonly snapshot: null })
+  | (ChoiceDetails & { readonly kind: 'volume'; readonly own: VolumeFacts; readonly snapshot: null })
   /** `own`: the lost volume according to EC2; null if its id is unknown. */
-  | (Found & {
+  | (ChoiceDetails & {
       readonly kind: 'snapshot';
       readonly own: VolumeFacts | null;
       readonly snapshot: SnapshotCandidate;
-      readonly passedOver: readonly PassedOver[];
+      readonly passedOver: readonly SkippedSnapshot[];
     })
-  | { readonly kind: 'stop'; readonly verdict: Exclude<Verdict<RebindWork>, { readonly kind: 'proceed' }> };
+  | { readonly kind: 'stop'; readonly verdict: Exclude<Verdict<RebindPlanData>, { readonly kind: 'proceed' }> };
 
 export type FoundSource = Exclude<SourceChoice, { readonly kind: 'stop' }>;
 
@@ -42,7 +42,7 @@ export type Loss =
  * "Not found" confirms a loss only in the region of the volume's zone. An attached or available volume is alive,
  * whatever the state of its PVC. `zone` is the volume's zone according to the cluster.
  */
-export function judgeLoss(volume: VolumeFacts | null, zone: string | null): Loss {
+export function classifyLoss(volume: VolumeFacts | null, zone: string | null): Loss {
   if (volume === null) return { kind: 'unknown', basis: 'there is no record of which volume it was' };
   const { volumeId, state, vantage } = volume;
   const where = `account ${vantage.accountId}, ${vantage.region}`;

@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/workflow';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
-import { makeVolume } from '../../../shared/volumes/make-volume.ts';
+import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
 import {
   deleteRecoveryVolume,
   recreateClaim,
@@ -10,12 +10,12 @@ import {
 } from '../../../shared/volumes/proxies.ts';
 import { recreateClaimInput, restoreClaimInput, restoreVolumeInput, swapInput } from '../effects.ts';
 import { toLineageTags } from '../lineage/record.ts';
-import type { DataSource, EbsWork, RebindMemory } from '../model.ts';
+import type { DataSource, EbsPlanData, RebindStepState } from '../model.ts';
 import { claimTarget } from '../model.ts';
 
 export function createVolume(
-  work: EbsWork,
-  memory: RebindMemory,
+  work: EbsPlanData,
+  memory: RebindStepState,
   context: ScenarioContext,
   { volume }: Extract<DataSource, { kind: 'ebs-snapshot' }>,
 ): Step {
@@ -41,7 +41,7 @@ export function createVolume(
       },
     },
     run: async () => {
-      const made = await makeVolume(
+      const made = await createAvailableVolume(
         { ...volume, ...ours, ...lineage, snapshotId: memory.fetchedId ?? volume.snapshotId },
         memory,
         context,
@@ -53,7 +53,7 @@ export function createVolume(
 }
 
 /** Only if the PVC was deleted. The new PVC names the PV, so no driver provisions another volume. */
-export function claimSteps(work: EbsWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+export function claimSteps(work: EbsPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   const input = recreateClaimInput(work, context, null);
   if (input === null) return [];
   return [
@@ -79,7 +79,7 @@ export function claimSteps(work: EbsWork, memory: RebindMemory, context: Scenari
 }
 
 /** The new PV has the same name and the PVC's uid in its claimRef, so the PVC rebinds without being deleted. */
-export function swapVolumeObject(work: EbsWork, memory: RebindMemory, context: ScenarioContext): Step {
+export function swapVolumeObject(work: EbsPlanData, memory: RebindStepState, context: ScenarioContext): Step {
   const { oldVolume, source } = work;
   const undo = restoreVolumeInput(work, context);
   return {

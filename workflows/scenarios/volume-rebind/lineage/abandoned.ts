@@ -1,9 +1,9 @@
 /** Data that a rollback gave up: how it is recognised, and how a recovery adds to the record. Pure. */
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { namesInTags } from '../ebs/other-volumes.ts';
-import { judgeLoss } from '../ebs/source-choice.ts';
-import type { RebindFacts, RebindWork } from '../model.ts';
+import { listClusterTagNames } from '../ebs/other-volumes.ts';
+import { classifyLoss } from '../ebs/source-choice.ts';
+import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { type AbandonedData, type ParsedLineage, parseLineageTags, type RestorePoint, readLineage } from './record.ts';
 import { epoch, excludePoints, findCurrentVolume, listOwnEbsSnapshots, listPoints, timeOf } from './restore-points.ts';
 
@@ -24,7 +24,7 @@ export function readLiveLineage({ cluster }: RebindFacts): ParsedLineage {
 /** Each recovery carries the earlier record forward, so the newest record is the complete one. */
 export function findLineage(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): KnownLineage {
   const [live, saved] = [readLiveLineage(facts), readLineage(facts.saved as readonly never[])];
-  const names = namesInTags(admitted, facts);
+  const names = listClusterTagNames(admitted, facts);
   const volumes = (facts.volumes?.candidates ?? []).filter(
     ({ clusters }) => clusters.length === 0 || clusters.some((name) => names.includes(name)),
   );
@@ -67,7 +67,7 @@ export function extendAbandoned(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
   earlier: readonly AbandonedData[],
-  plan: { readonly work: RebindWork; readonly chosen: RestorePoint | null; readonly now: number },
+  plan: { readonly work: RebindPlanData; readonly chosen: RestorePoint | null; readonly now: number },
 ): readonly AbandonedData[] {
   const { work, chosen, now } = plan;
   const until = new Date(now).toISOString();
@@ -88,7 +88,7 @@ export function extendAbandoned(
         abandon(point.volume ?? current ?? 'unknown', chosen.time);
     }
     // A volume that still exists may be snapshotted again.
-    const isLost = judgeLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
+    const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
     if (current !== null && !isLost && !entries.has(current)) abandon(current, chosen.time);
   }
   return [...entries.values()].slice(-maxEntries);

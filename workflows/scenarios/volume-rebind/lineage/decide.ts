@@ -5,9 +5,9 @@
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { livingVolumes } from '../ebs/choose-volume.ts';
-import type { RebindFacts, RebindWork } from '../model.ts';
-import { amended } from '../sources/offer.ts';
+import { listExistingVolumes } from '../ebs/choose-volume.ts';
+import type { RebindFacts, RebindPlanData } from '../model.ts';
+import { amendPlan } from '../sources/offer.ts';
 import {
   excludeAbandoned,
   extendAbandoned,
@@ -24,8 +24,8 @@ export function decideWithLineage(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
   now: number,
-  decideSource: (facts: RebindFacts) => Verdict<RebindWork>,
-): Verdict<RebindWork> {
+  decideSource: (facts: RebindFacts) => Verdict<RebindPlanData>,
+): Verdict<RebindPlanData> {
   const { input } = admitted;
   const known = findLineage(admitted, facts);
   const current = excludeAbandoned(facts, input, known.abandoned);
@@ -64,7 +64,7 @@ export function decideWithLineage(
       message: `${message}; only saved definitions record that rollback, so check that it was completed`,
     })),
   ];
-  const work: RebindWork = {
+  const work: RebindPlanData = {
     ...verdict.work,
     ...(doubts.length > 0 && { dataRisks: doubts.map(({ key }) => key) }),
     ...(hasRecord && {
@@ -101,7 +101,7 @@ export function decideWithLineage(
       ({ claim }) => `PVC ${claim} of the same pod is lost too: the pod starts only after a volume-rebind of that PVC`,
     ),
   ];
-  return amended({ ...verdict, work }, { warnings, doubts: doubts.map(({ message }) => message) });
+  return amendPlan({ ...verdict, work }, { warnings, doubts: doubts.map(({ message }) => message) });
 }
 
 /** Rounds that also cover the live siblings are preferred, because those may be rolled back next. */
@@ -127,7 +127,7 @@ function describeSkipped(
 ): string[] {
   const newer =
     chosen === null ? [] : points.filter((point) => timeOf(point) > timeOf(chosen) && isAbandoned(point, abandoned));
-  const volumes = (facts.cluster.volume === null ? livingVolumes(facts) : [])
+  const volumes = (facts.cluster.volume === null ? listExistingVolumes(facts) : [])
     .map((one) => one.volumeId)
     .filter((id) => id !== volumeId && abandoned.some(({ volume }) => volume === id));
   const ids = [...volumes, ...(newer.length > 0 ? [listIds(newer)] : [])];

@@ -7,9 +7,9 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { chooseClusterSnapshot } from '../csi/choose-snapshot.ts';
 import { chooseSnapshot } from '../ebs/choose-snapshot.ts';
-import { isForeign, namesInTags } from '../ebs/other-volumes.ts';
-import { snapshotContextOf } from '../ebs/snapshot-source.ts';
-import type { RebindFacts, RebindWork } from '../model.ts';
+import { isForeign, listClusterTagNames } from '../ebs/other-volumes.ts';
+import { buildSnapshotContext } from '../ebs/snapshot-source.ts';
+import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { storageRoute } from '../storage.ts';
 import type { RestorePoint } from './record.ts';
 
@@ -18,17 +18,17 @@ export const epoch = new Date(0).toISOString();
 
 export const timeOf = ({ time }: RestorePoint) => Date.parse(time);
 
-function ofEbs({ snapshotId, volumeId, startedAt, tags, veleroBackup }: SnapshotCandidate): RestorePoint {
+function fromEbsSnapshot({ snapshotId, volumeId, startedAt, tags, veleroBackup }: SnapshotCandidate): RestorePoint {
   const volume = volumeId === unrelatedVolume ? backedUpVolume(tags) : volumeId;
   return { id: snapshotId, volume, time: startedAt ?? epoch, backup: veleroBackup };
 }
 
-function ofCsi({ content, object }: ClusterSnapshot): RestorePoint {
+function fromCsiSnapshot({ content, object }: ClusterSnapshot): RestorePoint {
   const time = content.createdAt ?? object?.createdAt ?? epoch;
   return { id: content.snapshotHandle ?? content.name, volume: content.volumeHandle, time, backup: null };
 }
 
-function ofCopy({ name, takenAt }: ClaimCopy): RestorePoint {
+function fromToolCopy({ name, takenAt }: ClaimCopy): RestorePoint {
   return { id: name, volume: null, time: takenAt, backup: null };
 }
 
@@ -38,7 +38,7 @@ function listEbsSnapshots({ ec2Snapshots, copies = [] }: RebindFacts): SnapshotC
 
 /** EBS snapshots that are not those of a PVC of the same name in another cluster. */
 export function listOwnEbsSnapshots(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotCandidate[] {
-  const names = namesInTags(admitted, facts);
+  const names = listClusterTagNames(admitted, facts);
   return listEbsSnapshots(facts).filter((one) => !isForeign(one, names));
 }
 
@@ -46,20 +46,20 @@ export function listOwnEbsSnapshots(admitted: Admitted<VolumeRebindInput>, facts
 export function listPoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
   const snapshots =
     facts.ec2Snapshots === null
-      ? facts.clusterSnapshots.snapshots.map(ofCsi)
-      : listOwnEbsSnapshots(admitted, facts).map(ofEbs);
-  return [...snapshots, ...(facts.tools?.copies ?? []).map(ofCopy)];
+      ? facts.clusterSnapshots.snapshots.map(fromCsiSnapshot)
+      : listOwnEbsSnapshots(admitted, facts).map(fromEbsSnapshot);
+  return [...snapshots, ...(facts.tools?.copies ?? []).map(fromToolCopy)];
 }
 
 /** The snapshots that could be restored right now, newest first. Those of an earlier PVC of this name count only if there are no others. */
 export function listUsablePoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
   const { cluster, saved, ec2Snapshots, clusterSnapshots } = facts;
   const route = storageRoute(cluster, saved);
-  const context = { ...snapshotContextOf(admitted, facts), snapshotId: null };
+  const context = { ...buildSnapshotContext(admitted, facts), snapshotId: null };
   const choices =
     route.kind === 'csi'
       ? clusterSnapshots.snapshots.map((one) => ({
-          point: ofCsi(one),
+          point: fromCsiSnapshot(one),
           choice: chooseClusterSnapshot([one], {
             driver: route.driver,
             volumeHandle: route.handle,
@@ -70,7 +70,7 @@ export function listUsablePoints(admitted: Admitted<VolumeRebindInput>, facts: R
       : (ec2Snapshots?.candidates ?? [])
           .filter((one) => dataTime(one) !== null)
           .map((one) => ({
-            point: ofEbs(one),
+            point: fromEbsSnapshot(one),
             choice: chooseSnapshot({ ...(ec2Snapshots as SnapshotSearchResult), candidates: [one] }, context),
           }));
   const usable = choices.flatMap(({ point, choice }) =>
@@ -83,19 +83,20 @@ export function listUsablePoints(admitted: Admitted<VolumeRebindInput>, facts: R
 }
 
 /** Null if the plan binds an existing volume. */
-export function findChosenPoint({ source, dataFrom }: RebindWork, facts: RebindFacts): RestorePoint | null {
+export function findChosenPoint({ source, dataFrom }: RebindPlanData, facts: RebindFacts): RestorePoint | null {
   switch (source.kind) {
     case 'ebs-volume':
       return null;
     case 'ebs-snapshot':
       return (
         listEbsSnapshots(facts)
-          .map(ofEbs)
+          .map(fromEbsSnapshot)
           .find(({ id }) => id === source.volume.snapshotId) ?? null
       );
     case 'csi-snapshot':
       return (
-        facts.clusterSnapshots.snapshots.map(ofCsi).find(({ id }) => id === source.snapshot.snapshotHandle) ?? null
+        facts.clusterSnapshots.snapshots.map(fromCsiSnapshot).find(({ id }) => id === source.snapshot.snapshotHandle) ??
+        null
       );
     case 'tool-copy':
       return { id: source.label, volume: null, time: dataFrom, backup: null };
@@ -111,10 +112,10 @@ export function excludePoints(
   const { ec2Snapshots, copies, clusterSnapshots, tools } = facts;
   const narrow = (search: SnapshotSearchResult) => ({
     ...search,
-    candidates: search.candidates.filter((one) => one.matches.includes('named') || !isExcluded(ofEbs(one))),
+    candidates: search.candidates.filter((one) => one.matches.includes('named') || !isExcluded(fromEbsSnapshot(one))),
   });
   const snapshots = clusterSnapshots.snapshots.filter(
-    (one) => one.matches.includes('named') || !isExcluded(ofCsi(one)),
+    (one) => one.matches.includes('named') || !isExcluded(fromCsiSnapshot(one)),
   );
   return {
     ...facts,
@@ -122,7 +123,7 @@ export function excludePoints(
     clusterSnapshots: { ...clusterSnapshots, snapshots },
     ...(copies && { copies: copies.map(narrow) }),
     ...(tools && {
-      tools: { ...tools, copies: tools.copies.filter((one) => one.name === backup || !isExcluded(ofCopy(one))) },
+      tools: { ...tools, copies: tools.copies.filter((one) => one.name === backup || !isExcluded(fromToolCopy(one))) },
     }),
   };
 }

@@ -1,9 +1,9 @@
 /** The other PVCs of the pod, and the round of snapshots that they have in common with this one. Pure. */
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { age } from '../../../shared/velero/coverage.ts';
+import { formatAge } from '../../../shared/velero/coverage.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { chooseSource } from '../ebs/choose-source.ts';
-import { judgeLoss } from '../ebs/source-choice.ts';
+import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts } from '../model.ts';
 import { storageRoute } from '../storage.ts';
 import { excludeAbandoned, findLineage, readLiveLineage } from './abandoned.ts';
@@ -47,7 +47,7 @@ export function listSiblings(
     const volume = findCurrentVolume(siblingFacts);
     const { lineage } = readLiveLineage(siblingFacts);
     const pending = lineage?.pending.find((one) => one.claim === pvc && one.volume === findCurrentVolume(facts));
-    const isLostAgain = judgeLoss(siblingFacts.ec2Volume, null).kind === 'lost';
+    const isLostAgain = classifyLoss(siblingFacts.ec2Volume, null).kind === 'lost';
     if (lineage?.restoredFrom && pending !== undefined && !isLostAgain) {
       const isCurrent = own.every((point) => timeOf(point) < Date.parse(lineage.recordedAt));
       if (isCurrent && (pending.isLost || force))
@@ -67,7 +67,7 @@ export function listSiblings(
 function isLost(request: Admitted<VolumeRebindInput>, facts: RebindFacts): boolean {
   const { cluster, saved, ec2Volume } = facts;
   if (storageRoute(cluster, saved).kind !== 'ebs') return cluster.volume === null;
-  if (cluster.volume !== null) return judgeLoss(ec2Volume, cluster.volume.zone).kind === 'lost';
+  if (cluster.volume !== null) return classifyLoss(ec2Volume, cluster.volume.zone).kind === 'lost';
   return chooseSource(request, facts).kind !== 'volume';
 }
 
@@ -136,7 +136,7 @@ export function findGaps(chosen: RestorePoint, siblings: readonly Sibling[], rou
   if (round === undefined) {
     const nearest = restored.map(({ claim, state, points: [newest] }) => {
       if (newest === undefined) return `${claim} has no usable snapshot`;
-      const apart = age(Math.round(Math.abs(timeOf(newest) - timeOf(chosen)) / 1000));
+      const apart = formatAge(Math.round(Math.abs(timeOf(newest) - timeOf(chosen)) / 1000));
       return `${claim} ${state === 'lost' ? 'has' : 'was restored from'} ${describe(newest)}, ${apart} apart`;
     });
     const message = `${describe(chosen)} is not part of a round of snapshots that covers all PVCs of the pod, so their data may be inconsistent: ${nearest.join('; ')}`;
@@ -144,7 +144,7 @@ export function findGaps(chosen: RestorePoint, siblings: readonly Sibling[], rou
   }
   const members = [...round.others].map(([claim, point]) => `${describe(point)} of ${claim}`).join(', ');
   if (round.skewMs > toleratedSkewMs) {
-    const message = `${describe(chosen)} and ${members} were taken ${age(Math.round(round.skewMs / 1000))} apart, so the PVCs of the pod may be inconsistent`;
+    const message = `${describe(chosen)} and ${members} were taken ${formatAge(Math.round(round.skewMs / 1000))} apart, so the PVCs of the pod may be inconsistent`;
     gaps.push({ key: 'skew', message });
   }
   if (round !== rounds[0]) {

@@ -2,7 +2,7 @@ import { isCancellation, patched } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { failureFacts } from '../../../engine/failure.ts';
-import { asked } from '../../../engine/retries.ts';
+import { tryRead } from '../../../engine/retries.ts';
 import {
   findClaimCopies,
   findFastRestores,
@@ -12,8 +12,8 @@ import {
   rehearseSnapshotFetch,
 } from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import type { RebindFacts, RebindWork } from '../model.ts';
-import { poolOf } from './offer.ts';
+import type { RebindFacts, RebindPlanData } from '../model.ts';
+import { findRbdPool } from './offer.ts';
 
 /** Adds the PVC's copies in backup tools and Rook mirrors. */
 export async function withOtherSources(
@@ -24,15 +24,15 @@ export async function withOtherSources(
   const { cluster, namespace, pvc: claim, backup = null } = input;
   const unread = [...(facts.unread ?? [])];
   const find = () => findClaimCopies({ cluster, namespace, claim, backup });
-  const tools = await orWithout('copies of backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
-  if (poolOf(facts.cluster) === null) return { ...facts, tools, unread };
-  const mirrors = await orWithout('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);
+  const tools = await readOptional('copies of backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
+  if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };
+  const mirrors = await readOptional('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);
   return { ...facts, tools, mirrors, unread };
 }
 
 /** Dry-runs the first step of the chosen source. */
-export async function trySource(
-  { source, cluster, region }: RebindWork,
+export async function dryRunSource(
+  { source, cluster, region }: RebindPlanData,
   { tools }: RebindFacts,
   { recoveryId, workflowId }: RecoveryIdentity,
 ): Promise<Partial<RebindFacts>> {
@@ -44,13 +44,13 @@ export async function trySource(
   if (fetch !== undefined) return { rehearsal: await rehearseSnapshotFetch({ ...ours, pvName: volume.pvName, fetch }) };
   const [rehearsal, fast] = await Promise.all([
     rehearseCreateVolume({ ...volume, ...ours, attempt: 1 }),
-    tools === undefined ? null : asked(() => findFastRestores({ region, snapshotId: volume.snapshotId })),
+    tools === undefined ? null : tryRead(() => findFastRestores({ region, snapshotId: volume.snapshotId })),
   ]);
   return { rehearsal, ...(fast?.kind === 'answer' && { fastZones: fast.answer }) };
 }
 
 /** Reads an optional source. If all retries fail, records that in `unread` and returns the fallback. */
-export async function orWithout<Answer>(
+export async function readOptional<Answer>(
   what: string,
   ask: () => Promise<Answer>,
   without: Answer,

@@ -7,13 +7,20 @@ import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.
 import type { Code } from '../../../../errors/codes.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { decideEbs } from '../ebs/decide.ts';
-import type { RebindFacts, RebindWork } from '../model.ts';
+import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { storageRoute } from '../storage.ts';
-import { copyOffer } from './copy-offer.ts';
-import { amended, describeOffer, fullSpeed, type Offer, secondsOf, timeOf } from './offer.ts';
+import { planToolCopy } from './copy-offer.ts';
+import {
+  amendPlan,
+  describeInitialization,
+  describeSourcePlan,
+  estimateSeconds,
+  type SourcePlan,
+  timeOf,
+} from './offer.ts';
 
 /** Refusals that only mean no snapshot is available. Any other refusal applies to all sources. */
-const noneAtHand: readonly Code[] = [
+const noSnapshotCodes: readonly Code[] = [
   'no-snapshot',
   'snapshot-unknown',
   'snapshot-archived',
@@ -30,9 +37,9 @@ const defaultPatienceSeconds = 3_600;
 export function chooseAmongSources(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
-  direct: Verdict<RebindWork>,
+  direct: Verdict<RebindPlanData>,
   now: number,
-): Verdict<RebindWork> {
+): Verdict<RebindPlanData> {
   const { input } = admitted;
   const { backup, namespace, pvc } = input;
   const option = (['snapshotId', 'volumeId', 'zone', 'initializationRateMiBps'] as const).find(
@@ -46,21 +53,24 @@ export function chooseAmongSources(
     };
   if (direct.kind !== 'proceed') {
     const settled = backup !== undefined && direct.code === 'snapshot-ambiguous';
-    if (!settled && !noneAtHand.includes(direct.code)) return direct;
+    if (!settled && !noSnapshotCodes.includes(direct.code)) return direct;
   } else if (direct.work.source.kind === 'ebs-volume') {
     const unused = `${backup} is not used, because the volume exists; to restore it all the same, start again with force`;
-    return amended(direct, { doubts: backup === undefined ? [] : [unused] });
+    return amendPlan(direct, { doubts: backup === undefined ? [] : [unused] });
   }
   const atHand =
     direct.kind === 'proceed' ? [{ verdict: direct, certain: direct.draft.approvalBecause === undefined }] : [];
-  const snapshots = [...atHand, ...fetchOffers(admitted, facts, now)];
-  const planned = (facts.tools?.copies ?? []).map((copy) => copyOffer(admitted, facts, copy, now));
+  const snapshots = [...atHand, ...planFetchedSnapshots(admitted, facts, now)];
+  const planned = (facts.tools?.copies ?? []).map((copy) => planToolCopy(admitted, facts, copy, now));
   const copies = planned.filter((one) => 'verdict' in one);
   const allowed = [...(backup === undefined ? snapshots : []), ...(option === undefined ? copies : [])];
   const [chosen] = allowed.toSorted(bestFirst(admitted));
   if (chosen !== undefined) {
-    const doubts = (backup ?? option) === undefined ? brokenAndNewer(chosen, facts) : [];
-    return amended(chosen.verdict, { doubts, conditions: conditionsOf(chosen, [...snapshots, ...copies], facts) });
+    const doubts = (backup ?? option) === undefined ? listNewerUnusableCopies(chosen, facts) : [];
+    return amendPlan(chosen.verdict, {
+      doubts,
+      conditions: listSourceConditions(chosen, [...snapshots, ...copies], facts),
+    });
   }
 
   const obstacle = planned.find((one) => 'code' in one);
@@ -73,8 +83,8 @@ export function chooseAmongSources(
           code: 'no-backup',
           message: `backup: ${backup} holds no usable files, moved data or K10 copy of claim ${namespace}/${pvc}; name a snapshot as snapshotId`,
         } as const);
-  const ruledOut = copies.slice(0, 1).map((one) => `without ${option}: ${describeOffer(one)}`);
-  return { ...refusal, message: [refusal.message, ...ruledOut, ...outOfReach(facts)].join('; ') };
+  const ruledOut = copies.slice(0, 1).map((one) => `without ${option}: ${describeSourcePlan(one)}`);
+  return { ...refusal, message: [refusal.message, ...ruledOut, ...listUnavailableSources(facts)].join('; ') };
 }
 
 function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>) {
@@ -82,27 +92,31 @@ function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>)
     prefer === undefined
       ? (settings.targets.recoveryTimeSeconds ?? defaultPatienceSeconds)
       : { newest: Infinity, fastest: 0 }[prefer];
-  const overrun = (offer: Offer) => Math.max(0, secondsOf(offer) - patience);
-  return (one: Offer, other: Offer) =>
+  const overrun = (offer: SourcePlan) => Math.max(0, estimateSeconds(offer) - patience);
+  return (one: SourcePlan, other: SourcePlan) =>
     Number(other.certain) - Number(one.certain) ||
     overrun(one) - overrun(other) ||
     timeOf(other) - timeOf(one) ||
-    secondsOf(one) - secondsOf(other);
+    estimateSeconds(one) - estimateSeconds(other);
 }
 
 /** Preconditions, not warnings, because ages grow while the plan waits for approval. */
-function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts): Precondition[] {
+function listSourceConditions(chosen: SourcePlan, all: readonly SourcePlan[], facts: RebindFacts): Precondition[] {
   const { source } = chosen.verdict.work;
   const others = all.filter((one) => one !== chosen);
   const newer = others.some((one) => one.certain && timeOf(one) > timeOf(chosen));
-  const lines = [`chosen: ${describeOffer(chosen)}`, ...others.map(describeOffer), ...outOfReach(facts)];
+  const lines = [
+    `chosen: ${describeSourcePlan(chosen)}`,
+    ...others.map(describeSourcePlan),
+    ...listUnavailableSources(facts),
+  ];
   const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
   return [
     {
       name: 'no source that was found has newer data',
       blocking: false,
       fix: 'To restore the newer data, repair that source or select it with `prefer`, `snapshotId` or `backup`.',
-      met: !newer && brokenAndNewer(chosen, facts).length === 0,
+      met: !newer && listNewerUnusableCopies(chosen, facts).length === 0,
       detail: `${lines.join('; ')}${hint}`,
     },
     ...(source.kind === 'ebs-snapshot'
@@ -111,7 +125,7 @@ function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts):
             name: 'time until the volume has all its blocks',
             blocking: false,
             met: true,
-            detail: fullSpeed(source, facts.fastZones),
+            detail: describeInitialization(source, facts.fastZones),
           },
         ]
       : []),
@@ -119,12 +133,12 @@ function conditionsOf(chosen: Offer, all: readonly Offer[], facts: RebindFacts):
 }
 
 /** A newer unusable copy might be repaired, so skipping it requires approval. */
-function brokenAndNewer(chosen: Offer, { tools }: RebindFacts): string[] {
+function listNewerUnusableCopies(chosen: SourcePlan, { tools }: RebindFacts): string[] {
   const newer = (tools?.unusable ?? []).filter(({ takenAt }) => Date.parse(takenAt ?? '') > timeOf(chosen));
   return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, and cannot be used now: ${why}`);
 }
 
-function outOfReach({ tools }: RebindFacts): string[] {
+function listUnavailableSources({ tools }: RebindFacts): string[] {
   return [
     ...(tools?.unusable ?? []).map(({ name, why }) => `${name} cannot be used: ${why}`),
     ...(tools?.unread ?? []).map((tool) => `not read: ${tool}`),
@@ -135,7 +149,7 @@ function outOfReach({ tools }: RebindFacts): string[] {
  * The best archived snapshot and the best one to copy. Both are planned as if already fetched, so that the same
  * ownership rules apply.
  */
-function fetchOffers(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): Offer[] {
+function planFetchedSnapshots(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): SourcePlan[] {
   const { ec2Snapshots, copies = [] } = facts;
   const route = storageRoute(facts.cluster, facts.saved);
   if (ec2Snapshots === null || route.kind !== 'ebs') return [];
@@ -177,7 +191,7 @@ function fetchOffers(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, 
         ? `${snapshotId} is first copied from account ${ownerAccountId} in ${fromRegion}, which may take hours; the copy stays, and is charged for`
         : `${snapshotId} is first restored from the archive tier for ${unarchivedDays} days, which takes up to 72 hours and is charged for`;
     return {
-      verdict: amended({ ...verdict, work: { ...work, source: { ...work.source, fetch } } }, { doubts: [doubt] }),
+      verdict: amendPlan({ ...verdict, work: { ...work, source: { ...work.source, fetch } } }, { doubts: [doubt] }),
       certain: verdict.draft.approvalBecause === undefined,
     };
   });

@@ -7,23 +7,23 @@ import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
 import { fieldsOf } from '../../../../lib/objects.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import { stagingAllowed, stagingSeconds } from '../../../shared/volumes/stage-copy.ts';
+import { checkStagingPermissions, stagingSeconds } from '../../../shared/volumes/stage-copy.ts';
 import {
-  claimDefinition,
-  databaseOf,
   definitionsToSave,
-  oldVolumeOf,
-  ownersLeftOut,
-  standingOf,
+  findClaimDefinition,
+  findDatabase,
+  getClaimLifecycle,
+  getOldVolume,
+  warnOfDroppedOwners,
 } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { draftOf, recoveryPointOf, unreadWarnings } from '../draft.ts';
+import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import { describeVolume } from '../ebs/choose-volume.ts';
-import { otherVolumes } from '../ebs/other-volumes.ts';
-import { judgeLoss } from '../ebs/source-choice.ts';
-import type { CopyWork, RebindFacts } from '../model.ts';
+import { listOtherVolumes } from '../ebs/other-volumes.ts';
+import { classifyLoss } from '../ebs/source-choice.ts';
+import type { CopyPlanData, RebindFacts } from '../model.ts';
 import { quiesce } from '../quiesce.ts';
-import type { Offer } from './offer.ts';
+import type { SourcePlan } from './offer.ts';
 
 type Refusal = Extract<Verdict<never>, { kind: 'refuse' }>;
 
@@ -40,12 +40,12 @@ const weaknesses = {
   kasten: 'K10 does not say whether the restore point holds the data of the claim or only its definition',
 } as const;
 
-export function copyOffer(
+export function planToolCopy(
   { input, settings }: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
   copy: ClaimCopy,
   now: number,
-): Offer | Refusal {
+): SourcePlan | Refusal {
   const { cluster, namespace, pvc, force = false } = input;
   const { cluster: observed, ec2Volume } = facts;
   const { claim, volume, consumers } = observed;
@@ -57,12 +57,12 @@ export function copyOffer(
     code,
     message: `${target} is in ${label}, but ${why}`,
   });
-  const lost = judgeLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
+  const lost = classifyLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
   if (!force && (volume !== null || ec2Volume !== null) && !lost)
     return refuse('volume-state-unknown', 'nothing shows that its volume is lost');
   const stop = quiesce(consumers, claim?.accessModes ?? [], claim !== null);
   if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
-  const found = claimDefinition(namespace, pvc, observed, facts.saved, null);
+  const found = findClaimDefinition(namespace, pvc, observed, facts.saved, null);
   const { accessModes = [], storageClassName, volumeMode, resources, selector } = found?.definition.spec ?? {};
   const storage = resources?.requests?.storage;
   if (found === null || storage === undefined) return refuse('definition-unknown', 'no definition of it is left');
@@ -89,33 +89,33 @@ export function copyOffer(
       ...(volumeAttributesClassName !== undefined && { volumeAttributesClassName }),
     },
   };
-  const work: CopyWork = {
+  const work: CopyPlanData = {
     ...{ cluster, region: settings.region, bucket: settings.artefactBucket, namespace, claim: pvc, claimUid: null },
     newClaim: {
       desired: claimToCreate(found.definition, { volumeName: 'filled-by-the-recovery' }),
       replaceUid: claim?.uid ?? null,
     },
     undoClaim:
-      claim === null || standingOf(claim) === 'going'
+      claim === null || getClaimLifecycle(claim) === 'going'
         ? null
         : claimToCreate(found.definition, claim.volumeName === null ? {} : { volumeName: claim.volumeName }),
-    ...{ oldVolume: oldVolumeOf(observed), volumeObject: null, workloads, dataFrom: takenAt },
+    ...{ oldVolume: getOldVolume(observed), volumeObject: null, workloads, dataFrom: takenAt },
     lostVolume: lost ? (volume?.name ?? null) : null,
-    ...{ save: definitionsToSave(facts), database: databaseOf(facts) },
+    ...{ save: definitionsToSave(facts), database: findDatabase(facts) },
     source: {
       kind: 'tool-copy',
       label,
       staging,
-      seconds: stagingSeconds(bytesOf(copy, facts) ?? quantityBytes(storage) ?? 0),
+      seconds: stagingSeconds(estimateBytes(copy, facts) ?? quantityBytes(storage) ?? 0),
     },
   };
-  const doubts = doubtsOf(copy, facts, force);
+  const doubts = listOwnershipDoubts(copy, facts, force);
   const notes = [...doubts, weaknesses[from.kind] ?? []].flat();
-  const draft = draftOf({
+  const draft = draftPlan({
     summary: `Bind ${target} to a new volume that is filled from ${label}`,
-    recoveryPoint: recoveryPointOf(label, takenAt, now),
+    recoveryPoint: computeRecoveryPoint(label, takenAt, now),
     targetSeconds: settings.targets.recoveryPointSeconds,
-    conditions: facts.missingRights === undefined ? [] : [stagingAllowed(facts.missingRights)],
+    conditions: facts.missingRights === undefined ? [] : [checkStagingPermissions(facts.missingRights)],
     ...{
       workloads,
       consumers,
@@ -134,7 +134,7 @@ export function copyOffer(
       isClassMissing
         ? `VolumeAttributesClass ${className} does not exist: the new volume gets the performance of its StorageClass`
         : null,
-      ownersLeftOut(found.definition),
+      warnOfDroppedOwners(found.definition),
       volume === null
         ? null
         : `the old PersistentVolume ${volume.name} stays, Retain and released, for a person to judge`,
@@ -154,19 +154,23 @@ function selectsVolume(selector: unknown): boolean {
 }
 
 /** The largest of Velero's copies, so that an older one never wins by being a little smaller. K10 gives no size. */
-function bytesOf(copy: ClaimCopy, { tools }: RebindFacts): number | null {
+function estimateBytes(copy: ClaimCopy, { tools }: RebindFacts): number | null {
   if (copy.from.kind === 'kasten') return null;
   return Math.max(0, ...(tools?.copies ?? []).map(({ from }) => (from.kind === 'kasten' ? 0 : from.sizeBytes)));
 }
 
 /** Velero also lists backups of other clusters that share its bucket, and PVC names are reused. */
-function doubtsOf({ name, claimUid, takenAt, from }: ClaimCopy, facts: RebindFacts, force: boolean): string[] {
+function listOwnershipDoubts(
+  { name, claimUid, takenAt, from }: ClaimCopy,
+  facts: RebindFacts,
+  force: boolean,
+): string[] {
   const { claim, volume } = facts.cluster;
   const own =
     from.kind === 'kasten'
       ? Date.parse(takenAt) >= Date.parse(claim?.createdAt ?? takenAt)
       : claimUid !== null && claimUid === (claim?.uid ?? volume?.claimUid);
-  const living = force ? [] : otherVolumes(facts, facts.ec2Volume?.volumeId ?? null);
+  const living = force ? [] : listOtherVolumes(facts, facts.ec2Volume?.volumeId ?? null);
   return [
     ...(own ? [] : [`${name} may hold an earlier claim of this name, or that of another cluster`]),
     ...living.map((other) => `${describeVolume(other)} exists and may have newer data of the claim`),

@@ -1,15 +1,15 @@
 /** The data loss and duration of a source. Pure. */
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { fieldsOf } from '../../../../lib/objects.ts';
-import { age } from '../../../shared/velero/coverage.ts';
+import { formatAge } from '../../../shared/velero/coverage.ts';
 import { copySeconds } from '../../../shared/volumes/snapshot-volume.ts';
-import type { DataSource, RebindFacts, RebindWork } from '../model.ts';
+import type { DataSource, RebindFacts, RebindPlanData } from '../model.ts';
 
-export type Proceeding = Extract<Verdict<RebindWork>, { kind: 'proceed' }>;
+export type Proceeding = Extract<Verdict<RebindPlanData>, { kind: 'proceed' }>;
 type EbsSource = Extract<DataSource, { kind: 'ebs-snapshot' }>;
 
 /** The complete plan for one source. */
-export interface Offer {
+export interface SourcePlan {
   readonly verdict: Proceeding;
   /** False if the data may belong to another PVC. */
   readonly certain: boolean;
@@ -26,22 +26,22 @@ export function fetchSeconds({ fetch, volume }: EbsSource): number {
 }
 
 /** Time until a pod can read the data. */
-export function secondsOf({ verdict: { work } }: Offer): number {
+export function estimateSeconds({ verdict: { work } }: SourcePlan): number {
   const { source } = work;
   if (source.kind === 'tool-copy') return source.seconds;
   return volumeSeconds + (source.kind === 'ebs-snapshot' ? fetchSeconds(source) : 0);
 }
 
 /** The time of the data in milliseconds since the epoch; 0 if unknown. */
-export function timeOf({ verdict }: Offer): number {
+export function timeOf({ verdict }: SourcePlan): number {
   return Date.parse(verdict.work.dataFrom) || 0;
 }
 
-export function describeOffer(offer: Offer): string {
+export function describeSourcePlan(offer: SourcePlan): string {
   const { work, draft } = offer.verdict;
   const { seconds } = draft.recoveryPoint;
-  const loss = seconds === null ? 'an unknown span' : `up to ${age(seconds)}`;
-  return `${labelOf(work.source)} loses ${loss} of writes, ready in about ${age(secondsOf(offer))}${offer.certain ? '' : ', in doubt'}`;
+  const loss = seconds === null ? 'an unknown span' : `up to ${formatAge(seconds)}`;
+  return `${labelOf(work.source)} loses ${loss} of writes, ready in about ${formatAge(estimateSeconds(offer))}${offer.certain ? '' : ', in doubt'}`;
 }
 
 function labelOf(source: DataSource): string {
@@ -58,9 +58,9 @@ function labelOf(source: DataSource): string {
 }
 
 /** Describes when the new volume is fully initialized, which is after it becomes `available`. */
-export function fullSpeed({ volume }: EbsSource, fastZones: readonly string[] | undefined): string {
+export function describeInitialization({ volume }: EbsSource, fastZones: readonly string[] | undefined): string {
   const { initializationRateMiBps: rate, sizeGiB, zone } = volume;
-  const at = (mibps: number) => age(Math.ceil((sizeGiB * 1024) / mibps));
+  const at = (mibps: number) => formatAge(Math.ceil((sizeGiB * 1024) / mibps));
   // Given both, EC2 uses the rate.
   if (rate) return `at most ${at(rate)} after it is available, at ${rate} MiB/s`;
   if (fastZones?.includes(zone))
@@ -77,7 +77,7 @@ interface Amendment {
   readonly warnings?: readonly string[];
 }
 
-export function amended(
+export function amendPlan(
   verdict: Proceeding,
   { doubts = [], conditions = [], warnings: added = [] }: Amendment,
 ): Proceeding {
@@ -92,15 +92,18 @@ export function amended(
 }
 
 /** The Ceph RBD pool from the PV or StorageClass, such as `rook-ceph/replicapool`; otherwise null. Pure. */
-export function poolOf({ volume, storageClass }: RebindFacts['cluster']): string | null {
+export function findRbdPool({ volume, storageClass }: RebindFacts['cluster']): string | null {
   const { driver = storageClass?.provisioner, volumeAttributes } = fieldsOf(fieldsOf(volume?.definition.spec).csi);
   const { clusterID, pool } = { ...storageClass?.parameters, ...fieldsOf(volumeAttributes) };
   return String(driver).endsWith('rbd.csi.ceph.com') && clusterID && pool ? `${clusterID}/${pool}` : null;
 }
 
 /** A mirror may be much newer than a snapshot. Promoting it risks split-brain, so that is left to an operator. Pure. */
-export function withMirror(verdict: Verdict<RebindWork>, { cluster, mirrors = [] }: RebindFacts): Verdict<RebindWork> {
-  const mirror = mirrors.find(({ pool }) => pool === poolOf(cluster));
+export function withMirror(
+  verdict: Verdict<RebindPlanData>,
+  { cluster, mirrors = [] }: RebindFacts,
+): Verdict<RebindPlanData> {
+  const mirror = mirrors.find(({ pool }) => pool === findRbdPool(cluster));
   if (mirror === undefined) return verdict;
   const doubt = `pool ${mirror.pool} is mirrored, so its peer may have newer data (\`rbd mirror image status\`); Rekindle never promotes a mirror`;
   if (verdict.kind !== 'proceed') return { ...verdict, message: `${verdict.message}; ${doubt}` };
@@ -111,5 +114,5 @@ export function withMirror(verdict: Verdict<RebindWork>, { cluster, mirrors = []
     met: mirror.healthy,
     detail: mirror.detail,
   };
-  return amended(verdict, { doubts: [doubt], conditions: [condition] });
+  return amendPlan(verdict, { doubts: [doubt], conditions: [condition] });
 }

@@ -15,13 +15,13 @@ import {
 import { stageOrRefuse, stagingUndo } from '../../../shared/volumes/stage-copy.ts';
 import { findHeldPod, restoreClaimInput } from '../effects.ts';
 import { withLineage } from '../lineage/record.ts';
-import type { CopyWork, EbsWork, RebindMemory } from '../model.ts';
+import type { CopyPlanData, EbsPlanData, RebindStepState } from '../model.ts';
 import { claimTarget, identityOf } from '../model.ts';
 import { fetchSeconds } from './offer.ts';
 
 export function fetchSnapshot(
-  { source, region }: EbsWork,
-  memory: RebindMemory,
+  { source, region }: EbsPlanData,
+  memory: RebindStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   if (source.kind !== 'ebs-snapshot' || source.fetch === undefined) return [];
@@ -54,7 +54,7 @@ export function fetchSnapshot(
   ];
 }
 
-export function stageStep(work: CopyWork, memory: RebindMemory, context: ScenarioContext): Step {
+export function stageStep(work: CopyPlanData, memory: RebindStepState, context: ScenarioContext): Step {
   const { label, staging, seconds } = work.source;
   const place = identityOf(work, context);
   return {
@@ -73,7 +73,7 @@ export function stageStep(work: CopyWork, memory: RebindMemory, context: Scenari
 }
 
 /** The new PVC is created first and names the PV, so no other PVC can bind it in between. */
-export function takeOverVolume(work: CopyWork, memory: RebindMemory, context: ScenarioContext): readonly Step[] {
+export function takeOverVolume(work: CopyPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   const { namespace, claim, newClaim, undoClaim, lostVolume } = work;
   const place = identityOf(work, context);
   const move = (to: 'claim' | 'staging') =>
@@ -108,7 +108,7 @@ export function takeOverVolume(work: CopyWork, memory: RebindMemory, context: Sc
   ];
 }
 
-function stagedVolume({ staged }: RebindMemory): string {
+function stagedVolume({ staged }: RebindStepState): string {
   if (staged?.volumeName) return staged.volumeName;
   throw ApplicationFailure.nonRetryable('an earlier step left no volume', 'internal');
 }

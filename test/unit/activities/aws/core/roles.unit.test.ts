@@ -7,10 +7,10 @@ import {
   withAwsCluster,
 } from '../../../../../activities/aws/core/cluster-scope.ts';
 import { bucketRoles, getS3Options } from '../../../../../activities/aws/s3/bucket-access.ts';
-import { makeRunbook } from '../../../../../client/runbook/runbook.ts';
+import { renderRunbook } from '../../../../../client/runbook/runbook.ts';
 import { parseInventory } from '../../../../../config/load.ts';
 import { authenticityInterceptor } from '../../../../../worker/interceptors/authenticity.ts';
-import { markedArguments } from '../../../../../workflows/engine/interceptors/run-mark.ts';
+import { markArguments } from '../../../../../workflows/engine/interceptors/run-mark.ts';
 
 const prod = { roleArn: 'arn:aws:iam::111111111111:role/rekindle-prod' };
 const dr = { roleArn: 'arn:aws:iam::222222222222:role/rekindle-dr', externalId: 'secret' };
@@ -62,7 +62,7 @@ it.each([
   ['nothing', { region: 'us-east-1' }, undefined, null],
 ])('an activity runs for the cluster that %s names', async (_, input, ofWorkflow, expected) => {
   const context = { info: { activityType: 'a', workflowExecution: { workflowId: 'w', runId: 'r' } } } as Context;
-  const args = markedArguments({ runId: 'r', firstExecutionRunId: 'r' }, [input], ofWorkflow);
+  const args = markArguments({ runId: 'r', firstExecutionRunId: 'r' }, [input], ofWorkflow);
   const { inbound } = authenticityInterceptor(true)(context);
   expect(await inbound?.execute?.({ args, headers: {} }, async () => getAwsCluster())).toMatchObject({
     value: expected,
@@ -96,7 +96,7 @@ it('takes the region of a bucket from any cluster that names it', () => {
 });
 
 it('writes a runbook with a profile for each account and the region of each bucket', () => {
-  const runbook = makeRunbook({ inventory, inventorySha256: 'a'.repeat(64), now: 0, cluster: 'prod' });
+  const runbook = renderRunbook({ inventory, inventorySha256: 'a'.repeat(64), now: 0, cluster: 'prod' });
   expect(runbook).toContain('aws --profile account-111111111111 --region us-east-1 sts get-caller-identity');
   expect(runbook).toContain('The account must be 111111111111');
   expect(runbook).toContain('--prefix prod --config region=eu-west-1');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { deleteCopies, startFetch, waitFetched } from '../../../../../activities/aws/ec2/snapshot-search.ts';
-import { copyTags, madeForTags } from '../../../../../activities/aws/ec2/tags.ts';
+import { copyTags, recoveryResourceTags } from '../../../../../activities/aws/ec2/tags.ts';
 import { FakeEc2Region } from '../../../../adapters/fake-ec2.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 
@@ -23,7 +23,7 @@ it('a restore from the archive is asked for once, and again only after it failed
 
 it('a failed copy is followed by another; the undo deletes both, and no backup that inherited the tags of the volume', async () => {
   const ec2 = new FakeEc2Region();
-  const backup = ec2.addSnapshot({ tags: madeForTags('r', 'pv') });
+  const backup = ec2.addSnapshot({ tags: recoveryResourceTags('r', 'pv') });
   const broken = ec2.addSnapshot({ tags: copyTags('r', 'pv'), state: 'error' });
   await expect(waitFetched(ec2, broken.snapshotId, 60, pace)).rejects.toMatchObject(failed);
   const fetch = {

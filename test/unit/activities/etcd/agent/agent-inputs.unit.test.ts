@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { S3Regions } from '../../../../../activities/aws/s3/port.ts';
 import { createHostActivities } from '../../../../../activities/etcd/agent/activities.ts';
 import type { HostActivities } from '../../../../../activities/etcd/agent/host/contract.ts';
-import { placesOf } from '../../../../../config/agent.ts';
+import { getAgentBuckets } from '../../../../../config/agent.ts';
 import { parseInventory } from '../../../../../config/load.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { type HostFolder, hostFolder } from '../../../../worlds/etcd/host-folder.ts';
@@ -170,10 +170,10 @@ describe('where the agent keeps things', () => {
   );
 
   it('its own inventory says', () => {
-    expect(placesOf(inventory, 'prod')).toEqual(places);
+    expect(getAgentBuckets(inventory, 'prod')).toEqual(places);
   });
 
   it.each(['none', 'constructor', '__proto__'])('it does not start for the cluster %s, which is not in it', (name) => {
-    expect(() => placesOf(inventory, name)).toThrow(`has no cluster ${name}`);
+    expect(() => getAgentBuckets(inventory, name)).toThrow(`has no cluster ${name}`);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AutoScalingRegion } from '../../../../../activities/aws/autoscaling/port.ts';
-import { cloudRewind } from '../../../../../activities/etcd/cluster/cloud-rewind.ts';
+import { describeCloudImpact } from '../../../../../activities/etcd/cluster/cloud-rewind.ts';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { FakeEc2Region } from '../../../../adapters/fake-ec2.ts';
@@ -51,7 +51,7 @@ async function world() {
 describe('what a rewind leaves in the cloud', () => {
   it('is volumes without an object, objects without a volume, and instances without a Node', async () => {
     const { around, input, volume } = await world();
-    expect(await cloudRewind(around, input)).toEqual([
+    expect(await describeCloudImpact(around, input)).toEqual([
       'volume vol-0123456789abcdef0 stays in EC2 without its PersistentVolume pvc-new',
       `PersistentVolume pvc-old comes back; its volume ${volume.volumeId} is still in EC2`,
       'PersistentVolume pvc-gone comes back, and no volume of EC2 bears its name',
@@ -68,7 +68,7 @@ describe('what a rewind leaves in the cloud', () => {
         throw new RekindleError('unavailable', 'no answer');
       },
     });
-    const lines = await cloudRewind({ ...around, kubernetes }, { ...input, lostVolumes: ['pvc-old'] });
+    const lines = await describeCloudImpact({ ...around, kubernetes }, { ...input, lostVolumes: ['pvc-old'] });
     expect(lines[0]).toMatch(/^volume vol-\w+ stays in EC2 without its PersistentVolume pvc-old$/);
     expect(lines.join()).not.toMatch(/instance i-/);
   });

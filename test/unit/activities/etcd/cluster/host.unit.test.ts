@@ -7,7 +7,7 @@ import {
   parseStaticPod,
   versionOfImage,
 } from '../../../../../activities/etcd/agent/host/static-pod.ts';
-import { etcdComplaint } from '../../../../../activities/etcd/agent/members/etcd-health.ts';
+import { findEtcdProblem } from '../../../../../activities/etcd/agent/members/etcd-health.ts';
 import { encryptionKeyIds } from '../../../../../activities/etcd/cluster/encryption-keys.ts';
 import { parseExactJson } from '../../../../../activities/etcd/cluster/snapshot-record.ts';
 import { KeyRing } from '../../../../../config/keys/key-ring.ts';
@@ -99,7 +99,7 @@ describe('keys that encrypt Secrets', () => {
 
 describe('members that should agree', () => {
   it('have nothing to complain about when they do', () => {
-    expect(etcdComplaint(etcdOf(), [...names], 100)).toBeNull();
+    expect(findEtcdProblem(etcdOf(), [...names], 100)).toBeNull();
   });
 
   it.each([
@@ -108,7 +108,7 @@ describe('members that should agree', () => {
     ['the hashes at revision 100 differ', etcdOf([], { one: 8 }), 0],
     ['alarm CORRUPT of member 1', { ...etcdOf(), alarms: [{ memberId: '1', alarm: 'CORRUPT' }] }, 0],
   ] as const)('are told apart: %s', (complaint, facts, minimum) => {
-    expect(etcdComplaint(facts, [...names], minimum)).toContain(complaint);
+    expect(findEtcdProblem(facts, [...names], minimum)).toContain(complaint);
   });
 
   const told = etcdOf();
@@ -126,11 +126,11 @@ describe('members that should agree', () => {
     ['is at revision 5, wanted 100', saying({ revision: 5 })],
     ['not every member reported its hash', { ...told, hashes: told.hashes.slice(1) }],
   ])('do not agree yet: %s', (complaint, facts) => {
-    expect(etcdComplaint(facts, [...names], 100)).toContain(complaint);
+    expect(findEtcdProblem(facts, [...names], 100)).toContain(complaint);
   });
 
   it('are not those that were expected', () => {
-    expect(etcdComplaint(etcdOf(), ['one', 'two'], 0)).toBe('the members are one, three, two');
+    expect(findEtcdProblem(etcdOf(), ['one', 'two'], 0)).toBe('the members are one, three, two');
   });
 });
 

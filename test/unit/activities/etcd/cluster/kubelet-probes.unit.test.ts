@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { probeKubelets } from '../../../../../activities/etcd/cluster/kubelet-probes.ts';
 import type { KubernetesObject, KubernetesPort } from '../../../../../activities/kubernetes/api/port.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
-import { judgeKubelets, judgeProbeFailure } from '../../../../../workflows/scenarios/etcd-restore/judge-restored.ts';
+import {
+  evaluateKubelets,
+  evaluateProbeFailure,
+} from '../../../../../workflows/scenarios/etcd-restore/evaluate-checks.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 
 const input = { cluster: 'prod', recoveryId: 'r', workflowId: 'w', limitSeconds: 180 };
@@ -34,7 +37,7 @@ function clusterOf(kubelets: Readonly<Record<string, Kubelet>>) {
     list: async ({ kind }: { kind: string }) => (kind === 'Node' ? listNodes() : listPods()),
     create: async (_kind: unknown, pod: KubernetesObject) => pods.push(pod),
   } as unknown as KubernetesPort;
-  return { port, pods, pace, judge: async () => judgeKubelets(await probeKubelets(port, input, pace)) };
+  return { port, pods, pace, judge: async () => evaluateKubelets(await probeKubelets(port, input, pace)) };
 }
 
 it('waits for a kubelet that reconnects late, and creates one probe per node, also when it is retried', async () => {
@@ -71,7 +74,7 @@ it('blames no kubelet when the API server stops answering', async () => {
 });
 
 it('is inconclusive without the permission, and names the manifest that grants it', () => {
-  expect(judgeProbeFailure({ code: 'forbidden', message: 'POST pods' })).toMatchObject({
+  expect(evaluateProbeFailure({ code: 'forbidden', message: 'POST pods' })).toMatchObject({
     outcome: 'unknown',
     next: expect.stringContaining('deploy/rbac/etcd-restore.yaml'),
   });

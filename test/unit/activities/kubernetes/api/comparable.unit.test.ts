@@ -7,7 +7,7 @@ import type { KubernetesObject } from '../../../../../activities/kubernetes/api/
 import { zoneOfVolume } from '../../../../../activities/kubernetes/volumes/volume-state.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
-import { claimFindings } from '../../../../../activities/restore/plan/claim-findings.ts';
+import { findClaimProblems } from '../../../../../activities/restore/plan/claim-findings.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const object = (rest: object, metadata: object = {}) =>
@@ -155,12 +155,12 @@ describe('what stands in the way of claims', () => {
       planned('kept', { action: 'keep' }),
       planned('data', { resource: 'configmaps' }),
     ];
-    const found = await claimFindings(cluster, saved, objects, new Map([['pv', 'file-system']]), {
+    const found = await findClaimProblems(cluster, saved, objects, new Map([['pv', 'file-system']]), {
       remapped: false,
       signal,
     });
     expect(found).toEqual({ withData: 1, findings: [expect.objectContaining({ claim: 'b/bare', code: 'no-data' })] });
-    expect(await claimFindings(cluster, saved, objects.slice(2), new Map(), { remapped: false, signal })).toEqual({
+    expect(await findClaimProblems(cluster, saved, objects.slice(2), new Map(), { remapped: false, signal })).toEqual({
       withData: 0,
       findings: [],
     });

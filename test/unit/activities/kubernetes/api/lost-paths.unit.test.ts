@@ -3,9 +3,9 @@
 import { expect, it } from 'vitest';
 import { lostPaths } from '../../../../../activities/kubernetes/api/compare-objects.ts';
 import { labelValue } from '../../../../../activities/restore/core/saved-objects.ts';
-import { preparedService } from '../../../../../activities/restore/transform/item-actions.ts';
+import { prepareService } from '../../../../../activities/restore/transform/item-actions.ts';
 import { readModifiers } from '../../../../../activities/restore/transform/modifiers.ts';
-import { meetsModifier, prepareObject } from '../../../../../activities/restore/transform/prepare-object.ts';
+import { matchesModifier, prepareObject } from '../../../../../activities/restore/transform/prepare-object.ts';
 import { noVolumes } from '../../../../../activities/restore/transform/volumes.ts';
 import { objectOf, savedAs } from '../../restore/apply/objects-of.ts';
 
@@ -53,12 +53,12 @@ it.each([
 it('a modifier meets objects of the cluster whatever namespaces it names, and never a namespace', () => {
   const modifiers = patching('{}', { namespaces: ['blog'] });
   const meets = (resource: string) =>
-    meetsModifier(savedAs(resource, 'a', {}, { namespace: undefined }), { modifiers });
+    matchesModifier(savedAs(resource, 'a', {}, { namespace: undefined }), { modifiers });
   expect(['persistentvolumes', 'namespaces'].map(meets)).toEqual([true, false]);
 });
 
 it('a Service loses the addresses of both families', () => {
-  expect(preparedService(objectOf('a', { spec: { clusterIP: 'a', clusterIPs: ['a', 'b'] } }), true).spec).toEqual({});
+  expect(prepareService(objectOf('a', { spec: { clusterIP: 'a', clusterIPs: ['a', 'b'] } }), true).spec).toEqual({});
 });
 
 it('a name is shortened only beyond the length of a label', () => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { connectKubernetes } from '../../../../../activities/kubernetes/client/client.ts';
-import { SettledServer } from '../../../../../activities/kubernetes/client/settled-server.ts';
+import { ServerStartupGuard } from '../../../../../activities/kubernetes/client/server-startup.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 
 let directory: string;
@@ -107,7 +107,7 @@ describe('a kind that the API server does not know', () => {
   it('is believed not to be there at once as long as the connections live', async () => {
     const no = new RekindleError('not-found', 'no such kind', { details: { reason: null } });
     let slept = 0;
-    const settled = new SettledServer({
+    const settled = new ServerStartupGuard({
       isReady: async () => true,
       sleep: async () => {
         slept += 1;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgeExec } from '../../../../../activities/kubernetes/client/exec-stream.ts';
+import { parseExecStatus } from '../../../../../activities/kubernetes/client/exec-stream.ts';
 import {
   type StatusBody,
   translateConnection,
@@ -136,7 +136,7 @@ describe('the status of a command', () => {
       { status: 'unknown', exitCode: null },
     ],
   ])('%s', (_title, status, expected) => {
-    expect(judgeExec(status, 'ended')).toMatchObject(expected);
+    expect(parseExecStatus(status, 'ended')).toMatchObject(expected);
   });
 });
 

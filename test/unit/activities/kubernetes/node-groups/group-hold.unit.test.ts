@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Group } from '../../../../../activities/aws/autoscaling/port.ts';
 import {
-  fightingProcesses,
-  heldBy,
+  conflictingProcesses,
+  formatHoldTag,
   holdTags,
   ownHold,
   ownSuspensions,
-  writeFormer,
+  readGroupHold,
 } from '../../../../../activities/kubernetes/node-groups/group-hold.ts';
 import { failureCode } from '../../../../../activities/kubernetes/node-groups/surge.ts';
 
@@ -18,31 +18,31 @@ function group(tags: Group['tags']): Group {
 
 describe('the note on a held group', () => {
   it('tells how the group was, and whose it is', () => {
-    const held = group({ [holdTags.recovery]: 'r-1', [holdTags.former]: writeFormer(former) });
-    expect(heldBy(held)).toEqual({ recoveryId: 'r-1', former, surge: { added: 0, max: 0 } });
+    const held = group({ [holdTags.recovery]: 'r-1', [holdTags.former]: formatHoldTag(former) });
+    expect(readGroupHold(held)).toEqual({ recoveryId: 'r-1', former, surge: { added: 0, max: 0 } });
     expect(ownHold(held, 'r-1')).toEqual(former);
     expect(() => ownHold(held, 'r-2')).toThrow('held by recovery r-1');
   });
 
   it('tells of nothing suspended', () => {
     const quiet = { ...former, suspended: [] };
-    const held = group({ [holdTags.recovery]: 'r-1', [holdTags.former]: writeFormer(quiet) });
+    const held = group({ [holdTags.recovery]: 'r-1', [holdTags.former]: formatHoldTag(quiet) });
     expect(ownHold(held, 'r-1')).toEqual(quiet);
   });
 
   it('is not guessed at when it is damaged', () => {
-    expect(() => heldBy(group({ [holdTags.recovery]: 'r-1' }))).toThrow('its former settings are not recorded');
+    expect(() => readGroupHold(group({ [holdTags.recovery]: 'r-1' }))).toThrow('its former settings are not recorded');
   });
 
   it('fits a tag with every process that there is', () => {
-    const all = ['Launch', 'Terminate', 'AddToLoadBalancer', 'HealthCheck', ...fightingProcesses];
+    const all = ['Launch', 'Terminate', 'AddToLoadBalancer', 'HealthCheck', ...conflictingProcesses];
     const surge = { added: 10_000, max: 10_000 };
     const largest = { min: 10_000, max: 10_000, desired: 10_000, suspended: all };
-    expect(writeFormer(largest, surge, { ...surge, from: 10_000, to: 10_000 }).length).toBeLessThanOrEqual(256);
+    expect(formatHoldTag(largest, surge, { ...surge, from: 10_000, to: 10_000 }).length).toBeLessThanOrEqual(256);
   });
 
   it('resumes only what was not suspended before', () => {
-    expect(ownSuspensions(former)).toEqual(fightingProcesses.filter((name) => name !== 'AZRebalance'));
+    expect(ownSuspensions(former)).toEqual(conflictingProcesses.filter((name) => name !== 'AZRebalance'));
   });
 });
 

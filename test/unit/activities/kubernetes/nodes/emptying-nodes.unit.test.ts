@@ -4,7 +4,7 @@ import type { AutoScalingRegion } from '../../../../../activities/aws/autoscalin
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { Pod, Toleration } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { ObjectMeta } from '../../../../../activities/kubernetes/api/port.ts';
-import { evictionOf, translateStatus } from '../../../../../activities/kubernetes/client/translate.ts';
+import { toEvictionResult, translateStatus } from '../../../../../activities/kubernetes/client/translate.ts';
 import { clearNodes } from '../../../../../activities/kubernetes/nodes/clear-nodes.ts';
 import type { ClearNodesInput, NodeRef } from '../../../../../activities/kubernetes/nodes/contract.ts';
 import { drainNodes, uncordonNodes } from '../../../../../activities/kubernetes/nodes/drain.ts';
@@ -212,7 +212,7 @@ describe('a node that goes between the look at it and its patch', () => {
 
 describe('the answer to an eviction', () => {
   const answer = (status: number, reason: string, message: string) =>
-    evictionOf(async () => {
+    toEvictionResult(async () => {
       throw translateStatus(status, { reason, message }, { cluster: 'prod', method: 'POST', target: 'Pod apps/web-1' });
     });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Node, NodeSelectorTerm, PodSpec } from '../../../../../activities/kubernetes/api/objects.ts';
-import { refusalOf } from '../../../../../activities/kubernetes/nodes/scheduling.ts';
+import { explainUnschedulable } from '../../../../../activities/kubernetes/nodes/scheduling.ts';
 import { zoneFits } from '../../../../../activities/kubernetes/volumes/read-claim-facts.ts';
 
 const zone = 'topology.kubernetes.io/zone';
@@ -105,12 +105,14 @@ describe('a node', () => {
       null,
     ],
   ])('%s', (_title, candidate, pod, expected) => {
-    expect(refusalOf(candidate, pod, [])).toBe(expected);
+    expect(explainUnschedulable(candidate, pod, [])).toBe(expected);
   });
 
   it('takes no pod whose other volume lies elsewhere', () => {
-    expect(refusalOf(node('n'), {}, [[expression(zone, 'In', 'b')]])).toBe('another volume of the pod lies elsewhere');
-    expect(refusalOf(node('n'), {}, [[expression(zone, 'In', 'a')]])).toBeNull();
+    expect(explainUnschedulable(node('n'), {}, [[expression(zone, 'In', 'b')]])).toBe(
+      'another volume of the pod lies elsewhere',
+    );
+    expect(explainUnschedulable(node('n'), {}, [[expression(zone, 'In', 'a')]])).toBeNull();
   });
 });
 

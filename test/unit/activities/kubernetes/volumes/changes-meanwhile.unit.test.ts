@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject, ListSelection, OwnerReference } from '../../../../../activities/kubernetes/api/port.ts';
 import { readClaimFacts } from '../../../../../activities/kubernetes/volumes/read-claim-facts.ts';
-import { readStanding } from '../../../../../activities/velero/backup/standing.ts';
+import { readBackupInventory } from '../../../../../activities/velero/backup/backup-inventory.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const namespace = 'production';
@@ -74,7 +74,7 @@ describe('what comes about during a look at a claim is seen whole', () => {
 
   it('a claim that was bound while claims were listed has its volume where the coverage of backups is read, too', async () => {
     const api = new MovingKubernetes(kinds.claim, bindClaim);
-    const { claims } = await readStanding(api, 'velero', 0, AbortSignal.timeout(5_000));
+    const { claims } = await readBackupInventory(api, 'velero', 0, AbortSignal.timeout(5_000));
     expect(claims.map(({ name, volume }) => [name, volume?.name])).toEqual([['data', 'pv-1']]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { holdAllowedAnnotation, holdAnnotation } from '../../../../../activities/kubernetes/api/marks.ts';
+import { holdAllowedAnnotation, holdAnnotation } from '../../../../../activities/kubernetes/api/annotations.ts';
 import type { Pod, Workload } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { KubernetesObject, OwnerReference } from '../../../../../activities/kubernetes/api/port.ts';
 import { consumersOf, type NamespaceContents } from '../../../../../activities/kubernetes/workloads/consumers.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { holdAnnotation } from '../../../../../activities/kubernetes/api/annotations.ts';
 import { type Kind, kinds, type ObjectRef } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { holdAnnotation } from '../../../../../activities/kubernetes/api/marks.ts';
 import type { KubernetesObject, MergePatch, Precondition } from '../../../../../activities/kubernetes/api/port.ts';
 import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';

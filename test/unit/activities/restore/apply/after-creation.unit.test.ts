@@ -3,12 +3,15 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { applyObjects } from '../../../../../activities/restore/apply/apply-objects.ts';
-import { changedSince, contentMark } from '../../../../../activities/restore/apply/content-mark.ts';
+import {
+  computeContentDigest,
+  isModifiedSinceCreation,
+} from '../../../../../activities/restore/apply/content-digest.ts';
 import { linkOwners } from '../../../../../activities/restore/apply/link-owners.ts';
+import { takeBackCreated } from '../../../../../activities/restore/apply/rollback.ts';
 import { ServedKinds } from '../../../../../activities/restore/apply/served-kinds.ts';
-import { takeBackCreated } from '../../../../../activities/restore/apply/take-back.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
-import { definitionResource } from '../../../../../activities/restore/plan/definitions.ts';
+import { crdResource } from '../../../../../activities/restore/plan/definitions.ts';
 import type { Code } from '../../../../../errors/codes.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import type { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
@@ -38,14 +41,14 @@ it.each([
 ])('without a mark, the write %j is somebody’s change: %s', (write, changed) => {
   const creationTimestamp = '2026-01-01T00:00:00Z';
   const object = objectOf('a', {}, { creationTimestamp, managedFields: [{ time: creationTimestamp }, write] });
-  expect(changedSince('configmaps', object, undefined)).toBe(changed);
+  expect(isModifiedSinceCreation('configmaps', object, undefined)).toBe(changed);
 });
 
 it('a mark ignores the order of fields, and is no digest of a Secret', () => {
-  const mark = (data: unknown) => contentMark('configmaps', objectOf('a', { data }));
+  const mark = (data: unknown) => computeContentDigest('configmaps', objectOf('a', { data }));
   expect(mark({ b: null, a: 1, c: 2 })).toBe(mark({ c: 2, a: 1, b: null }));
   expect(new Set([1, 2, ['a'], { 0: 'a' }].map(mark)).size).toBe(4);
-  expect(contentMark('secrets', objectOf('a', { data: { password: 'x' } }, { resourceVersion: '7' }))).toBe(
+  expect(computeContentDigest('secrets', objectOf('a', { data: { password: 'x' } }, { resourceVersion: '7' }))).toBe(
     'version 7',
   );
 });
@@ -74,7 +77,7 @@ describe('a definition that came back', () => {
         if (elapsed >= discovered * 1000) cluster.add(widget, objectOf('w'));
       };
       const served = await ServedKinds.of(cluster, pace);
-      await served.established([plannedAs(definitionResource, name)]);
+      await served.established([plannedAs(crdResource, name)]);
       expect(Math.floor((pace.now() - pace.began()) / 1000)).toBe(seconds);
       expect(served.kindOf(savedAs(name, 'w', { apiVersion: 'example.org/v1' }))).toEqual({
         ...widget,
@@ -89,7 +92,7 @@ describe('a definition that came back', () => {
       for (const plural of plurals.slice(0, elapsed / 20_000)) cluster.add({ ...widget, plural }, objectOf('w'));
     };
     const served = await ServedKinds.of(cluster, world.pace);
-    await served.established(plurals.map((plural) => plannedAs(definitionResource, `${plural}.example.org`)));
+    await served.established(plurals.map((plural) => plannedAs(crdResource, `${plural}.example.org`)));
     expect(served.kindOf(savedAs('j.example.org', 'w'))).toMatchObject({ plural: 'j' });
   });
 
@@ -101,7 +104,7 @@ describe('a definition that came back', () => {
       if (elapsed > 60_000) cluster.discover = discover;
       if (elapsed > 70_000) cluster.add(widget, objectOf('w'));
     };
-    await served.established([plannedAs(definitionResource, name)]);
+    await served.established([plannedAs(crdResource, name)]);
     expect(served.kindOf(savedAs(name, 'w'))).not.toBeNull();
   });
 
@@ -113,7 +116,7 @@ describe('a definition that came back', () => {
     world.pace.onSleep = (elapsed) =>
       cluster.has(kinds.definition, { name }) ? cluster.add(widget, objectOf('other')) : onSleep(elapsed);
     const plan = await planOf(
-      plannedAs(definitionResource, name, { from: null, namespace: null }),
+      plannedAs(crdResource, name, { from: null, namespace: null }),
       plannedAs(name, 'a'),
       plannedAs(name, 'b'),
       plannedAs(name, 'c', { engine: 'velero' }),

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { applyObjects } from '../../../../../activities/restore/apply/apply-objects.ts';
-import { takeBackCreated } from '../../../../../activities/restore/apply/take-back.ts';
+import { takeBackCreated } from '../../../../../activities/restore/apply/rollback.ts';
 import type { AppliedObject, ApplyInput, PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import { readList } from '../../../../../activities/restore/core/stored-list.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';

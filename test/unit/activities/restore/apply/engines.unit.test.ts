@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   chooseEngines,
   type EngineFacts,
-  forbiddenKinds,
+  findKindsWithoutPermission,
 } from '../../../../../activities/restore/apply/choose-engines.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
@@ -157,8 +157,8 @@ it('the API server is asked for each kind, for the right to give rights, and for
     planned('rolebindings.rbac.authorization.k8s.io'),
     planned('deployments.apps'),
   ];
-  const cluster = { create } as unknown as Parameters<typeof forbiddenKinds>[0];
-  const found = await forbiddenKinds(cluster, objects, new Set(['deployments.apps']));
+  const cluster = { create } as unknown as Parameters<typeof findKindsWithoutPermission>[0];
+  const found = await findKindsWithoutPermission(cluster, objects, new Set(['deployments.apps']));
   expect(asked.sort()).toEqual([
     'bind roles.rbac.authorization.k8s.io',
     'create configmaps.',

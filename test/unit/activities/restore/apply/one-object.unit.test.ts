@@ -4,9 +4,9 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { applyObject } from '../../../../../activities/restore/apply/apply-object.ts';
 import { managerOf } from '../../../../../activities/restore/apply/complete-object.ts';
-import { Lanes } from '../../../../../activities/restore/apply/lanes.ts';
 import type { ApplySources } from '../../../../../activities/restore/apply/opened-plan.ts';
 import type { ServedKinds } from '../../../../../activities/restore/apply/served-kinds.ts';
+import { AdaptiveWritePool } from '../../../../../activities/restore/apply/write-pool.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { Code } from '../../../../../errors/codes.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
@@ -38,7 +38,7 @@ function apply({
   return applyObject(plannedAs(resource, 'a', { action }), savedAs(resource, 'a', { apiVersion: 'v1', ...content }), {
     port: cluster,
     bulk: cluster,
-    lanes: new Lanes(pace),
+    lanes: new AdaptiveWritePool(pace),
     pace,
     recoveryId: 'r-1',
     existing,

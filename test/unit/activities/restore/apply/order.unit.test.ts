@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cutWaves, wavesOf } from '../../../../../activities/restore/apply/order.ts';
+import { buildWaves, sliceWaves } from '../../../../../activities/restore/apply/order.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 
 function planned(resource: string, name: string, from: string | null = 'shop'): PlannedObject {
@@ -26,7 +26,7 @@ it('what others need comes first, and what judges others last, whatever the plan
     planned('storageclasses.storage.k8s.io', 'class', null),
     planned('customresourcedefinitions.apiextensions.k8s.io', 'definition', null),
   ];
-  expect(namesOf(wavesOf(objects, []))).toEqual([
+  expect(namesOf(buildWaves(objects, []))).toEqual([
     'definition',
     'shop',
     'class',
@@ -46,7 +46,7 @@ it('a namespace of a higher priority is complete before another one begins', () 
     planned('deployments.apps', `${from}-web`, from),
     planned('configmaps', `${from}-settings`, from),
   ]);
-  expect(namesOf(wavesOf(objects, [['payments'], ['blog']]))).toEqual([
+  expect(namesOf(buildWaves(objects, [['payments'], ['blog']]))).toEqual([
     'payments-settings',
     'payments-web',
     'blog-settings',
@@ -60,8 +60,8 @@ it('parts of the order have every object once, and keep the waves apart', () => 
   const objects = Array.from({ length: 23 }, (_, index) =>
     planned(index < 10 ? 'secrets' : 'deployments.apps', `${index}`),
   );
-  const waves = wavesOf(objects, []);
-  const parts = [0, 7, 14, 21].map((from) => cutWaves(waves, from, 7));
+  const waves = buildWaves(objects, []);
+  const parts = [0, 7, 14, 21].map((from) => sliceWaves(waves, from, 7));
   expect(parts.map((part) => part.map((wave) => wave.length))).toEqual([[7], [3, 4], [7], [2]]);
   expect(parts.flat(2)).toEqual(objects);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { translateStatus } from '../../../../../activities/kubernetes/client/translate.ts';
-import { judgeRefusal } from '../../../../../activities/restore/apply/refusals.ts';
+import { classifyCreateError } from '../../../../../activities/restore/apply/create-errors.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 
 const call = { cluster: 'prod', method: 'POST', target: 'Deployment shop/web' };
@@ -72,7 +72,7 @@ it.each<[string, RekindleError, string, string]>([
     'fail rejected-by-api',
   ],
 ])('%s concerns one object', (_name, error, early, late) => {
-  const answers = [0, 300_000].map((waited) => judgeRefusal(error, waited));
+  const answers = [0, 300_000].map((waited) => classifyCreateError(error, waited));
   expect(answers.map((answer) => (answer.next === 'fail' ? `fail ${answer.code}` : answer.next))).toEqual([
     early,
     late,
@@ -81,9 +81,9 @@ it.each<[string, RekindleError, string, string]>([
 
 it('a server that stays away, and a worker whom it does not know, concern all objects', () => {
   const away = new RekindleError('unavailable', 'ECONNREFUSED', { details: { connection: 'ECONNREFUSED' } });
-  expect(judgeRefusal(away, 0)).toMatchObject({ next: 'repeat' });
-  expect(() => judgeRefusal(away, 300_000)).toThrow('ECONNREFUSED');
-  expect(judgeRefusal(new RekindleError('reply-lost', 'reset'), 0)).toMatchObject({ next: 'repeat' });
-  expect(() => judgeRefusal(new RekindleError('unauthenticated', 'who'), 0)).toThrow('who');
-  expect(() => judgeRefusal(new RekindleError('kubeconfig-unusable', 'no plugin'), 0)).toThrow('no plugin');
+  expect(classifyCreateError(away, 0)).toMatchObject({ next: 'repeat' });
+  expect(() => classifyCreateError(away, 300_000)).toThrow('ECONNREFUSED');
+  expect(classifyCreateError(new RekindleError('reply-lost', 'reset'), 0)).toMatchObject({ next: 'repeat' });
+  expect(() => classifyCreateError(new RekindleError('unauthenticated', 'who'), 0)).toThrow('who');
+  expect(() => classifyCreateError(new RekindleError('kubeconfig-unusable', 'no plugin'), 0)).toThrow('no plugin');
 });

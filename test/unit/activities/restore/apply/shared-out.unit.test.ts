@@ -2,9 +2,9 @@
 
 import { beforeEach, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { shareOut } from '../../../../../activities/restore/apply/choose-engines.ts';
-import { firstWidth, Lanes } from '../../../../../activities/restore/apply/lanes.ts';
-import { isNeededFirst, wavesOf } from '../../../../../activities/restore/apply/order.ts';
+import { assignEngines } from '../../../../../activities/restore/apply/choose-engines.ts';
+import { buildWaves, isNeededFirst } from '../../../../../activities/restore/apply/order.ts';
+import { AdaptiveWritePool, initialConcurrency } from '../../../../../activities/restore/apply/write-pool.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
@@ -26,7 +26,7 @@ async function shared(saved: readonly SavedObject[], change: Partial<SurveyInput
     ...change,
   } as SurveyInput;
   const planned = saved.map(({ resource, name }) => plannedAs(resource, name));
-  return shareOut(
+  return assignEngines(
     cluster,
     input,
     planned,
@@ -130,7 +130,7 @@ it('custom kinds come after workloads however their groups are called, and admis
     ),
   );
   const order = [['pods', 'jobs.batch'], ['clonesets.apps.kruise.io', 'gateways.gateway.networking.k8s.io'], admission];
-  const waves = wavesOf(
+  const waves = buildWaves(
     order
       .toReversed()
       .flat()
@@ -142,17 +142,17 @@ it('custom kinds come after workloads however their groups are called, and admis
 
 it('calls begin at the first width, and one that is throttled is given up after two minutes', async () => {
   const pace = new TestPace();
-  const lanes = new Lanes(pace);
+  const lanes = new AdaptiveWritePool(pace);
   let begun = 0;
   const seen = await Promise.all(
-    Array.from({ length: 3 * firstWidth.limit }, () =>
+    Array.from({ length: 3 * initialConcurrency.limit }, () =>
       lanes.call(() => {
         begun += 1;
         return new Promise((resolve) => setImmediate(() => resolve(begun)));
       }),
     ),
   );
-  expect(seen.slice(0, 2)).toEqual([firstWidth.limit, firstWidth.limit + 2]);
+  expect(seen.slice(0, 2)).toEqual([initialConcurrency.limit, initialConcurrency.limit + 2]);
   const throttled = new RekindleError('throttled', 'busy', { details: { retryAfterSeconds: 40 } });
   await expect(lanes.call(() => Promise.reject(throttled))).rejects.toBe(throttled);
   expect(pace.now() - pace.began()).toBe(160_000);

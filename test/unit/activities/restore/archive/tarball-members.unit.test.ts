@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { isTooDeep } from '../../../../../activities/kubernetes/api/nesting.ts';
 import { tarArchives } from '../../../../../activities/restore/archive/client.ts';
 import { isKnownFormat, MemberReader, readPath } from '../../../../../activities/restore/archive/member-reader.ts';
-import { KeptContents } from '../../../../../activities/restore/archive/read-tarball.ts';
+import { BackupContentCache } from '../../../../../activities/restore/archive/read-tarball.ts';
 import { Spool } from '../../../../../activities/restore/archive/spool.ts';
 import { formatMember, tarballOf } from '../../../../worlds/restores/tarball.ts';
 import { objectOf } from '../apply/objects-of.ts';
@@ -77,7 +77,7 @@ it('records leave the memory block by block, and are read back in any order', ()
 });
 
 it('a version is read once, and again after a reading that failed', async () => {
-  const kept = new KeptContents(tarArchives, { directory: tmpdir() });
+  const kept = new BackupContentCache(tarArchives, { directory: tmpdir() });
   const read = (bytes: Buffer, version: string | null = 'v1') =>
     kept.read('nightly', { body: Readable.from([bytes]), version });
   const [whole, broken] = [tarballOf([]), Buffer.from('<html>')];

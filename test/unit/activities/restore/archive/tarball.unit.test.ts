@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { tarArchives } from '../../../../../activities/restore/archive/client.ts';
-import { KeptContents, readTarball } from '../../../../../activities/restore/archive/read-tarball.ts';
+import { BackupContentCache, readTarball } from '../../../../../activities/restore/archive/read-tarball.ts';
 import { formatMember, type Member, tarballOf, tarEnd, tarOf } from '../../../../worlds/restores/tarball.ts';
 
 const directory = tmpdir();
@@ -158,7 +158,7 @@ describe('what is kept of tarballs', () => {
   });
 
   it('is read once for a version, by all who ask at once', async () => {
-    const kept = new KeptContents(tarArchives, { directory });
+    const kept = new BackupContentCache(tarArchives, { directory });
     const opened = [0, 1, 2].map(() => ({ body: Readable.from([tarballOf([secret('a')])]), version: 'v1' }));
     const contents = await Promise.all(opened.map((file) => kept.read('nightly', file)));
     expect(new Set(contents).size).toBe(1);
@@ -167,7 +167,7 @@ describe('what is kept of tarballs', () => {
   });
 
   it('is a bounded number, and what was dropped can still be read by whoever holds it', async () => {
-    const kept = new KeptContents(tarArchives, { directory });
+    const kept = new BackupContentCache(tarArchives, { directory });
     const names = ['a', 'b', 'c', 'd'];
     const all = [];
     for (const name of names)

@@ -7,7 +7,7 @@ import { LiveKinds, resourceOf } from '../../../../../activities/restore/core/li
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { summarize } from '../../../../../activities/restore/core/saved-objects.ts';
 import { planObjects } from '../../../../../activities/restore/plan/plan-objects.ts';
-import { parseNativeSnapshots, type VolumeData } from '../../../../../activities/velero/api/volume-infos.ts';
+import { type BackupMethod, parseNativeSnapshots } from '../../../../../activities/velero/api/volume-infos.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const configMap: Kind = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
@@ -34,7 +34,7 @@ function there(kind: Kind, name: string, live: object, namespace = 'shop'): void
 async function planned(
   objects: readonly SavedObject[],
   options: Partial<RestoreSelectionInput> = {},
-  volumes: Readonly<Record<string, VolumeData>> = {},
+  volumes: Readonly<Record<string, BackupMethod>> = {},
 ) {
   const live = await LiveKinds.of(cluster, new AbortController().signal);
   const chosen = { existing: 'keep' as const, namespaceMapping: {}, modifiers: [], ...options };
@@ -116,7 +116,7 @@ describe('a change that the API refuses', () => {
 
 describe('a volume object', () => {
   const volume = (policy: string) => [saved(kinds.volume, 'pv', { spec: { persistentVolumeReclaimPolicy: policy } })];
-  it.each<[VolumeData, string, string]>([
+  it.each<[BackupMethod, string, string]>([
     ['csi-snapshot', 'Retain', 'leave: its claim gets a new volume, filled from the backup'],
     ['file-system', 'Retain', 'leave: its claim gets a new volume, filled from the backup'],
     ['none', 'Delete', 'leave: its claim gets a new, empty volume'],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { mergeRules } from '../../../../../activities/restore/cross-cluster/neutralise.ts';
-import { zoneChanges, zonesAskedFor } from '../../../../../activities/restore/cross-cluster/survey-stored.ts';
-import { inOtherZones, snapshotVolumes } from '../../../../../activities/restore/velero/snapshot-volumes.ts';
+import { listRequiredZones, zoneChanges } from '../../../../../activities/restore/cross-cluster/survey-stored.ts';
+import { mapVolumeZones, snapshotVolumes } from '../../../../../activities/restore/velero/snapshot-volumes.ts';
 import { parseNativeSnapshots } from '../../../../../activities/velero/api/volume-infos.ts';
 
 const zone = 'topology.kubernetes.io/zone';
@@ -86,8 +86,8 @@ describe('workloads of another zone', () => {
       saved('services', 'front', { nodeSelector: { [zone]: 'us-east-1a' } }),
     ];
     expect(zoneChanges(objects, mapping)).toEqual([]);
-    expect(zonesAskedFor(objects[0] as SavedObject)).toEqual([]);
-    expect(zonesAskedFor(objects[1] as SavedObject)).toEqual(['us-east-1c']);
+    expect(listRequiredZones(objects[0] as SavedObject)).toEqual([]);
+    expect(listRequiredZones(objects[1] as SavedObject)).toEqual(['us-east-1c']);
   });
 });
 
@@ -118,7 +118,7 @@ describe('volumes of another zone', () => {
   ];
 
   it('are made by the recovery where Velero would make them in the zone of its own file', () => {
-    const moved = inOtherZones(snapshotVolumes(objects, snapshots, { gp3: 'fast' }), mapping);
+    const moved = mapVolumeZones(snapshotVolumes(objects, snapshots, { gp3: 'fast' }), mapping);
     expect(moved).toMatchObject([
       {
         ...{ snapshotId: 'snap-1', type: 'io2', iops: 400, fromZone: 'us-east-1a', zone: 'us-west-2a' },
@@ -130,7 +130,7 @@ describe('volumes of another zone', () => {
   });
 
   it('are left to Velero where the mapping has nothing of their zone', () => {
-    expect(inOtherZones(snapshotVolumes(objects, snapshots), { 'us-east-1b': 'x' })).toEqual([]);
-    expect(inOtherZones(snapshotVolumes(objects, snapshots), {})).toEqual([]);
+    expect(mapVolumeZones(snapshotVolumes(objects, snapshots), { 'us-east-1b': 'x' })).toEqual([]);
+    expect(mapVolumeZones(snapshotVolumes(objects, snapshots), {})).toEqual([]);
   });
 });

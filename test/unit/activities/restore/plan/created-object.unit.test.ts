@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
-import { autoscaledIn, lostFields } from '../../../../../activities/restore/plan/created-object.ts';
+import { findLostFields, indexAutoscaled } from '../../../../../activities/restore/plan/created-object.ts';
 import { readModifiers } from '../../../../../activities/restore/transform/modifiers.ts';
 
 const context = { mapping: {}, modifiers: readModifiers([]), autoscaled: () => false };
@@ -31,7 +31,7 @@ describe('an object that was created', () => {
       },
       'apps/v1',
     );
-    expect(lostFields(before, after, context)).toEqual([]);
+    expect(findLostFields(before, after, context)).toEqual([]);
   });
 
   it.each<[string, object, object, string[]]>([
@@ -61,7 +61,7 @@ describe('an object that was created', () => {
       ['rules[0].verbs[1]'],
     ],
   ])('has lost something by %s', (_title, before, after, lost) => {
-    expect(lostFields(saved('configmaps', before), live(after), context)).toEqual(lost);
+    expect(findLostFields(saved('configmaps', before), live(after), context)).toEqual(lost);
   });
 
   it.each<[string, string, object, object]>([
@@ -84,7 +84,7 @@ describe('an object that was created', () => {
       { webhooks: [{ name: 'w', clientConfig: { caBundle: 'Yg==', service: { name: 's' } } }] },
     ],
   ])('is not measured by %s', (_title, resource, before, after) => {
-    expect(lostFields(saved(resource, before), live(after), context)).toEqual([]);
+    expect(findLostFields(saved(resource, before), live(after), context)).toEqual([]);
   });
 
   it('is measured by what the rules of the restore make of it', () => {
@@ -94,7 +94,7 @@ describe('an object that was created', () => {
       mergePatches: [{ patchData: '{"spec":{"suspend":true}}' }],
     };
     const judged = (suspend: boolean, modifiers: object[]) =>
-      lostFields(job, live({ spec: { suspend, schedule: '@daily' } }, 'batch/v1'), {
+      findLostFields(job, live({ spec: { suspend, schedule: '@daily' } }, 'batch/v1'), {
         ...context,
         modifiers: readModifiers(modifiers as never),
       });
@@ -137,12 +137,12 @@ describe('an object that was created', () => {
     ['another text', 'x', { data: { limits: '1.0' } }, { data: { limits: '1' } }, ['data.limits']],
     ['the order of nameless things', 'x', { spec: { l: ['a', 'b'] } }, { spec: { l: ['b', 'a'] } }, []],
   ])('has lost %s: %j', (_title, resource, before, after, lost) => {
-    expect(lostFields(saved(resource, before), live(after), context)).toEqual(lost);
+    expect(findLostFields(saved(resource, before), live(after), context)).toEqual(lost);
   });
 
   it('of another version of its kind is only looked for', () => {
     expect(
-      lostFields(saved('ingresses', { spec: { a: 1 } }, 'x/v1beta1'), live({ spec: {} }, 'x/v1'), context),
+      findLostFields(saved('ingresses', { spec: { a: 1 } }, 'x/v1beta1'), live({ spec: {} }, 'x/v1'), context),
     ).toEqual([]);
   });
 
@@ -154,9 +154,9 @@ describe('an object that was created', () => {
       }),
     };
     const judged = (autoscaled: (one: SavedObject) => boolean) =>
-      lostFields(web, live({ spec: { replicas: 5 } }, 'apps/v1'), { ...context, autoscaled });
-    expect(judged(autoscaledIn([web, scaler]))).toEqual([]);
-    expect(judged(autoscaledIn([web]))).toEqual(['spec.replicas']);
+      findLostFields(web, live({ spec: { replicas: 5 } }, 'apps/v1'), { ...context, autoscaled });
+    expect(judged(indexAutoscaled([web, scaler]))).toEqual([]);
+    expect(judged(indexAutoscaled([web]))).toEqual(['spec.replicas']);
   });
 
   it.each([
@@ -167,7 +167,7 @@ describe('an object that was created', () => {
   ])('of %s is scaled by what scales a %s of its name: %s', (resource, kind, scaled) => {
     const spec = { scaleTargetRef: { kind, name: 'web' } };
     const scaler = saved('horizontalpodautoscalers.autoscaling', { spec });
-    expect(autoscaledIn([scaler])(saved(resource, {}))).toBe(scaled);
-    expect(autoscaledIn([saved('configmaps', { spec })])(saved(resource, {}))).toBe(false);
+    expect(indexAutoscaled([scaler])(saved(resource, {}))).toBe(scaled);
+    expect(indexAutoscaled([saved('configmaps', { spec })])(saved(resource, {}))).toBe(false);
   });
 });

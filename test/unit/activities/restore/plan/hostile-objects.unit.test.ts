@@ -3,11 +3,11 @@ import { beforeEach, expect, it } from 'vitest';
 import { differences } from '../../../../../activities/kubernetes/api/compare-objects.ts';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
-import { contentMark } from '../../../../../activities/restore/apply/content-mark.ts';
+import { computeContentDigest } from '../../../../../activities/restore/apply/content-digest.ts';
 import { linkOwners } from '../../../../../activities/restore/apply/link-owners.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import { mergePatchOf } from '../../../../../activities/restore/plan/against-live.ts';
-import { lostFields } from '../../../../../activities/restore/plan/created-object.ts';
+import { findLostFields } from '../../../../../activities/restore/plan/created-object.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
 import { noModifiers } from '../../../../../activities/restore/transform/modifiers.ts';
 import { holder, lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
@@ -71,16 +71,16 @@ it('an object that somebody has nested thousands deep in the cluster is compared
   const deep: KubernetesObject = { metadata, spec: nested(9_000, {}, (a) => ({ a })) };
   const saved: KubernetesObject = { metadata, spec: { a: 1 } };
   expect(differences(saved, deep)).toEqual(['spec.a']);
-  expect(lostFields({ ...of, object: saved }, deep, context)).toEqual(['spec.a']);
+  expect(findLostFields({ ...of, object: saved }, deep, context)).toEqual(['spec.a']);
   expect(mergePatchOf(deep, saved)).toEqual({ spec: { a: 1 } });
-  expect(contentMark(of.resource, deep)).not.toBe(contentMark(of.resource, saved));
+  expect(computeContentDigest(of.resource, deep)).not.toBe(computeContentDigest(of.resource, saved));
 });
 
 it('lists within lists, and long ones, cost no more than their length', () => {
   const lists = (inner: unknown) => nested(400, inner, (value) => [value]);
-  expect(lostFields({ ...of, object: withList(lists(1)) }, withList(lists(2)), context)).toHaveLength(1);
+  expect(findLostFields({ ...of, object: withList(lists(1)) }, withList(lists(2)), context)).toHaveLength(1);
   const long = numbers(200_000);
-  expect(lostFields({ ...of, object: withList(long) }, withList(long.toReversed()), context)).toHaveLength(10);
+  expect(findLostFields({ ...of, object: withList(long) }, withList(long.toReversed()), context)).toHaveLength(10);
 });
 
 /** What is asked of a value is counted: a time would be that of the machine. */
@@ -104,7 +104,7 @@ it('lists of lists in another order are searched for a while, and then compared 
   const lists = (many: number) => numbers(many).map((index) => [...numbers(many), `own ${index}`]);
   const reordered = (many: number) => lists(many).map((list) => counted(list.toReversed(), read));
   const lost = (many: number) =>
-    lostFields({ ...of, object: withList(lists(many)) }, withList(reordered(many).toReversed()), context);
+    findLostFields({ ...of, object: withList(lists(many)) }, withList(reordered(many).toReversed()), context);
   expect(lost(10)).toEqual([]);
   expect(lost(60)).not.toEqual([]);
   expect(reads).toBeLessThan(1_000_000);
@@ -116,7 +116,7 @@ it('a long list of named things is read once, in whatever order it is', () => {
   const found = counted(named.toReversed(), () => {
     reads += 1;
   });
-  expect(lostFields({ ...of, object: withList(named) }, withList(found), context)).toEqual([]);
+  expect(findLostFields({ ...of, object: withList(named) }, withList(found), context)).toEqual([]);
   expect(reads).toBeLessThan(10_000);
 });
 
@@ -130,7 +130,7 @@ it('what lies hundreds of levels deep is not looked through again for each of th
     return withList(nested(450, bottom, (a) => ({ a })));
   };
   const [saved, found] = [deep(1), deep(2)];
-  expect(lostFields({ ...of, object: saved }, found, context)).toHaveLength(1);
+  expect(findLostFields({ ...of, object: saved }, found, context)).toHaveLength(1);
   expect(differences(saved, found)).toHaveLength(1);
   expect(Object.keys(mergePatchOf(found, saved))).toEqual(['spec']);
   // Each of the hundred fields of both is read some times, not 450 times.
@@ -142,7 +142,7 @@ it('a field that is called like a method, or by a text without end, is compared 
     metadata: { name: 'a', namespace: 'shop' },
     spec: { limits },
   });
-  const lost = (one: object, other: object) => lostFields({ ...of, object: object(one) }, object(other), context);
+  const lost = (one: object, other: object) => findLostFields({ ...of, object: object(one) }, object(other), context);
   expect(lost({ toString: '1' }, { toString: '2' })).toEqual(['spec.limits.toString']);
   const endless = 'x'.repeat(1_000_000);
   expect(lost({ [endless]: 'a' }, {})[0]).toHaveLength(500);

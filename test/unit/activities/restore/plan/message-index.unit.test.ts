@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
-import { indexMessages, mentions } from '../../../../../activities/restore/plan/judge-objects.ts';
+import { indexMessages, mentions } from '../../../../../activities/restore/verify/verify-objects.ts';
 import type { RunMessage } from '../../../../../activities/velero/api/results.ts';
 
 const planned = (name: string): PlannedObject => {

@@ -6,9 +6,9 @@ import type { KubernetesObject } from '../../../../../activities/kubernetes/api/
 import type { PlannedObject, RestoreSelectionInput } from '../../../../../activities/restore/core/contract.ts';
 import { LiveKinds } from '../../../../../activities/restore/core/live-kinds.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
-import { failureOf } from '../../../../../activities/restore/plan/judge-objects.ts';
 import { planObjects } from '../../../../../activities/restore/plan/plan-objects.ts';
 import { selectObjects } from '../../../../../activities/restore/plan/select-objects.ts';
+import { describeFailure } from '../../../../../activities/restore/verify/verify-objects.ts';
 import { parseVolumeInfos } from '../../../../../activities/velero/api/volume-infos.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
@@ -213,20 +213,22 @@ describe('the judgement of an object', () => {
   } as const;
 
   it('is nothing where it is there', () => {
-    expect(failureOf(object, true, [], [message])).toBeNull();
+    expect(describeFailure(object, true, [], [message])).toBeNull();
   });
 
   it('names Velero’s reason where it is not, and not that of another object', () => {
-    expect(failureOf(object, false, [], [message])?.reason).toContain('admission webhook denied');
-    expect(failureOf({ ...object, name: 'we' }, false, [], [message])?.reason).toBe('it is not in the cluster');
+    expect(describeFailure(object, false, [], [message])?.reason).toContain('admission webhook denied');
+    expect(describeFailure({ ...object, name: 'we' }, false, [], [message])?.reason).toBe('it is not in the cluster');
   });
 
   it('does not take an update that did not come for one', () => {
-    expect(failureOf({ ...object, action: 'update' }, true, ['spec.replicas'], [])?.reason).toContain('spec.replicas');
+    expect(describeFailure({ ...object, action: 'update' }, true, ['spec.replicas'], [])?.reason).toContain(
+      'spec.replicas',
+    );
   });
 
   it('says what to do about what was kept', () => {
-    expect(failureOf({ ...object, action: 'keep', differs: ['data'] }, true, [], [])?.next).toContain('existing');
+    expect(describeFailure({ ...object, action: 'keep', differs: ['data'] }, true, [], [])?.next).toContain('existing');
   });
 });
 

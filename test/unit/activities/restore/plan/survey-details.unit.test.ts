@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { LiveKinds } from '../../../../../activities/restore/core/live-kinds.ts';
-import { namespaceStates } from '../../../../../activities/restore/plan/namespaces.ts';
+import { readNamespaceStates } from '../../../../../activities/restore/plan/namespaces.ts';
 import { selectObjects } from '../../../../../activities/restore/plan/select-objects.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
@@ -115,7 +115,7 @@ it('webhooks see a namespace with its live labels, or with the saved ones that i
     plannedAs('pods', 'a', { action: 'recreate' }),
     plannedAs('pods', 'a', { from: 'blog', action: 'update' }),
   ];
-  const { labels, states } = await namespaceStates(world.deps, input, planned, [...saved, savedAs('pods', 'shop')]);
+  const { labels, states } = await readNamespaceStates(world.deps, input, planned, [...saved, savedAs('pods', 'shop')]);
   const key = 'kubernetes.io/metadata.name';
   expect([...labels.values()]).toEqual([
     { from: 'live', [key]: 'blog' },

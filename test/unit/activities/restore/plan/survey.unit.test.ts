@@ -3,8 +3,8 @@ import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
-import { claimFindings } from '../../../../../activities/restore/plan/claim-findings.ts';
-import type { VolumeData } from '../../../../../activities/velero/api/volume-infos.ts';
+import { findClaimProblems } from '../../../../../activities/restore/plan/claim-findings.ts';
+import type { BackupMethod } from '../../../../../activities/velero/api/volume-infos.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const { signal } = new AbortController();
@@ -34,14 +34,14 @@ describe('what stands in the way of a claim', () => {
     action: 'create',
   };
 
-  async function findings(data: VolumeData, policy: string, released = false) {
+  async function findings(data: BackupMethod, policy: string, released = false) {
     const cluster = new FakeKubernetes();
     cluster.add(kinds.node, { metadata: { name: 'n', labels: { 'topology.kubernetes.io/zone': 'us-east-1a' } } });
     const spec = { persistentVolumeReclaimPolicy: policy };
     if (released) cluster.add(kinds.volume, { metadata: { name: 'pv-1' }, spec, status: { phase: 'Released' } });
     const saved = [claim({ storageClassName: 'gp3', volumeName: 'pv-1' }), volume(policy)];
     const options = { remapped: false, signal };
-    return claimFindings(cluster, saved, [planned], new Map([['pv-1', data]]), options);
+    return findClaimProblems(cluster, saved, [planned], new Map([['pv-1', data]]), options);
   }
 
   it.each([

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Kind } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import {
-  deadWebhooks,
+  findUnreachableWebhooks,
   holdWebhooks,
   releaseWebhooks,
   webhookHoldAnnotation,
@@ -42,7 +42,7 @@ describe('a webhook whose backend is away', () => {
     ...more,
   });
   const found = (changed: readonly PlannedObject[] = [object]) =>
-    deadWebhooks(cluster, changed, new Map([['a', { team: 'y' }]]), new AbortController().signal);
+    findUnreachableWebhooks(cluster, changed, new Map([['a', { team: 'y' }]]), new AbortController().signal);
 
   it.each<[string, object]>([
     ['for the kind', {}],

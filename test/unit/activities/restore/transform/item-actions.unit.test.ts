@@ -1,17 +1,17 @@
 /** What is taken out of an object of each kind before it is created, and what must stay in it. */
 
 import { describe, expect, it } from 'vitest';
-import { definitionResource } from '../../../../../activities/restore/plan/definitions.ts';
-import { actedOn } from '../../../../../activities/restore/transform/item-actions.ts';
-import { whySkipped } from '../../../../../activities/restore/transform/left-alone.ts';
+import { crdResource } from '../../../../../activities/restore/plan/definitions.ts';
+import { applyItemActions } from '../../../../../activities/restore/transform/item-actions.ts';
 import { readOperation } from '../../../../../activities/restore/transform/modifiers.ts';
-import { noVolumes, preparedVolume, restoredVolumes } from '../../../../../activities/restore/transform/volumes.ts';
-import type { VolumeData } from '../../../../../activities/velero/api/volume-infos.ts';
+import { getCreationSkip } from '../../../../../activities/restore/transform/skipped-objects.ts';
+import { classifyVolumes, noVolumes, prepareVolume } from '../../../../../activities/restore/transform/volumes.ts';
+import type { BackupMethod } from '../../../../../activities/velero/api/volume-infos.ts';
 import { objectOf, savedAs } from '../apply/objects-of.ts';
 
 const context = { mapping: {}, keepNodePorts: false, volumes: noVolumes };
 const acted = (resource: string, rest: object, metadata: object = {}) =>
-  actedOn(resource, objectOf('web', rest, metadata), context);
+  applyItemActions(resource, objectOf('web', rest, metadata), context);
 const called = (...names: string[]) => names.map((name) => ({ name }));
 
 it('a pod loses the token of its account in every container, and no other volume', () => {
@@ -43,9 +43,9 @@ it.each([
     preserveUnknownFields,
     versions: [{ schema: { openAPIV3Schema } }],
   });
-  expect(
-    acted(definitionResource, { apiVersion: `apiextensions.k8s.io/${version}`, spec: spec(preserve) }).spec,
-  ).toEqual(rewritten ? spec(false, { 'x-kubernetes-preserve-unknown-fields': true }) : spec(preserve));
+  expect(acted(crdResource, { apiVersion: `apiextensions.k8s.io/${version}`, spec: spec(preserve) }).spec).toEqual(
+    rewritten ? spec(false, { 'x-kubernetes-preserve-unknown-fields': true }) : spec(preserve),
+  );
 });
 
 it.each([
@@ -97,7 +97,7 @@ describe('volumes', () => {
   const volume = (name: string, policy = 'Retain') =>
     savedAs('persistentvolumes', name, { spec: { persistentVolumeReclaimPolicy: policy } });
   const saved = [volume('kept'), volume('empty', 'Delete'), volume('csi'), volume('files'), volume('ebs', 'Delete')];
-  const data = new Map<string, VolumeData>([
+  const data = new Map<string, BackupMethod>([
     ['csi', 'csi-snapshot'],
     ['files', 'file-system'],
     ['ebs', 'native-snapshot'],
@@ -105,7 +105,7 @@ describe('volumes', () => {
 
   it('come back by where their data is, and never before their EBS volume is made', () => {
     const ends = (made = {}) =>
-      saved.map((one) => whySkipped(one, restoredVolumes(saved, data, made))?.kind ?? 'create');
+      saved.map((one) => getCreationSkip(one, classifyVolumes(saved, data, made))?.kind ?? 'create');
     expect(ends()).toEqual(['create', 'skip', 'skip', 'skip', 'refuse']);
     expect(ends({ ebs: 'vol-2' }).at(-1)).toBe('create');
   });
@@ -115,10 +115,10 @@ describe('volumes', () => {
     [{ 'failure-domain.beta.kubernetes.io/zone': 'a' }, 'aws://a/vol-2'],
   ])('in-tree with the labels %j name %s', (labels, volumeID) => {
     const object = objectOf('ebs', { spec: { awsElasticBlockStore: { volumeID: 'vol-1' } } }, { labels });
-    expect(preparedVolume(object, { ...noVolumes, made: { ebs: 'vol-2' } }, {}).spec).toEqual({
+    expect(prepareVolume(object, { ...noVolumes, made: { ebs: 'vol-2' } }, {}).spec).toEqual({
       awsElasticBlockStore: { volumeID },
     });
-    expect(preparedVolume(object, noVolumes, {}).spec).toEqual(object.spec);
+    expect(prepareVolume(object, noVolumes, {}).spec).toEqual(object.spec);
   });
 
   it('are claimed without what the old cluster bound and chose', () => {

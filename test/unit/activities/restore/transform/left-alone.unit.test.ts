@@ -4,9 +4,9 @@ import { parseSelector, selects } from '../../../../../activities/kubernetes/api
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
 import { changedNodePorts } from '../../../../../activities/restore/plan/created-object.ts';
-import { lostOwners } from '../../../../../activities/restore/plan/definitions.ts';
-import { mentions } from '../../../../../activities/restore/plan/judge-objects.ts';
-import { excludedKinds, leftAlone } from '../../../../../activities/restore/transform/left-alone.ts';
+import { findLostOwners } from '../../../../../activities/restore/plan/definitions.ts';
+import { excludedKinds, getSkipReason } from '../../../../../activities/restore/transform/skipped-objects.ts';
+import { mentions } from '../../../../../activities/restore/verify/verify-objects.ts';
 
 function saved(resource: string, metadata: object = {}, rest: object = {}): SavedObject {
   const object = { metadata: { name: 'web', namespace: 'shop', ...metadata }, ...rest } as KubernetesObject;
@@ -41,7 +41,7 @@ describe('an object of a backup', () => {
     ['a snapshot', saved('volumesnapshots.snapshot.storage.k8s.io'), /take another snapshot/],
     ['the content of a snapshot', saved('volumesnapshotcontents.snapshot.storage.k8s.io'), /take another snapshot/],
   ])('is left to others: %s', (_which, object, why) => {
-    expect(leftAlone(object, { usesCsiSnapshots: false })).toMatch(why);
+    expect(getSkipReason(object, { usesCsiSnapshots: false })).toMatch(why);
   });
 
   it.each<[string, SavedObject]>([
@@ -54,17 +54,17 @@ describe('an object of a backup', () => {
     ['an API that something else serves', saved('apiservices.apiregistration.k8s.io')],
     ['a Deployment, whoever made it', saved('deployments.apps', by('Shop'))],
   ])('comes back: %s', (_which, object) => {
-    expect(leftAlone(object, { usesCsiSnapshots: false })).toBeNull();
+    expect(getSkipReason(object, { usesCsiSnapshots: false })).toBeNull();
   });
 
   it('that is a snapshot comes back where volumes are filled from snapshots', () => {
     const snapshot = saved('volumesnapshots.snapshot.storage.k8s.io');
-    expect(leftAlone(snapshot, { usesCsiSnapshots: true })).toBeNull();
+    expect(getSkipReason(snapshot, { usesCsiSnapshots: true })).toBeNull();
   });
 
   it('takes its kind out of the restore only together with all others of the kind', () => {
     const objects = [saved('pods', by('Job')), saved('pods'), saved('jobs.batch', by('CronJob')), saved('secrets')];
-    expect(excludedKinds(objects, (one) => leftAlone(one, { usesCsiSnapshots: false }))).toEqual(['jobs.batch']);
+    expect(excludedKinds(objects, (one) => getSkipReason(one, { usesCsiSnapshots: false }))).toEqual(['jobs.batch']);
   });
 });
 
@@ -122,12 +122,12 @@ describe('what an object has lost on its way', () => {
 
   it('are owners by kind and name, whatever their uid, unless a controller takes the object back', () => {
     const bare = saved('secrets').object;
-    expect(lostOwners('secrets', owned('a', 'b').object, owned('b').object)).toEqual([
+    expect(findLostOwners('secrets', owned('a', 'b').object, owned('b').object)).toEqual([
       'metadata.ownerReferences[Certificate a]',
     ]);
-    expect(lostOwners('secrets', bare, owned('a').object)).toEqual([]);
+    expect(findLostOwners('secrets', bare, owned('a').object)).toEqual([]);
     for (const resource of ['pods', 'replicasets.apps', 'controllerrevisions.apps']) {
-      expect(lostOwners(resource, owned('a').object, bare)).toEqual([]);
+      expect(findLostOwners(resource, owned('a').object, bare)).toEqual([]);
     }
   });
 

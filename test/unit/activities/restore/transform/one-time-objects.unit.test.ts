@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
-import { getRunState, type RunState } from '../../../../../activities/restore/transform/left-alone.ts';
 import { readModifiers } from '../../../../../activities/restore/transform/modifiers.ts';
-import { judgeRestored } from '../../../../../activities/restore/verify/judge.ts';
+import { getRunState, type RunState } from '../../../../../activities/restore/transform/skipped-objects.ts';
+import { judgeRestored } from '../../../../../activities/restore/verify/verify-restore.ts';
 import { listSideEffectWarnings } from '../../../../../workflows/scenarios/namespace-restore/draft.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 

@@ -3,10 +3,10 @@ import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PlannedAction } from '../../../../../activities/restore/core/contract.ts';
 import {
   fileVolumes,
-  missingMovers,
+  findDataMoverProblems,
+  findSeparatedClaims,
+  findUnfilledClaims,
   podVolumeRestore,
-  separated,
-  unfilledClaims,
 } from '../../../../../activities/restore/velero/file-volumes.ts';
 import { backupKinds } from '../../../../../activities/velero/backup/objects.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
@@ -28,14 +28,15 @@ const volumes = (claim: PlannedAction = 'create', pod: PlannedAction = 'create')
 
 describe('a claim in a file-system backup', () => {
   it('comes back with its pod, or neither does', () => {
-    expect([...separated(volumes()), ...separated(volumes('same', 'same'))]).toEqual([]);
-    expect(separated(volumes('create', 'same')).join()).toContain('claim copy/data-db-0 would stay empty');
-    expect(separated(volumes('same', 'create')).join()).toContain('old files over claim copy/data-db-0');
+    expect([...findSeparatedClaims(volumes()), ...findSeparatedClaims(volumes('same', 'same'))]).toEqual([]);
+    expect(findSeparatedClaims(volumes('create', 'same')).join()).toContain('claim copy/data-db-0 would stay empty');
+    expect(findSeparatedClaims(volumes('same', 'create')).join()).toContain('old files over claim copy/data-db-0');
   });
 
   it('needs a node agent, and its own repository', async () => {
     const cluster = new FakeKubernetes();
-    const missing = async (location: string) => (await missingMovers(cluster, volumes(), 'velero', location)).join();
+    const missing = async (location: string) =>
+      (await findDataMoverProblems(cluster, volumes(), 'velero', location)).join();
     expect(await missing('default')).toContain('velero/node-agent');
     cluster.add(kinds.daemonSet, { metadata: { namespace: 'velero', name: 'node-agent' }, status: { numberReady: 1 } });
     cluster.add(backupKinds.repository, {
@@ -63,6 +64,6 @@ describe('a claim in a file-system backup', () => {
       status: { phase },
     });
     const input = { veleroNamespace: 'velero', restores: ['ours'] };
-    expect(await unfilledClaims(cluster, volumes(), input, new AbortController().signal)).toHaveLength(count);
+    expect(await findUnfilledClaims(cluster, volumes(), input, new AbortController().signal)).toHaveLength(count);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
-import { demandUploader, hasRestic } from '../../../../../activities/restore/velero/file-volumes.ts';
+import { assertUploaderSupported, hasRestic } from '../../../../../activities/restore/velero/file-volumes.ts';
 
 describe('data that restic has saved', () => {
   const claim: PlannedObject = {
@@ -15,7 +15,7 @@ describe('data that restic has saved', () => {
   const demand =
     (planned: readonly PlannedObject[], version: string, uploader = 'restic') =>
     () =>
-      demandUploader(planned, { infos: infosOf(uploader), file: 'f', version });
+      assertUploaderSupported(planned, { infos: infosOf(uploader), file: 'f', version });
 
   it('is refused by name where Velero has no restic any more', () => {
     const pod: PlannedObject = { ...claim, resource: 'pods', kind: 'Pod', name: 'db-0' };

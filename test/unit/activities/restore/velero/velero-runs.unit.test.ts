@@ -1,7 +1,7 @@
 /** How a Restore of Velero is followed, and what becomes of it when the recovery is cancelled. */
 import { beforeEach, describe, expect, it } from 'vitest';
+import { recoveryAnnotations } from '../../../../../activities/kubernetes/api/annotations.ts';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { recoveryMarks } from '../../../../../activities/kubernetes/api/marks.ts';
 import { putModifiers, removeModifiers } from '../../../../../activities/restore/activities.ts';
 import { settleRestores, watchRestore } from '../../../../../activities/restore/velero/watch.ts';
 import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
@@ -17,7 +17,7 @@ beforeEach(() => {
 
 const refOf = (name: string) => ({ namespace: 'velero', name });
 function restore(name: string, status: object, of = holder): void {
-  const metadata = { ...refOf(name), annotations: recoveryMarks(of) };
+  const metadata = { ...refOf(name), annotations: recoveryAnnotations(of) };
   world.cluster.add(veleroKinds.restore, { metadata, spec: { backupName: 'nightly' }, status } as never);
 }
 const progress = (itemsRestored: number) => ({ phase: 'InProgress', progress: { itemsRestored } });

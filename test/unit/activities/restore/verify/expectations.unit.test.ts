@@ -3,7 +3,7 @@ import { type Kind, kind, kinds } from '../../../../../activities/kubernetes/api
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { waitRestoredReady } from '../../../../../activities/restore/verify/readiness.ts';
-import { judgeReady } from '../../../../../workflows/scenarios/namespace-restore/judge-evidence.ts';
+import { evaluateReady } from '../../../../../workflows/scenarios/namespace-restore/evaluate-evidence.ts';
 import { lists, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 
 const rollout = kind('argoproj.io/v1alpha1', 'Rollout', 'rollouts');
@@ -42,7 +42,7 @@ class World extends SavedBackup {
     const input = { cluster: 'prod', lists, list, limitSeconds: 600, ...(expectations && { expectations }) };
     const seen = await waitRestoredReady(this.deps, input);
     return {
-      ...judgeReady(seen.workloads, expected.workloads, seen),
+      ...evaluateReady(seen.workloads, expected.workloads, seen),
       minutes: Math.round((this.pace.now() - began) / 60_000),
     };
   }

@@ -2,9 +2,9 @@
 
 import { beforeEach, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import type { JudgeInput, PlannedObject } from '../../../../../activities/restore/core/contract.ts';
+import type { PlannedObject, VerifyRestoreInput } from '../../../../../activities/restore/core/contract.ts';
 import { resourceOf } from '../../../../../activities/restore/core/live-kinds.ts';
-import { judgeRestored } from '../../../../../activities/restore/verify/judge.ts';
+import { judgeRestored } from '../../../../../activities/restore/verify/verify-restore.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 import { objectOf, plannedAs } from '../apply/objects-of.ts';
 
@@ -13,7 +13,7 @@ beforeEach(() => {
   world = new SavedBackup();
 });
 
-async function judged(planned: readonly PlannedObject[], change: Partial<JudgeInput> = {}) {
+async function judged(planned: readonly PlannedObject[], change: Partial<VerifyRestoreInput> = {}) {
   return judgeRestored(world.deps, {
     ...place,
     lists,

@@ -1,8 +1,12 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import type { JudgeInput, PlannedAction, PlannedObject } from '../../../../../activities/restore/core/contract.ts';
-import { failureOf } from '../../../../../activities/restore/plan/judge-objects.ts';
-import { judgeRestored } from '../../../../../activities/restore/verify/judge.ts';
+import type {
+  PlannedAction,
+  PlannedObject,
+  VerifyRestoreInput,
+} from '../../../../../activities/restore/core/contract.ts';
+import { describeFailure } from '../../../../../activities/restore/verify/verify-objects.ts';
+import { judgeRestored } from '../../../../../activities/restore/verify/verify-restore.ts';
 import type { RunMessage } from '../../../../../activities/velero/api/results.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 
@@ -22,7 +26,7 @@ function planned(kind: Kind, name: string, action: PlannedAction = 'create'): Pl
   return { resource, kind: kind.kind, from: 'shop', namespace: 'shop', name, action };
 }
 
-async function judged(objects: readonly PlannedObject[], more: Partial<JudgeInput> = {}) {
+async function judged(objects: readonly PlannedObject[], more: Partial<VerifyRestoreInput> = {}) {
   const list = await backup.list(objects);
   return judgeRestored(backup.deps, {
     ...{ ...place, lists, list, backup: 'nightly', restores: ['run'], modifiers: [], ...more },
@@ -135,7 +139,7 @@ describe('the reason of a failure', () => {
     text,
   });
   const reasonOf = (object: PlannedObject, ...messages: RunMessage[]) =>
-    failureOf(object, false, [], messages)?.reason ?? '';
+    describeFailure(object, false, [], messages)?.reason ?? '';
 
   it('has no value of a field', () => {
     const refusal = 'error restoring secrets/web: data.x: Invalid value: "s3cr3t"';
@@ -156,20 +160,20 @@ describe('the reason of a failure', () => {
     ['keep', undefined, 'by the policy'],
   ])('of an object that was planned as %s is that of the plan', (action, why, word) => {
     const object = { ...planned(secret, 'web', action), ...(why !== undefined && { why }) };
-    expect(failureOf(object, true, [], [])?.reason).toContain(word);
+    expect(describeFailure(object, true, [], [])?.reason).toContain(word);
   });
 
   it('names five fields at most, and what a person does about a namespace', () => {
     const differs = ['a', 'b', 'c', 'd', 'e', 'f'];
-    const kept = failureOf({ ...planned(secret, 'web', 'keep'), differs }, true, [], []);
+    const kept = describeFailure({ ...planned(secret, 'web', 'keep'), differs }, true, [], []);
     expect(kept?.reason).toMatch(/differs in a, b, c, d, e$/);
     const namespace = { ...planned(kinds.namespace, 'shop', 'keep'), namespace: null };
-    expect(failureOf(namespace, true, [], [])?.next).toContain('kubectl label namespace shop');
+    expect(describeFailure(namespace, true, [], [])?.next).toContain('kubectl label namespace shop');
     expect(kept?.next).toContain('existing "update"');
-    expect(failureOf(planned(secret, 'web', 'conflict'), true, [], [])?.reason).toContain('it cannot be changed');
-    expect(failureOf(planned(secret, 'web'), true, differs, [])?.reason).toMatch(/in a, b, c, d, e$/);
+    expect(describeFailure(planned(secret, 'web', 'conflict'), true, [], [])?.reason).toContain('it cannot be changed');
+    expect(describeFailure(planned(secret, 'web'), true, differs, [])?.reason).toMatch(/in a, b, c, d, e$/);
     const owners = ['metadata.ownerReferences[A b]'];
-    expect(failureOf(planned(secret, 'web'), true, owners, [])?.reason).toContain('lost its owner');
-    expect(failureOf(planned(secret, 'web'), true, [...owners, 'data'], [])?.reason).toContain('differs from');
+    expect(describeFailure(planned(secret, 'web'), true, owners, [])?.reason).toContain('lost its owner');
+    expect(describeFailure(planned(secret, 'web'), true, [...owners, 'data'], [])?.reason).toContain('differs from');
   });
 });

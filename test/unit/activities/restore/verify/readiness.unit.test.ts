@@ -3,7 +3,7 @@ import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import { workloadKinds } from '../../../../../activities/kubernetes/workloads/workload-status.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
-import { expectedOf, waitRestoredReady } from '../../../../../activities/restore/verify/readiness.ts';
+import { countExpected, waitRestoredReady } from '../../../../../activities/restore/verify/readiness.ts';
 import { lists, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 
 const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
@@ -92,7 +92,7 @@ describe('the wait for what was restored', () => {
     const world = new SavedBackup();
     const input = { cluster: 'prod', lists, list: await world.list(objects), limitSeconds: 60 };
     world.cluster.add(kinds.claim, { metadata: { name: 'data', namespace: 'shop' }, status: { phase: 'Pending' } });
-    expect(expectedOf(objects)).toEqual({ claims: 1, workloads: 1 });
+    expect(countExpected(objects)).toEqual({ claims: 1, workloads: 1 });
     expect(await waitRestoredReady(world.deps, input)).toMatchObject({
       claims: { bound: 0, missing: ['PersistentVolumeClaim shop/data is Pending'] },
       workloads: { ready: 0, missing: ['Deployment shop/web: absent'] },

@@ -11,8 +11,8 @@ import { surveyRestore, surveySaved } from '../../../../../activities/restore/su
 import { waitRestoredReady } from '../../../../../activities/restore/verify/readiness.ts';
 import { reserveVolumes } from '../../../../../activities/restore/volumes/reserve-volumes.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
-import { judgeClaimData } from '../../../../../workflows/scenarios/namespace-restore/claim-data/verify.ts';
-import { volumeToMake } from '../../../../../workflows/shared/volumes/snapshot-volume.ts';
+import { evaluateClaimData } from '../../../../../workflows/scenarios/namespace-restore/claim-data/verify.ts';
+import { planVolumeFromSnapshot } from '../../../../../workflows/shared/volumes/snapshot-volume.ts';
 import { FakeEc2Region } from '../../../../adapters/fake-ec2.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 
@@ -273,7 +273,7 @@ describe('a volume from a snapshot', () => {
   const classOf = (parameters: object) => ({ metadata: { name: 'fast' }, parameters });
   const toRequest = (wanted: SnapshotVolume | undefined, tags = {}) => {
     const snapshot = { snapshotId, sizeGiB: 20, encrypted: false, kmsKeyId: null, tags } as SnapshotCandidate;
-    const volume = volumeToMake('prod', wanted ?? expect.unreachable('no volume is planned'), snapshot);
+    const volume = planVolumeFromSnapshot('prod', wanted ?? expect.unreachable('no volume is planned'), snapshot);
     return volumeRequest({ ...volume, region: 'us-east-1', recoveryId: 'r', workflowId: 'w', attempt: 1 });
   };
 
@@ -343,7 +343,7 @@ describe('a volume from a snapshot', () => {
     const shape = { type: 'gp3', iops: 3000, throughputMiBps: 125, sizeGiB: 20, encrypted: false, kmsKeyId: null };
     bind(savedName, ec2.addVolume({ sourceSnapshotId: snapshotId, shape }).volumeId);
     const { data } = await waitRestoredReady(deps(), { cluster: 'prod', lists, list: survey.list, limitSeconds: 1 });
-    expect(judgeClaimData({ outcome: 'proved', detail: 'bound' }, data)).toMatchObject({
+    expect(evaluateClaimData({ outcome: 'proved', detail: 'bound' }, data)).toMatchObject({
       outcome,
       detail: expect.stringContaining(text),
       next: expect.stringContaining('aws ec2 modify-volume'),

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import { createVeleroActivities, type VeleroActivities } from '../../../../../activities/velero/api/activities.ts';
-import { downloadKnown } from '../../../../../activities/velero/api/download.ts';
+import { downloadRequiredFile } from '../../../../../activities/velero/api/download.ts';
 import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
@@ -161,7 +161,7 @@ describe('the wait for a backup', () => {
 
 describe('a file of the store', () => {
   const target = { veleroNamespace: 'velero', name: 'run-1', kind: 'RestoreResults', holder } as const;
-  const read = () => downloadKnown({ cluster, files, pace }, target);
+  const read = () => downloadRequiredFile({ cluster, files, pace }, target);
 
   afterEach(async () => {
     expect(await cluster.list(veleroKinds.downloadRequest)).toEqual([]);

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kind } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { httpSignedFiles } from '../../../../../activities/velero/api/client.ts';
-import { openFile, openKnown } from '../../../../../activities/velero/api/download.ts';
+import { openFile, openRequiredFile } from '../../../../../activities/velero/api/download.ts';
 import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
 import {
   deriveVolumeInfos,
@@ -96,7 +96,7 @@ describe('a store with a private CA', () => {
     }) as typeof read;
     const target = { veleroNamespace: 'velero', name: 'nightly', holder: { recoveryId: 'r', workflowId: 'w' } };
     const sources = { cluster, files: httpSignedFiles(), pace: new TestPace() };
-    return text(await openKnown(sources, { ...target, kind: 'BackupContents' }));
+    return text(await openRequiredFile(sources, { ...target, kind: 'BackupContents' }));
   }
 
   it('is read with the bundle of caCert or caCertRef', async () => {

@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { StorageLocationObject } from '../../../../../activities/velero/api/objects.ts';
 import { parseBackupList, parseResults } from '../../../../../activities/velero/api/results.ts';
 import {
+  classifyPhase,
   durationSeconds,
   isAbandoned,
   locationSummary,
   restoreSummary,
-  standingOf,
 } from '../../../../../activities/velero/api/translate.ts';
 
 describe('a phase', () => {
   it.each(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation', 'Deleting'])('%s is an end', (phase) => {
-    expect(standingOf(phase)).toBe('ended');
+    expect(classifyPhase(phase)).toBe('ended');
   });
 
   it.each([
@@ -23,11 +23,11 @@ describe('a phase', () => {
     'WaitingForPluginOperations',
     'FinalizingPartiallyFailed',
   ])('"%s" is none', (phase) => {
-    expect(standingOf(phase)).toBe('running');
+    expect(classifyPhase(phase)).toBe('running');
   });
 
   it('of a later Velero is no end either', () => {
-    expect(standingOf('CompletedButForVerification')).toBe('unknown');
+    expect(classifyPhase('CompletedButForVerification')).toBe('unknown');
   });
 });
 

@@ -3,7 +3,11 @@ import type { KubernetesObject } from '../../../../../activities/kubernetes/api/
 import { type BackupActivities, createBackupActivities } from '../../../../../activities/velero/backup/activities.ts';
 import { backupKinds } from '../../../../../activities/velero/backup/objects.ts';
 import { parseSavedVolumes } from '../../../../../activities/velero/backup/saved-volumes.ts';
-import { driversWithClass, hasCsiFeature, scheduleFacts } from '../../../../../activities/velero/backup/translate.ts';
+import {
+  driversWithClass,
+  hasCsiFeature,
+  summarizeSchedule,
+} from '../../../../../activities/velero/backup/translate.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 
@@ -146,7 +150,7 @@ it('finds the newest completed backup of a Schedule, also one that was asked for
     made({ 'velero.io/schedule-name': 'rekindle-default' }, '2026-01-03T00:00:00Z', 'PartiallyFailed'),
     made({ 'velero.io/schedule-name': 'other' }, '2026-01-04T00:00:00Z'),
   ];
-  expect(scheduleFacts(schedule, found, Date.parse('2026-01-04T12:00:00Z'))).toMatchObject({
+  expect(summarizeSchedule(schedule, found, Date.parse('2026-01-04T12:00:00Z'))).toMatchObject({
     lastCompletedAt: '2026-01-02T00:00:00Z',
     overdueSince: '2026-01-03T00:00:00.000Z',
   });

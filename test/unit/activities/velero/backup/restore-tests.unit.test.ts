@@ -4,7 +4,7 @@ import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { RestoreTest } from '../../../../../activities/velero/backup/contract.ts';
 import { readTests, recordTest, type TestStore } from '../../../../../activities/velero/backup/restore-tests.ts';
 import { KeyRing } from '../../../../../config/keys/key-ring.ts';
-import { signedRecord } from '../../../../../config/keys/signed-record.ts';
+import { signRecord } from '../../../../../config/keys/signed-record.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const keys = new KeyRing([{ id: 'one', bytes: randomBytes(32) }]);
@@ -25,13 +25,13 @@ function storeWith(line: object): TestStore {
 }
 
 it('a restore test counts where it was signed for this cluster', async () => {
-  expect(await read(storeWith(signedRecord(keys, 'restore-tests/prod', passed)))).toEqual([passed]);
+  expect(await read(storeWith(signRecord(keys, 'restore-tests/prod', passed)))).toEqual([passed]);
 });
 
 it.each([
   ['unsigned', passed],
-  ['changed', { ...signedRecord(keys, 'restore-tests/prod', { ...passed, outcome: 'disproved' }), outcome: 'proved' }],
-  ['of another cluster', signedRecord(keys, 'restore-tests/dr', passed)],
+  ['changed', { ...signRecord(keys, 'restore-tests/prod', { ...passed, outcome: 'disproved' }), outcome: 'proved' }],
+  ['of another cluster', signRecord(keys, 'restore-tests/dr', passed)],
 ])('one that is %s does not, and is not signed along with the next', async (_what, line) => {
   const store = storeWith(line);
   expect(await read(store)).toEqual([]);

@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { painterFor } from '../../../../../client/cli/painters.ts';
+import { createPainter } from '../../../../../client/cli/painters.ts';
 import { columns, plain } from '../../../../../client/cli/render/format.ts';
-import { headline, renderProgress, renderResult, whatNext } from '../../../../../client/cli/render/progress.ts';
+import {
+  headline,
+  renderNextActions,
+  renderProgress,
+  renderResult,
+} from '../../../../../client/cli/render/progress.ts';
 import type { Plan } from '../../../../../contracts/recovery/plan.ts';
 import type { Progress } from '../../../../../contracts/recovery/progress.ts';
 import { exitCodes } from '../../../../../contracts/recovery/result.ts';
@@ -107,12 +112,12 @@ describe('progress', () => {
       since: 1,
       allowed: ['retry', 'abort'] as const,
     };
-    const lines = whatNext({ ...running, standstill: 'needs-operator', operatorRequest }, plain);
+    const lines = renderNextActions({ ...running, standstill: 'needs-operator', operatorRequest }, plain);
     expect(lines.filter((line) => line.startsWith('next: rekindle decide'))).toEqual([
       'next: rekindle decide volume-rebind/prod/a/b retry --step go',
       'next: rekindle decide volume-rebind/prod/a/b abort --step go',
     ]);
-    expect(whatNext({ ...running, standstill: 'needs-operator', operatorRequest }, plain, false)).toEqual([
+    expect(renderNextActions({ ...running, standstill: 'needs-operator', operatorRequest }, plain, false)).toEqual([
       '',
       'Go stopped: forbidden: may not',
       'Grant it.',
@@ -127,7 +132,12 @@ describe('progress', () => {
   ] as const)('omits the commands for `rekindle run`: %s, screen size %j', (standstill, size) => {
     const paint = (withCommands: boolean) => {
       const written: string[] = [];
-      const painter = painterFor({ size: () => size, style: plain, withCommands, write: (text) => written.push(text) });
+      const painter = createPainter({
+        size: () => size,
+        style: plain,
+        withCommands,
+        write: (text) => written.push(text),
+      });
       painter.paint({ ...running, standstill });
       painter.finish({ ...running, standstill });
       return written.join('');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { renderSchedules } from '../../../../../client/cli/commands/schedules.ts';
-import { wantedSchedules } from '../../../../../client/schedules/wanted.ts';
+import { listDesiredSchedules } from '../../../../../client/schedules/desired-schedules.ts';
 import { parseInventory } from '../../../../../config/load.ts';
 
 const inventory = (schedules: string, approval = '{byScenario: {etcd-backup: automatic}}') =>
@@ -21,7 +21,7 @@ clusters:
 
 describe('the schedules of an inventory', () => {
   it('start nothing while a run is under way, and make up for what was missed for an hour only', () => {
-    const [wanted] = wantedSchedules(inventory('{etcd-backup: {every: 6h, input: {keepCount: 9}}}'));
+    const [wanted] = listDesiredSchedules(inventory('{etcd-backup: {every: 6h, input: {keepCount: 9}}}'));
     expect(wanted).toMatchObject({
       id: 'etcd-backup/prod',
       when: 'every 6h',
@@ -39,7 +39,7 @@ describe('the schedules of an inventory', () => {
 
   it('follow a cron expression in its time zone', () => {
     const text = '{etcd-backup: {cron: 17 2 * * 1-5, timeZone: Europe/Berlin, catchUpMinutes: 5, jitterMinutes: 2}}';
-    const [wanted] = wantedSchedules(inventory(text));
+    const [wanted] = listDesiredSchedules(inventory(text));
     expect(wanted?.when).toBe('17 2 * * 1-5 (Europe/Berlin)');
     expect(wanted?.options.spec).toEqual({
       cronExpressions: ['17 2 * * 1-5'],
@@ -71,12 +71,12 @@ describe('the schedules of an inventory', () => {
       /input\.approval: got nothing.*byScenario\.etcd-restore/,
     ],
   ])('are refused with %s', (_what, text, expected) => {
-    expect(() => wantedSchedules(inventory(text))).toThrow(expected);
+    expect(() => listDesiredSchedules(inventory(text))).toThrow(expected);
   });
 
   it('may wait for a person when the input says so', () => {
     const text = '{etcd-restore: {every: 6h, input: {approval: required, dryRun: true}}}';
-    expect(wantedSchedules(inventory(text)).map(({ id }) => id)).toEqual(['etcd-restore/prod']);
+    expect(listDesiredSchedules(inventory(text)).map(({ id }) => id)).toEqual(['etcd-restore/prod']);
   });
 
   it.each([

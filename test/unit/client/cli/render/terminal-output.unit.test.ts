@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { painterFor } from '../../../../../client/cli/painters.ts';
+import { createPainter } from '../../../../../client/cli/painters.ts';
 import { coloured, columns, fitToScreen, plain, printable } from '../../../../../client/cli/render/format.ts';
-import { changes, heartbeat } from '../../../../../client/cli/render/progress.ts';
+import { heartbeat, renderChanges } from '../../../../../client/cli/render/progress.ts';
 import { type Progress, progressOf, stepOf } from '../../progress-of.ts';
 
 const esc = '\u001b';
@@ -49,7 +49,7 @@ describe('changes between two looks', () => {
       steps: [stepOf('two', { state: 'running', startedAt: 2_000 })],
       etaSeconds: 40,
     });
-    expect(changes(before, after, plain)).toEqual([
+    expect(renderChanges(before, after, plain)).toEqual([
       '00:00:02 Two (claim a/b), about 40 s left in all',
       '00:00:03 One: done',
     ]);
@@ -57,12 +57,12 @@ describe('changes between two looks', () => {
 
   it('name who decided', () => {
     const after = progressOf({ timeline: [{ at: 0, what: 'Paused', actor: 'jo' }] });
-    expect(changes(null, after, plain)).toEqual(['00:00:00 jo: Paused']);
+    expect(renderChanges(null, after, plain)).toEqual(['00:00:00 jo: Paused']);
   });
 
   it('are none when nothing happened', () => {
     const same = progressOf({ timeline: [noted], steps: [stepOf('two', { state: 'running', startedAt: 1 })] });
-    expect(changes(same, same, plain)).toEqual([]);
+    expect(renderChanges(same, same, plain)).toEqual([]);
   });
 
   it('say once what a person must do, and again when another step is parked', () => {
@@ -72,9 +72,9 @@ describe('changes between two looks', () => {
         operatorRequest: { stepId: 's', title: 'S', code: 'c', message: 'm', next: 'n', since, allowed: ['retry'] },
       });
     const line = 'next: rekindle decide volume-rebind/prod/a/b retry --step s';
-    expect(changes(null, parked(1), plain)).toContain(line);
-    expect(changes(parked(1), parked(1), plain)).toEqual([]);
-    expect(changes(parked(1), parked(2), plain)).toContain(line);
+    expect(renderChanges(null, parked(1), plain)).toContain(line);
+    expect(renderChanges(parked(1), parked(1), plain)).toEqual([]);
+    expect(renderChanges(parked(1), parked(2), plain)).toContain(line);
   });
 
   it('have a sign of life that names the running step', () => {
@@ -93,7 +93,7 @@ describe('a followed recovery', () => {
 
   it('moves no cursor where there is no terminal, and says a trouble once', () => {
     const { written, screen: pipe } = screen(null);
-    const painter = painterFor(pipe);
+    const painter = createPainter(pipe);
     painter.paint(progressOf({ timeline: [{ at: 0, what: 'Begun', actor: null }] }));
     painter.trouble('no worker');
     painter.trouble('no worker');
@@ -103,7 +103,7 @@ describe('a followed recovery', () => {
 
   it('is drawn over exactly the rows that it took on a terminal', () => {
     const { written, screen: terminal } = screen({ columns: 20, rows: 30 });
-    const painter = painterFor(terminal);
+    const painter = createPainter(terminal);
     painter.paint(progressOf({ steps: [stepOf('two'), stepOf('three')] }));
     painter.paint(progressOf({}));
     const rows = written[0]?.trimEnd().split('\n') ?? [];

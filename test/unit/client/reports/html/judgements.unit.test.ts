@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { shares } from '../../../../../client/reports/html/index-page.ts';
 import { style } from '../../../../../client/reports/html/page.ts';
-import { barsOf, gantt, marks } from '../../../../../client/reports/html/timeline.ts';
+import { barsOf, gantt, listAxisTicks } from '../../../../../client/reports/html/timeline.ts';
 import { compareWithTargets } from '../../../../../contracts/recovery/report-view.ts';
 import { reportOf } from './report-of.ts';
 import { elementsOf } from './structure.ts';
@@ -59,8 +59,8 @@ describe('the picture of a timeline', () => {
   });
 
   it.each([1, 7, 59, 230, 3600, 90_000, 86_400 * 40])('has between 1 and 5 marks over %d s', (seconds) => {
-    expect(marks(seconds).length).toBeGreaterThanOrEqual(1);
-    expect(marks(seconds).length).toBeLessThanOrEqual(5);
+    expect(listAxisTicks(seconds).length).toBeGreaterThanOrEqual(1);
+    expect(listAxisTicks(seconds).length).toBeLessThanOrEqual(5);
   });
 });
 

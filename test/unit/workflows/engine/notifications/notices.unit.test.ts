@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { wants } from '../../../../../contracts/notifications/contract.ts';
+import { isSubscribed } from '../../../../../contracts/notifications/contract.ts';
 import type { Plan } from '../../../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../../../contracts/recovery/result.ts';
 import { approvalNotice, endNotice } from '../../../../../workflows/engine/notifications/announcements.ts';
@@ -55,8 +55,8 @@ describe('somebody must act', () => {
 
 it('a channel gets what it asked for', () => {
   const ended = (urgent: boolean) => ({ kind: 'ended', urgent }) as const;
-  expect(wants({ name: 'a', on: ['problem'] }, ended(true))).toBe(true);
-  expect(wants({ name: 'a', on: ['problem'] }, ended(false))).toBe(false);
-  expect(wants({ name: 'a', on: ['ended'] }, ended(false))).toBe(true);
-  expect(wants({ name: 'a', on: ['ended'] }, { kind: 'approval', urgent: true })).toBe(false);
+  expect(isSubscribed({ name: 'a', on: ['problem'] }, ended(true))).toBe(true);
+  expect(isSubscribed({ name: 'a', on: ['problem'] }, ended(false))).toBe(false);
+  expect(isSubscribed({ name: 'a', on: ['ended'] }, ended(false))).toBe(true);
+  expect(isSubscribed({ name: 'a', on: ['ended'] }, { kind: 'approval', urgent: true })).toBe(false);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ActorSigner } from '../../../../../client/recoveries/actor-signer.ts';
 import type { Approval } from '../../../../../contracts/recovery/messages.ts';
 import { Journal, newJournal } from '../../../../../workflows/engine/journal.ts';
-import { Acting } from '../../../../../workflows/engine/steering/acting.ts';
+import { ActorAuthenticator } from '../../../../../workflows/engine/steering/authenticate-actor.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 
 const signerOf = () =>
@@ -23,7 +23,7 @@ function recovery(requireProof = false) {
     () => {},
   );
   const settings = { ...runSettings, actorKeys: [signerOf().publicKey, signer.publicKey], requireProof };
-  const acting = new Acting(identity, journal, () => settings);
+  const acting = new ActorAuthenticator(identity, journal, () => settings);
   const take = (message: Approval) => {
     acting.by('approve', message, () => journal.note('Approved', message.actor));
     return journal.state.timeline.at(-1)?.actorProof;
@@ -71,7 +71,7 @@ it('a pause that was signed for no recovery in particular counts for some minute
     () => 0,
     () => {},
   );
-  const acting = new Acting(identity, journal, () => ({ ...runSettings, actorKeys: [signer.publicKey] }));
+  const acting = new ActorAuthenticator(identity, journal, () => ({ ...runSettings, actorKeys: [signer.publicKey] }));
   const proofs = [0, -10 * 60_000].map((ago) => {
     const act = { verb: 'pause', workflowId: identity.workflowId, recoveryId: null, actor: 'jo' } as const;
     const proof = signer.proofOf(act, Date.now() + ago);

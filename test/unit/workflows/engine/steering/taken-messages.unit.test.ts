@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TakenMessages } from '../../../../../workflows/engine/steering/answers.ts';
+import { ReplayGuard } from '../../../../../workflows/engine/steering/answers.ts';
 
 const singleUse = { recoveryId: 'r-1', message: 'pause', id: 'm-1' };
 
@@ -9,15 +9,15 @@ it.each<[string, string, object, RegExp | null]>([
   ['to a later recovery', 'pause', { singleUse: { ...singleUse, recoveryId: 'r-0' } }, /another recovery/],
   ['without a mark, from an earlier version', 'cancel', {}, null],
 ])('a message that is sent %s', (_how, name, message, objection) => {
-  const said = new TakenMessages('r-1', []).objection(name, message);
+  const said = new ReplayGuard('r-1', []).objection(name, message);
   if (objection === null) expect(said).toBeNull();
   else expect(said).toMatch(objection);
 });
 
 it('a message is taken once, also after the recovery continued as new, and others are taken all the same', () => {
   const ids: string[] = [];
-  new TakenMessages('r-1', ids).take({ singleUse });
-  const continued = new TakenMessages('r-1', JSON.parse(JSON.stringify(ids)));
+  new ReplayGuard('r-1', ids).take({ singleUse });
+  const continued = new ReplayGuard('r-1', JSON.parse(JSON.stringify(ids)));
   expect(continued.objection('pause', { singleUse })).toMatch(/taken before/);
   expect(continued.objection('pause', { singleUse: { ...singleUse, id: 'm-2' } })).toBeNull();
 });

@@ -1,9 +1,9 @@
 import type { BackupPolicyFacts } from '../../../../../activities/admission/contract.ts';
 import type { VeleroHealth } from '../../../../../activities/velero/api/contract.ts';
 import type {
-  BackupStanding,
+  BackupInventory,
+  ListedBackup,
   ScopeClaim,
-  StandingBackup,
   VeleroInstallation,
 } from '../../../../../activities/velero/backup/contract.ts';
 import type { BackupFacts } from '../../../../../workflows/scenarios/cluster-backup/model.ts';
@@ -58,7 +58,7 @@ export function claim(name: string, changes: Partial<ScopeClaim> = {}): ScopeCla
   };
 }
 
-export function backup(name: string, changes: Partial<StandingBackup> = {}): StandingBackup {
+export function backup(name: string, changes: Partial<ListedBackup> = {}): ListedBackup {
   return {
     name,
     phase: 'Completed',
@@ -74,7 +74,7 @@ export function backup(name: string, changes: Partial<StandingBackup> = {}): Sta
   };
 }
 
-export const standing: BackupStanding = {
+export const standing: BackupInventory = {
   namespaces: ['production', 'staging'],
   claims: [claim('data'), claim('scratch', { volume: { name: 'pv', backedBy: { kind: 'other', plugin: 'local' } } })],
   schedules: [],

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { BackupObject } from '../../../../../activities/velero/api/objects.ts';
 import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
-import { keepLastCopies } from '../../../../../activities/velero/backup/standing.ts';
+import { keepLastCopies } from '../../../../../activities/velero/backup/backup-inventory.ts';
 import { marks } from '../../../../../contracts/marks.ts';
 import { nextSample } from '../../../../../workflows/scenarios/cluster-backup/restore-test.ts';
-import { judgeLock, judgeOffsite } from '../../../../../workflows/scenarios/cluster-backup/safeguards.ts';
+import { checkObjectLock, checkOffsiteCopies } from '../../../../../workflows/scenarios/cluster-backup/safeguards.ts';
 import type { RestorePoint } from '../../../../../workflows/shared/restore-points/contract.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { now, saved } from '../../services/readiness/facts.ts';
@@ -33,7 +33,9 @@ it.each<[Partial<RestorePoint>, object, string]>([
   [{ domain: 'region' }, { unread: ['eu-west-1'] }, 'unknown'],
 ])('a copy in another region, given %o and %o, is %s', (change, rest, outcome) => {
   const points = [{ claim: 'a', usable: true, domain: 'elsewhere', ageSeconds: 60, ...change } as RestorePoint];
-  expect(judgeOffsite(['a'], { points, exposed: [], exposedOmitted: 0, unread: [], ...rest }, 1).outcome).toBe(outcome);
+  expect(checkOffsiteCopies(['a'], { points, exposed: [], exposedOmitted: 0, unread: [], ...rest }, 1).outcome).toBe(
+    outcome,
+  );
 });
 
 it('only the last backup of the policy with a claim is kept, however many follow it, and never for less', async () => {
@@ -72,5 +74,5 @@ it.each([
   [{ objectLock: true }, 'disproved'],
   [{ objectLock: true, retentionDays: 7 }, 'proved'],
 ])('the lock of a bucket with %j is %s', (protection, outcome) => {
-  expect(judgeLock(protection).outcome).toBe(outcome);
+  expect(checkObjectLock(protection).outcome).toBe(outcome);
 });

@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { BackupOutcome, SavedVolume } from '../../../../../activities/velero/backup/contract.ts';
-import type { BackupMemory, BackupWork, ClaimRoute } from '../../../../../workflows/scenarios/cluster-backup/model.ts';
+import type {
+  BackupPlanData,
+  BackupStepState,
+  ClaimRoute,
+} from '../../../../../workflows/scenarios/cluster-backup/model.ts';
 import { snapshotsOf } from '../../../../../workflows/scenarios/cluster-backup/safeguards.ts';
-import { goneSince, notHeld } from '../../../../../workflows/scenarios/cluster-backup/steps.ts';
+import { listDeletedPvcs, listPvcsNotInBackup } from '../../../../../workflows/scenarios/cluster-backup/steps.ts';
 import { verify } from '../../../../../workflows/scenarios/cluster-backup/verify.ts';
 import { claim } from './facts.ts';
 
@@ -20,16 +24,16 @@ const saved = (name: string, handle: string | null): SavedVolume => ({
 const claims = [route('data'), route('scratch')];
 const outcome = { backup: { name: 'nightly' }, volumes: [saved('data', 'snap-1')] } as unknown as BackupOutcome;
 
-async function evidence(changes: Partial<BackupMemory>) {
-  const memory: BackupMemory = { attempt: 1, outcome, completedSnapshots: ['snap-1'], gone: [], ...changes };
-  const [, protectedClaims] = verify({ claims, namespaces: [] } as unknown as BackupWork, memory);
+async function evidence(changes: Partial<BackupStepState>) {
+  const memory: BackupStepState = { attempt: 1, outcome, completedSnapshots: ['snap-1'], gone: [], ...changes };
+  const [, protectedClaims] = verify({ claims, namespaces: [] } as unknown as BackupPlanData, memory);
   return protectedClaims?.run();
 }
 
 describe('a claim of the plan that the backup has nothing of', () => {
   it('is unprotected while it is there', async () => {
-    expect(notHeld(claims, outcome.volumes)).toEqual([route('scratch')]);
-    expect(goneSince(claims, outcome.volumes, { claims: [claim('data'), claim('scratch')] })).toEqual([]);
+    expect(listPvcsNotInBackup(claims, outcome.volumes)).toEqual([route('scratch')]);
+    expect(listDeletedPvcs(claims, outcome.volumes, { claims: [claim('data'), claim('scratch')] })).toEqual([]);
     expect(await evidence({})).toMatchObject({
       outcome: 'disproved',
       detail: expect.stringMatching(/^1 of 2 claims are unprotected: scratch/),
@@ -37,7 +41,7 @@ describe('a claim of the plan that the backup has nothing of', () => {
   });
 
   it('leaves nothing unprotected once it was deleted, and is named', async () => {
-    const gone = goneSince(claims, outcome.volumes, { claims: [claim('data')] });
+    const gone = listDeletedPvcs(claims, outcome.volumes, { claims: [claim('data')] });
     expect(gone).toEqual(['production/scratch']);
     expect(await evidence({ gone })).toMatchObject({
       outcome: 'proved',
@@ -46,7 +50,7 @@ describe('a claim of the plan that the backup has nothing of', () => {
   });
 
   it('is one whose snapshot EC2 does not have as completed, also when it was deleted', async () => {
-    const gone = goneSince(claims, outcome.volumes, { claims: [] });
+    const gone = listDeletedPvcs(claims, outcome.volumes, { claims: [] });
     expect(gone).toEqual(['production/scratch']);
     expect(await evidence({ gone, completedSnapshots: [] })).toMatchObject({ outcome: 'disproved' });
   });
@@ -60,7 +64,10 @@ describe('the claims of a namespace', () => {
     gone: readonly string[] = [],
   ) => {
     const memory = { attempt: 1, outcome: { ...outcome, volumes }, completedSnapshots: ['snap-1'], gone };
-    const [, ...checks] = verify({ claims: routes, namespaces: [] } as unknown as BackupWork, memory as BackupMemory);
+    const [, ...checks] = verify(
+      { claims: routes, namespaces: [] } as unknown as BackupPlanData,
+      memory as BackupStepState,
+    );
     return Promise.all(checks.map((check) => check.run()));
   };
 
@@ -120,8 +127,8 @@ describe('a backup that ended', () => {
     ...{ items: 9, namespaces: ['production'], errors: [], warnings: [], volumes: [] },
   } as unknown as BackupOutcome;
   const proof = async (seen: BackupOutcome | null, namespaces: string[] = ['production']) => {
-    const memory: BackupMemory = { attempt: 1, outcome: seen, completedSnapshots: [], gone: [] };
-    const [whole] = verify({ claims: [], namespaces } as unknown as BackupWork, memory);
+    const memory: BackupStepState = { attempt: 1, outcome: seen, completedSnapshots: [], gone: [] };
+    const [whole] = verify({ claims: [], namespaces } as unknown as BackupPlanData, memory);
     return whole?.run();
   };
 

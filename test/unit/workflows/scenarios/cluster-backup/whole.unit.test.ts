@@ -1,7 +1,7 @@
 /** A backup is whole by Velero's own account, or says what speaks against it. */
 import { expect, it } from 'vitest';
 import type { BackupOutcome } from '../../../../../activities/velero/backup/contract.ts';
-import type { BackupMemory, BackupWork } from '../../../../../workflows/scenarios/cluster-backup/model.ts';
+import type { BackupPlanData, BackupStepState } from '../../../../../workflows/scenarios/cluster-backup/model.ts';
 import { verify } from '../../../../../workflows/scenarios/cluster-backup/verify.ts';
 
 const backup = { name: 'nightly', phase: 'Completed', failureReason: null, errors: 0, warnings: 0, hooksFailed: 0 };
@@ -10,8 +10,8 @@ const outcome = { backup, items: 7, errors: [], warnings: [], namespaces: ['shop
 async function evidence(change: object | null, ofBackup: object = {}) {
   const read = change === null ? null : { ...outcome, ...change, backup: { ...backup, ...ofBackup } };
   const memory = { attempt: 1, outcome: read as unknown as BackupOutcome, completedSnapshots: [], gone: [] };
-  const work = { claims: [], namespaces: ['shop'] } as unknown as BackupWork;
-  return verify(work, memory as BackupMemory)[0]?.run();
+  const work = { claims: [], namespaces: ['shop'] } as unknown as BackupPlanData;
+  return verify(work, memory as BackupStepState)[0]?.run();
 }
 
 it('that is whole is proved by what it holds', async () => {

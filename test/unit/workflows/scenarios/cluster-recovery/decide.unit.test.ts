@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { Foreseen } from '../../../../../workflows/engine/preview-plan.ts';
+import type { PlanPreview } from '../../../../../workflows/engine/preview-plan.ts';
 import type { ClusterRecoveryInput } from '../../../../../workflows/scenarios/cluster-recovery/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/cluster-recovery/decide.ts';
-import type { SeenLayer, SeenPart } from '../../../../../workflows/scenarios/cluster-recovery/model.ts';
+import type { ChildPreview, LayerAssessment } from '../../../../../workflows/scenarios/cluster-recovery/model.ts';
 import { planOfLayer } from '../../../../../workflows/scenarios/cluster-recovery/steps.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 
-const well: Foreseen = { kind: 'nothing-to-do', code: 'etcd-healthy', message: 'all is well' };
-const refused: Foreseen = { kind: 'refused', code: 'no-snapshot', message: 'no snapshot at all', next: 'Find one.' };
-function planned(hash: string, seconds = 60, approvalBecause?: string): Foreseen {
+const well: PlanPreview = { kind: 'nothing-to-do', code: 'etcd-healthy', message: 'all is well' };
+const refused: PlanPreview = { kind: 'refused', code: 'no-snapshot', message: 'no snapshot at all', next: 'Find one.' };
+function planned(hash: string, seconds = 60, approvalBecause?: string): PlanPreview {
   const plan = {
     ...{ hash, summary: `do ${hash}`, preconditions: [], warnings: [`${hash} warns`], recoveryTimeSeconds: seconds },
     recoveryPoint: { seconds: seconds * 10, basis: `snapshot of ${hash}` },
@@ -17,26 +17,30 @@ function planned(hash: string, seconds = 60, approvalBecause?: string): Foreseen
   return { kind: 'planned', plan };
 }
 
-const etcd = (foreseen: Foreseen): SeenPart => ({
+const etcd = (foreseen: PlanPreview): ChildPreview => ({
   part: { slug: 'etcd-restore', rank: 0, input: { cluster: 'prod' } },
   foreseen,
 });
-const nodes = (foreseen: Foreseen): SeenPart => ({
+const nodes = (foreseen: PlanPreview): ChildPreview => ({
   part: { slug: 'node-replacement', rank: 0, input: { cluster: 'prod' } },
   foreseen,
 });
-const claim = (pvc: string, foreseen: Foreseen): SeenPart => ({
+const claim = (pvc: string, foreseen: PlanPreview): ChildPreview => ({
   part: { slug: 'volume-rebind', rank: 1, input: { cluster: 'prod', namespace: 'shop', pvc } },
   foreseen,
 });
-const seen = (layer: SeenLayer['layer'], ...parts: SeenPart[]): SeenLayer => ({ layer, kind: 'seen', parts });
+const seen = (layer: LayerAssessment['layer'], ...parts: ChildPreview[]): LayerAssessment => ({
+  layer,
+  kind: 'seen',
+  parts,
+});
 
-function verdict(layers: readonly SeenLayer[], input: Partial<ClusterRecoveryInput> = {}) {
+function verdict(layers: readonly LayerAssessment[], input: Partial<ClusterRecoveryInput> = {}) {
   const admitted = { cluster: 'prod', dryRun: false, approval: 'automatic', ...input } as const;
   return decide({ input: admitted, settings: runSettings }, { layers });
 }
 
-function proceeding(layers: readonly SeenLayer[], input: Partial<ClusterRecoveryInput> = {}) {
+function proceeding(layers: readonly LayerAssessment[], input: Partial<ClusterRecoveryInput> = {}) {
   const found = verdict(layers, input);
   if (found.kind !== 'proceed') throw new Error(JSON.stringify(found));
   return found;
@@ -75,7 +79,10 @@ describe('a control plane that is lost', () => {
   });
 
   it('is told as what is recovered, with what is not known yet and what is well', () => {
-    const layers: SeenLayer[] = [seen('control-plane', etcd(planned('restore'))), { layer: 'nodes', kind: 'later' }];
+    const layers: LayerAssessment[] = [
+      seen('control-plane', etcd(planned('restore'))),
+      { layer: 'nodes', kind: 'later' },
+    ];
     expect(proceeding(layers).reason).toBe('to be recovered: control plane, nodes (not known yet)');
     expect(proceeding([seen('nodes', nodes(well)), seen('data', claim('a', planned('a')))]).reason).toMatch(
       /; well: nodes$/,
@@ -124,7 +131,7 @@ it('nodes that cannot be recovered stop what stands on them until a person says 
 it('the checks of the inventory follow where everything was restarted, and only there', () => {
   const settings = { ...runSettings, checkedNamespaces: ['bank', 'shop'] };
   const admitted = { cluster: 'prod', dryRun: false, approval: 'automatic' } as const;
-  const checked = (layer: SeenLayer, namespaces?: readonly string[]) => {
+  const checked = (layer: LayerAssessment, namespaces?: readonly string[]) => {
     const input = { ...admitted, ...(namespaces !== undefined && { namespaces }) };
     const found = decide({ input, settings }, { layers: [layer] });
     return found.kind === 'proceed'

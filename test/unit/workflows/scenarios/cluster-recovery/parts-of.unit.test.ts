@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
-import { type Ground, partsOf } from '../../../../../workflows/scenarios/cluster-recovery/assess.ts';
-import { startOf } from '../../../../../workflows/scenarios/cluster-recovery/parts.ts';
+import {
+  type LayerContext,
+  listCandidateChildren,
+} from '../../../../../workflows/scenarios/cluster-recovery/assess.ts';
+import { startOf } from '../../../../../workflows/scenarios/cluster-recovery/children.ts';
 
 const lost = (namespace: string, name: string) => ({ namespace, name, because: 'it is gone' });
-const ground: Ground = {
+const ground: LayerContext = {
   cluster: 'prod',
   controlPlane: {
     kind: 'self-managed',
@@ -18,8 +21,8 @@ const ground: Ground = {
     namespaces: ['shop', 'payments', 'identity'],
   }),
 };
-const ranked = async (layer: Parameters<typeof partsOf>[0], changed: Partial<Ground> = {}) =>
-  (await partsOf(layer, { ...ground, ...changed }))
+const ranked = async (layer: Parameters<typeof listCandidateChildren>[0], changed: Partial<LayerContext> = {}) =>
+  (await listCandidateChildren(layer, { ...ground, ...changed }))
     .toSorted((left, right) => left.rank - right.rank)
     .map((part) => [part.rank, startOf(part).workflowId]);
 

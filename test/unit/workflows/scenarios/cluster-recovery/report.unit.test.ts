@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import type { Report } from '../../../../../contracts/recovery/report.ts';
 import { layerSections } from '../../../../../workflows/engine/render/report.ts';
 import type {
-  ClusterMemory,
-  ClusterWork,
-  EndedPart,
+  ChildOutcome,
+  ClusterPlanData,
+  ClusterStepState,
 } from '../../../../../workflows/scenarios/cluster-recovery/model.ts';
 import { reportOf } from '../../../../../workflows/scenarios/cluster-recovery/report.ts';
 
-const layer = (name: ClusterWork['layers'][number]['layer']) => ({ layer: name, parts: [], left: [] });
-const work: ClusterWork = {
+const layer = (name: ClusterPlanData['layers'][number]['layer']) => ({ layer: name, parts: [], left: [] });
+const work: ClusterPlanData = {
   cluster: 'prod',
   namespaces: null,
   layers: [layer('control-plane'), layer('data'), layer('applications')],
@@ -17,7 +17,7 @@ const work: ClusterWork = {
   approval: 'policy',
   checkedNamespaces: [],
 };
-const back = (of: EndedPart['layer'], seconds: number | null, more: Partial<EndedPart> = {}): EndedPart => ({
+const back = (of: ChildOutcome['layer'], seconds: number | null, more: Partial<ChildOutcome> = {}): ChildOutcome => ({
   layer: of,
   status: 'recovered',
   detail: 'as it was',
@@ -25,7 +25,7 @@ const back = (of: EndedPart['layer'], seconds: number | null, more: Partial<Ende
   recoveryPoint: { seconds, basis: `${seconds} s ago` },
   ...more,
 });
-const memory: ClusterMemory = {
+const memory: ClusterStepState = {
   ended: {
     etcd: back('control-plane', 60),
     a: back('data', 300, { claim: 'shop/a' }),

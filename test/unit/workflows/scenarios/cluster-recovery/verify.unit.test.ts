@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
 import type { Layer } from '../../../../../workflows/scenarios/cluster-recovery/contract.ts';
 import type {
-  ClusterMemory,
-  ClusterWork,
-  EndedPart,
+  ChildOutcome,
+  ClusterPlanData,
+  ClusterStepState,
 } from '../../../../../workflows/scenarios/cluster-recovery/model.ts';
-import { requireSolid } from '../../../../../workflows/scenarios/cluster-recovery/steps.ts';
+import { requireLayerRecovered } from '../../../../../workflows/scenarios/cluster-recovery/steps.ts';
 import { checks } from '../../../../../workflows/scenarios/cluster-recovery/verify.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 
 const layer = (name: Layer) => ({ layer: name, parts: [], left: [] });
-const work: ClusterWork = {
+const work: ClusterPlanData = {
   cluster: 'prod',
   namespaces: null,
   layers: [layer('data')],
@@ -19,13 +19,13 @@ const work: ClusterWork = {
   approval: 'policy',
   checkedNamespaces: [],
 };
-const empty: ClusterMemory = { ended: {}, through: [], times: {}, timeline: [] };
-const ended = (status: EndedPart['status'], of: Layer = 'data'): ClusterMemory => ({
+const empty: ClusterStepState = { ended: {}, through: [], times: {}, timeline: [] };
+const ended = (status: ChildOutcome['status'], of: Layer = 'data'): ClusterStepState => ({
   ...empty,
   ended: { 'a/b': { layer: of, status, detail: 'as it says', next: 'Look.', seconds: 1, recoveryPoint: null } },
 });
 const context = { recoveryId: 'r', settings: runSettings } as ScenarioContext;
-const outcomes = async (memory: ClusterMemory) =>
+const outcomes = async (memory: ClusterStepState) =>
   (await Promise.all(checks(work, memory, context).map(({ run }) => run()))).map(({ target, outcome }) => [
     target,
     outcome,
@@ -59,7 +59,9 @@ it('each layer proves what its recovery is about, and says what to do where it d
   const [, of] = await Promise.all(checks(work, ended('partial'), context).map(({ run }) => run()));
   expect(of).toMatchObject({ detail: 'partial: as it says', next: 'Look.', source: 'its own recovery' });
   const silent = { ended: { 'a/b': { layer: 'data', status: 'failed', detail: 'x' } }, through: [] } as const;
-  const [, bare] = await Promise.all(checks(work, silent as unknown as ClusterMemory, context).map(({ run }) => run()));
+  const [, bare] = await Promise.all(
+    checks(work, silent as unknown as ClusterStepState, context).map(({ run }) => run()),
+  );
   expect(bare).not.toHaveProperty('next');
 });
 
@@ -74,7 +76,7 @@ describe('the next layer stands on what is proved', () => {
     ['data', 'refused', true],
     ['data', 'failed', true],
   ] as const)('%s that ended %s: goes on %s', (of, status, goesOn) => {
-    const judge = () => requireSolid(of, ended(status, of));
+    const judge = () => requireLayerRecovered(of, ended(status, of));
     if (goesOn) expect(judge).not.toThrow();
     else expect(judge).toThrow(new RegExp(`a/b ended ${status}: as it says`));
   });

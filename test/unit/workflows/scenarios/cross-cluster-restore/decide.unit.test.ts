@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../../activities/aws/ec2/contract.ts';
 import type { SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
 import type { StoredSurvey } from '../../../../../activities/restore/cross-cluster/contract.ts';
-import { asRehearsed } from '../../../../../workflows/engine/eta.ts';
+import { withMeasuredDuration } from '../../../../../workflows/engine/eta.ts';
 import type { ScenarioContext, Step } from '../../../../../workflows/engine/scenario.ts';
 import { workflowId } from '../../../../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/cross-cluster-restore/decide.ts';
 import { inputSchema } from '../../../../../workflows/scenarios/cross-cluster-restore/input-schema.ts';
 import type { CrossFacts } from '../../../../../workflows/scenarios/cross-cluster-restore/model.ts';
 import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/part.ts';
-import { judgePromotion } from '../../../../../workflows/scenarios/cross-cluster-restore/verify.ts';
+import { evaluatePromotion } from '../../../../../workflows/scenarios/cross-cluster-restore/verify.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 
@@ -258,12 +258,12 @@ describe('what the restore itself demands', () => {
 });
 
 describe('a promotion', () => {
-  it.each<[string, Parameters<typeof judgePromotion>, string]>([
+  it.each<[string, Parameters<typeof evaluatePromotion>, string]>([
     ['nothing was to be promoted', [0, [], []], 'unknown'],
     ['some were gone', [2, [], ['CronJob shop/mail']], 'unknown'],
     ['some are neutralised', [2, [{ kind: 'CronJob', namespace: 'shop', name: 'mail' }], []], 'disproved'],
     ['none is neutralised', [2, [], []], 'proved'],
-  ])('where %s is %s', (_title, seen, outcome) => expect(judgePromotion(...seen)).toMatchObject({ outcome }));
+  ])('where %s is %s', (_title, seen, outcome) => expect(evaluatePromotion(...seen)).toMatchObject({ outcome }));
 
   const mail = { kind: 'CronJob', namespace: 'shop', name: 'mail' };
 
@@ -325,5 +325,5 @@ it('expects of each step what drills between the two clusters have measured', ()
   const { work } = proceeding({ drills } as unknown as Partial<CrossFacts>);
   const [step, other] = [{ id: 'restore-1', expectedSeconds: 5 } as Step, { id: 'sync', expectedSeconds: 60 } as Step];
   const { rehearsed } = work as { readonly rehearsed?: Readonly<Record<string, number>> };
-  expect([step, other].map((one) => asRehearsed(one, rehearsed).expectedSeconds)).toEqual([77, 60]);
+  expect([step, other].map((one) => withMeasuredDuration(one, rehearsed).expectedSeconds)).toEqual([77, 60]);
 });

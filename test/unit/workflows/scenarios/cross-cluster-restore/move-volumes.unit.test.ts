@@ -4,7 +4,7 @@ import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../../act
 import type { SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
 import {
   movePreconditions,
-  volumeMoves,
+  planVolumeMoves,
 } from '../../../../../workflows/scenarios/cross-cluster-restore/move-volumes.ts';
 
 const driver = 'ebs.csi.aws.com';
@@ -29,7 +29,7 @@ function found(snapshotId: string, change: Partial<SnapshotCandidate> = {}): Sna
 
 describe('a volume in the zone of the mapping', () => {
   it('is like the former one, encrypted as its snapshot, and tagged for whoever looks for it later', () => {
-    const [move] = volumeMoves('dr', [movedFrom('snap-1')], [found('snap-1')]);
+    const [move] = planVolumeMoves('dr', [movedFrom('snap-1')], [found('snap-1')]);
     expect(move?.volume).toEqual({
       ...{ type: 'gp3', iops: 4000, throughputMiBps: null, sizeGiB: 8, encrypted: true, kmsKeyId: 'key' },
       ...{ multiAttach: false, pvName: 'pv-of-snap-1', snapshotId: 'snap-1', zone: 'us-west-2a' },
@@ -69,7 +69,7 @@ describe('a volume in the zone of the mapping', () => {
       { multiAttach: false },
     ],
   ])('is %s', (_what, change, expected) => {
-    const [move] = volumeMoves('dr', [movedFrom('snap-1', change)], [found('snap-1')]);
+    const [move] = planVolumeMoves('dr', [movedFrom('snap-1', change)], [found('snap-1')]);
     expect(move?.volume).toMatchObject(expected);
   });
 
@@ -81,7 +81,7 @@ describe('a volume in the zone of the mapping', () => {
   ])('is not made where the snapshot %s, and the next one gets its own snapshot all the same', (_why, first) => {
     const moved = [movedFrom('snap-1'), movedFrom('snap-2')];
     const snapshots = [first, found('snap-2')] as SnapshotSearchResult[];
-    expect(volumeMoves('dr', moved, snapshots).map(({ volume }) => volume.snapshotId)).toEqual(['snap-2']);
+    expect(planVolumeMoves('dr', moved, snapshots).map(({ volume }) => volume.snapshotId)).toEqual(['snap-2']);
     const [made] = movePreconditions({ moved, count: 2, snapshots, remapped: false });
     const detail = 'EC2 has no completed snapshot snap-1 of shop/claim-of-snap-1 here';
     expect(made).toMatchObject({ met: false, blocking: true, detail });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../../../../activities/etcd/agent/host/contract.ts';
-import { isOfRestore } from '../../../../../workflows/scenarios/etcd-backup/restorable.ts';
-import { judgeRestorable } from '../../../../../workflows/scenarios/etcd-backup/verify.ts';
-import type { SeenHost } from '../../../../../workflows/shared/etcd/seen-host.ts';
+import { isRestorePrecondition } from '../../../../../workflows/scenarios/etcd-backup/restorable.ts';
+import { evaluateRestorable } from '../../../../../workflows/scenarios/etcd-backup/verify.ts';
+import type { HostReading } from '../../../../../workflows/shared/etcd/host-state.ts';
 import { hostOf, names } from '../etcd-restore/members-world.ts';
 import { backupVerdict } from './backup-world.ts';
 
@@ -10,14 +10,14 @@ const { etcd, ...others } = hostOf('three');
 const withEtcd = (change: Partial<typeof etcd>): HostFacts => ({ ...others, etcd: { ...etcd, ...change } });
 
 /** What the plan of a backup says of a restore when host-three is like this. */
-function told(third: SeenHost) {
+function told(third: HostReading) {
   const hosts = [...names.slice(0, 2).map((name) => ({ host: `host-${name}`, facts: hostOf(name) })), third];
   const found = backupVerdict({ hosts });
   if (found.kind !== 'proceed') throw new Error(found.code);
-  return found.draft.preconditions.filter(isOfRestore);
+  return found.draft.preconditions.filter(isRestorePrecondition);
 }
 
-const seen = (facts: HostFacts): SeenHost => ({ host: 'host-three', facts });
+const seen = (facts: HostFacts): HostReading => ({ host: 'host-three', facts });
 
 describe('what a restore needs is looked at by each backup', () => {
   it.each([
@@ -36,7 +36,7 @@ describe('what a restore needs is looked at by each backup', () => {
     const preconditions = told(seen(facts));
     expect(preconditions.map(({ met }) => met)).toEqual([true, true, false]);
     expect(preconditions[2]?.detail).toMatch(expected);
-    expect(judgeRestorable(preconditions)).toMatchObject({
+    expect(evaluateRestorable(preconditions)).toMatchObject({
       outcome: 'disproved',
       detail: expect.stringMatching(expected),
     });
@@ -59,7 +59,7 @@ describe('what a restore needs is looked at by each backup', () => {
   });
 
   it('and proved only when every host was looked at', () => {
-    expect(judgeRestorable(told(seen(hostOf('three')))).outcome).toBe('proved');
-    expect(judgeRestorable([]).outcome).toBe('unknown');
+    expect(evaluateRestorable(told(seen(hostOf('three')))).outcome).toBe('proved');
+    expect(evaluateRestorable([]).outcome).toBe('unknown');
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { judgeContent, judgeStored } from '../../../../../workflows/scenarios/etcd-backup/verify.ts';
+import { evaluateContent, evaluateStored } from '../../../../../workflows/scenarios/etcd-backup/verify.ts';
 import {
-  judgeAgreement,
-  judgeApiServers,
-  judgeOldData,
-  judgeRewound,
-  judgeSigningKey,
-} from '../../../../../workflows/scenarios/etcd-restore/judge-restored.ts';
+  evaluateAgreement,
+  evaluateApiServers,
+  evaluateDataLoss,
+  evaluateOldData,
+  evaluateSigningKey,
+} from '../../../../../workflows/scenarios/etcd-restore/evaluate-checks.ts';
 import { hostOf as plannedHostOf } from '../../../../../workflows/scenarios/etcd-restore/replace-members/decide.ts';
 import { etcdCompacting, etcdOf, hostOf, names, record } from './members-world.ts';
 
@@ -27,11 +27,11 @@ describe('that the members agree', () => {
     ['disproved', 'an alarm stands', { ...etcd, alarms: [{ memberId: member, alarm: 'NOSPACE' }] }, 0],
     ['disproved', 'the revision is that of the snapshot', etcd, 101],
   ] as const)('is %s when %s', (outcome, _answer, facts, minimum) => {
-    expect(judgeAgreement(facts, hosts, minimum).outcome).toBe(outcome);
+    expect(evaluateAgreement(facts, hosts, minimum).outcome).toBe(outcome);
   });
 
   it('is unknown when there is nobody to agree', () => {
-    expect(judgeAgreement({ ...etcd, members: [], statuses: [], hashes: [] }, [], 0).outcome).toBe('unknown');
+    expect(evaluateAgreement({ ...etcd, members: [], statuses: [], hashes: [] }, [], 0).outcome).toBe('unknown');
   });
 });
 
@@ -47,7 +47,7 @@ describe('that the old data is kept', () => {
     ['unknown', 'nobody looked on one', hosts, { [`${one}`]: '/a', [`${two}`]: '/b' }],
     ['unknown', 'there are no hosts', [], all],
   ] as const)('is %s when %s', (outcome, _found, on, before) => {
-    expect(judgeOldData(on, { before }).outcome).toBe(outcome);
+    expect(evaluateOldData(on, { before }).outcome).toBe(outcome);
   });
 });
 
@@ -61,7 +61,7 @@ describe('that tokens stay valid', () => {
     ['unknown', 'nobody was asked', [], 'aa'],
     ['disproved', 'one host has another', withKey('bb'), 'aa'],
   ] as const)('is %s when %s', (outcome, _found, seen, wanted) => {
-    expect(judgeSigningKey(seen, wanted).outcome).toBe(outcome);
+    expect(evaluateSigningKey(seen, wanted).outcome).toBe(outcome);
   });
 });
 
@@ -81,16 +81,16 @@ describe('what a rewind took back', () => {
     ['proved', 'the one that is left, the others being given up', [read(1)], 2],
     ['unknown', 'nobody', [null, null, null], 0],
   ] as const)('is %s when %s', (outcome, _who, found, fenced) => {
-    expect(judgeRewound(found, fenced, ['3 objects gone']).outcome).toBe(outcome);
+    expect(evaluateDataLoss(found, fenced, ['3 objects gone']).outcome).toBe(outcome);
   });
 
   it('is told by the data that goes furthest, and names at most thirty', () => {
     const many = Array.from({ length: 31 }, (_unused, index) => `pods p${index}`);
-    const told = judgeRewound([read(1, 'pods behind'), read(2, ...many), read(1)], 0, ['pods p0; pods p1']).detail;
+    const told = evaluateDataLoss([read(1, 'pods behind'), read(2, ...many), read(1)], 0, ['pods p0; pods p1']).detail;
     expect(told).toContain('31 objects gone');
     expect(told).toContain('gone pods p2');
     expect(told).not.toMatch(/behind|gone pods p1;| more$/);
-    expect(judgeRewound([read(2, ...many)], 0, []).detail).toMatch(/gone pods p29; and 1 more$/);
+    expect(evaluateDataLoss([read(2, ...many)], 0, []).detail).toMatch(/gone pods p29; and 1 more$/);
   });
 });
 
@@ -100,7 +100,7 @@ it.each([
   ['unknown', ['a', 'b']],
 ] as const)('that API servers are ready is %s by %j', (outcome, ready) => {
   expect(
-    judgeApiServers(
+    evaluateApiServers(
       ready,
       [first, ...others].flatMap((host) => host ?? []),
     ).outcome,
@@ -115,7 +115,7 @@ describe('a snapshot that was taken', () => {
     ['disproved', { ...record, sha256: 'e'.repeat(64) }],
     ['disproved', { ...record, revision: 1 }],
   ] as const)('is %s to be restorable by what was tried', (outcome, tried) => {
-    expect(judgeStored(tried, taken).outcome).toBe(outcome);
+    expect(evaluateStored(tried, taken).outcome).toBe(outcome);
   });
 
   it.each([
@@ -125,6 +125,6 @@ describe('a snapshot that was taken', () => {
     ['disproved', 0, null],
     ['unknown', null, 80],
   ] as const)('has its content %s by %s keys after %s', (outcome, keys, former) => {
-    expect(judgeContent(keys, former).outcome).toBe(outcome);
+    expect(evaluateContent(keys, former).outcome).toBe(outcome);
   });
 });

@@ -1,7 +1,7 @@
 import type { Machine } from '../../../../../activities/aws/autoscaling/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/etcd-restore/decide.ts';
 import type { RestoreFacts, SurvivingHost } from '../../../../../workflows/scenarios/etcd-restore/model.ts';
-import type { SeenHost } from '../../../../../workflows/shared/etcd/seen-host.ts';
+import type { HostReading } from '../../../../../workflows/shared/etcd/host-state.ts';
 import { controlPlane, etcdOf, hostOf, names, record, settings } from './members-world.ts';
 
 export const now = Date.parse('2026-01-01T01:00:00.000Z');
@@ -44,7 +44,7 @@ export function verdict(facts: RestoreFacts, options: RestoreOptions = {}) {
 }
 
 /** All hosts, of which the agents of some do not answer. */
-export function silent(...lost: string[]): readonly SeenHost[] {
+export function silent(...lost: string[]): readonly HostReading[] {
   return names.map((name) =>
     lost.includes(name)
       ? { host: `host-${name}`, facts: null, why: 'unavailable: no answer' }

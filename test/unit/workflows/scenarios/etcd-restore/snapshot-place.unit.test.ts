@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { isRecordOf, parseSnapshotRecord } from '../../../../../activities/etcd/cluster/snapshot-record.ts';
-import { planOf } from '../../../../../workflows/engine/plan-of.ts';
+import { buildPlan } from '../../../../../workflows/engine/build-plan.ts';
 import { inputSchema } from '../../../../../workflows/scenarios/etcd-restore/input-schema.ts';
-import { reasonAgainstPlace } from '../../../../../workflows/scenarios/etcd-restore/restore-all/snapshot-reasons.ts';
+import { checkSnapshotLocation } from '../../../../../workflows/scenarios/etcd-restore/restore-all/snapshot-reasons.ts';
 import { controlPlane, record } from './members-world.ts';
 import { factsOf, good, verdict } from './restore-world.ts';
 
@@ -26,15 +26,15 @@ describe('a snapshot is read from nowhere', () => {
     ['etcd-bucket', 'etcd/prod-2/snapshots/a.db'],
   ])('that the inventory does not name for the cluster: not from s3://%s/%s', (bucket, key) => {
     expect(accepts(`s3://${bucket}/${key}`)).toBe(true);
-    expect(reasonAgainstPlace({ bucket, key }, 'prod', controlPlane)).toMatchObject({ code: 'snapshot-elsewhere' });
+    expect(checkSnapshotLocation({ bucket, key }, 'prod', controlPlane)).toMatchObject({ code: 'snapshot-elsewhere' });
   });
 
   it('but the buckets of the inventory, those of other clusters too', () => {
     const { key } = record;
-    expect(reasonAgainstPlace({ bucket: 'etcd-bucket', key }, 'prod', controlPlane)).toBeNull();
+    expect(checkSnapshotLocation({ bucket: 'etcd-bucket', key }, 'prod', controlPlane)).toBeNull();
     const shared = { ...controlPlane, snapshotBuckets: ['etcd-bucket', 'dr'] };
-    expect(reasonAgainstPlace({ bucket: 'dr', key }, 'prod', shared)).toBeNull();
-    expect(reasonAgainstPlace({ bucket: 'dr', key }, 'prod', { ...controlPlane, bucket: null })).not.toBeNull();
+    expect(checkSnapshotLocation({ bucket: 'dr', key }, 'prod', shared)).toBeNull();
+    expect(checkSnapshotLocation({ bucket: 'dr', key }, 'prod', { ...controlPlane, bucket: null })).not.toBeNull();
   });
 });
 
@@ -77,7 +77,7 @@ describe('the record beside a snapshot', () => {
     const hashOf = (change: Partial<typeof record>) => {
       const found = verdict(factsOf({ snapshot: good(change) }));
       if (found.kind !== 'proceed') throw new Error(found.code);
-      return planOf('etcd-restore', found.work, found.draft, []).hash;
+      return buildPlan('etcd-restore', found.work, found.draft, []).hash;
     };
     const changes: readonly Partial<typeof record>[] = [
       { sha256: 'e'.repeat(64) },

@@ -1,22 +1,22 @@
 /** Where etcd is out of reach, the critical namespaces come back by Velero. */
 import { describe, expect, it } from 'vitest';
 import type { FoundBackup } from '../../../../../activities/restore/core/contract.ts';
-import type { SeenBackup } from '../../../../../workflows/scenarios/etcd-restore/model.ts';
+import type { PriorityBackup } from '../../../../../workflows/scenarios/etcd-restore/model.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
 import { controlPlane } from './members-world.ts';
 import { factsOf, verdict } from './restore-world.ts';
 
 const eks = { ...controlPlane, kind: 'eks' } as const;
-const seen = (priority: number, namespace: string, found: Partial<FoundBackup> = {}): SeenBackup => ({
+const seen = (priority: number, namespace: string, found: Partial<FoundBackup> = {}): PriorityBackup => ({
   priority,
   namespaces: [namespace],
   found: { backup: nightlyBackup, others: [], ...found },
 });
 const of = (name: string, startedAt: string | null) => ({ backup: { ...nightlyBackup, name, startedAt } });
-const plan = (...backups: readonly SeenBackup[]) =>
+const plan = (...backups: readonly PriorityBackup[]) =>
   verdict(factsOf({ controlPlane: eks, backups }), { fallback: 'velero' });
 
-function draftOf(...backups: readonly SeenBackup[]) {
+function draftOf(...backups: readonly PriorityBackup[]) {
   const found = plan(...backups);
   if (found.kind !== 'proceed') throw new Error(found.code);
   return found.draft;

@@ -3,7 +3,7 @@ import type { RestoreSurvey } from '../../../../../activities/restore/core/contr
 import { workflowId } from '../../../../../workflows/scenarios/namespace-restore/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/namespace-restore/decide.ts';
 import { inputSchema } from '../../../../../workflows/scenarios/namespace-restore/input-schema.ts';
-import type { RestoreFacts, RestoreWork } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
+import type { RestoreFacts, RestorePlanData } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { restoreName, restoreSpec } from '../../../../../workflows/scenarios/namespace-restore/restore-object.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
 import { samples, surveyOf } from '../../../../worlds/restores/restore-survey.ts';
@@ -212,7 +212,7 @@ describe('the order', () => {
     const verdict = judged(facts, { namespaces: ['production'], existing: 'update' });
     const work = verdict.kind === 'proceed' ? verdict.work : null;
     expect(work?.waves.map(({ part }) => part)).toEqual(['volumes', 'rest']);
-    const specs = (work?.waves ?? []).map((wave) => restoreSpec(work as RestoreWork, wave, 'r'));
+    const specs = (work?.waves ?? []).map((wave) => restoreSpec(work as RestorePlanData, wave, 'r'));
     expect(specs).toMatchObject([
       { existingResourcePolicy: 'none', includedResources: ['persistentvolumeclaims', 'persistentvolumes'] },
       { existingResourcePolicy: 'update', excludedResources: ['pods', 'persistentvolumeclaims', 'persistentvolumes'] },
@@ -272,7 +272,7 @@ describe('the Restore', () => {
     namespaceMapping: { production: 'copy' },
     existing: 'recreate',
     modifiers: [{ conditions: { groupResource: 'services' } }],
-  } as unknown as RestoreWork;
+  } as unknown as RestorePlanData;
 
   it('has the same name for every repeat of an attempt, fit for a label', () => {
     const recovery = '01234567-89ab-cdef-0123-456789abcdef';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
-import type { RestoreWave, RestoreWork } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
+import type { RestorePlanData, RestoreWave } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { restoreSpec } from '../../../../../workflows/scenarios/namespace-restore/restore-object.ts';
 import { separateClusterScoped } from '../../../../../workflows/scenarios/namespace-restore/waves.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
@@ -37,7 +37,7 @@ it.each([
   const work = {
     ...{ existing: 'update', namespaceMapping: { shop: 'copy' }, modifiers: [], labelSelector: null },
     ...{ includedResources, excludedResources: [], createOnlyResources: [bindings] },
-  } as unknown as RestoreWork;
+  } as unknown as RestorePlanData;
   const waves = separateClusterScoped([given], [bindings], includedResources);
   expect(waves.map((one) => restoreSpec(work, one, 'r-1'))).toMatchObject(expected);
 });

@@ -2,10 +2,13 @@
 import { describe, expect, it } from 'vitest';
 import type { ClaimFinding, PlannedAction, RestoreSurvey } from '../../../../../activities/restore/core/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/namespace-restore/decide.ts';
-import { judgeObjects, judgeReady } from '../../../../../workflows/scenarios/namespace-restore/judge-evidence.ts';
+import {
+  evaluateObjects,
+  evaluateReady,
+} from '../../../../../workflows/scenarios/namespace-restore/evaluate-evidence.ts';
 import type { RestoreFacts } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { planWaves } from '../../../../../workflows/scenarios/namespace-restore/waves.ts';
-import { checkVeleroVersion } from '../../../../../workflows/shared/velero/judge-health.ts';
+import { checkVeleroVersion } from '../../../../../workflows/shared/velero/health.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
 import { samples, surveyOf } from '../../../../worlds/restores/restore-survey.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
@@ -164,15 +167,15 @@ it('a mapped namespace has the priority of the name that it gets, else of the on
 
 it('the evidence of a restore says what was not compared, not looked at, and runs nothing', () => {
   const judgement = { restored: 2, asSaved: 1, left: 1, failed: 0, failures: [], otherMessages: [], list: null };
-  expect(judgeObjects({ ...judgement, notCompared: ['2 Pods'] }, 4).detail).toMatch(/with the backup: 2 Pods$/);
-  expect(judgeObjects(judgement, 9).detail).toContain('5 of 9 objects were not looked at');
-  const said = judgeObjects({ ...judgement, otherMessages: ['the plugin has crashed', 'x'] }, 4);
+  expect(evaluateObjects({ ...judgement, notCompared: ['2 Pods'] }, 4).detail).toMatch(/with the backup: 2 Pods$/);
+  expect(evaluateObjects(judgement, 9).detail).toContain('5 of 9 objects were not looked at');
+  const said = evaluateObjects({ ...judgement, otherMessages: ['the plugin has crashed', 'x'] }, 4);
   expect(said).toMatchObject({
     outcome: 'disproved',
     detail: expect.stringMatching(/also said: the plugin has crashed; x$/),
   });
-  expect(judgeObjects(judgement, 4).detail).toMatch(/0 failed$/);
-  const resting = judgeReady({ ready: 1, missing: [], idle: ['a: no replicas'], idleCount: 1 }, 2);
+  expect(evaluateObjects(judgement, 4).detail).toMatch(/0 failed$/);
+  const resting = evaluateReady({ ready: 1, missing: [], idle: ['a: no replicas'], idleCount: 1 }, 2);
   expect(resting).toEqual({
     outcome: 'proved',
     detail: expect.stringMatching(/^1 of 2 ready; .*run nothing.*: a: no replicas$/),

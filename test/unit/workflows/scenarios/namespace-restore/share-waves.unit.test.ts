@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
-import { progressOf } from '../../../../../workflows/scenarios/namespace-restore/direct-steps.ts';
-import type { RestoreWork } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
+import { describeProgress } from '../../../../../workflows/scenarios/namespace-restore/direct-steps.ts';
+import type { RestorePlanData } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { restoreSpec } from '../../../../../workflows/scenarios/namespace-restore/restore-object.ts';
-import { type SharedPlan, shareWaves } from '../../../../../workflows/scenarios/namespace-restore/waves.ts';
+import {
+  type EngineSplitInput,
+  splitBetweenEngines,
+} from '../../../../../workflows/scenarios/namespace-restore/waves.ts';
 
 const waves = [
   { priority: 1, namespaces: ['ingress'], changes: 3 },
@@ -13,20 +16,20 @@ const kinds = [
   { resource: 'roles.rbac.authorization.k8s.io', why: 'rights', first: true },
   { resource: 'widgets.example.org', why: 'rights', first: false },
 ];
-const plan: SharedPlan = {
+const plan: EngineSplitInput = {
   ...{ waves, namespaces: ['blog', 'ingress'], existing: 'keep', onCancel: 'take-back', volumes: [] },
   engines: { direct: 4, velero: 1, whole: null, kinds, owned: 0 },
 };
-const resourcesOf = (list: RestoreWork['waves'] = []) => list.map(({ resources }) => resources);
+const resourcesOf = (list: RestorePlanData['waves'] = []) => list.map(({ resources }) => resources);
 
 it('a plan of an earlier version, and one that is all for Velero, go as ever', () => {
-  expect(shareWaves({ ...plan, engines: undefined })).toEqual({ waves });
+  expect(splitBetweenEngines({ ...plan, engines: undefined })).toEqual({ waves });
   const engines = { direct: 0, velero: 5, whole: 'asked for', kinds: [], owned: 0 };
-  expect(shareWaves({ ...plan, engines })).toEqual({ waves });
+  expect(splitBetweenEngines({ ...plan, engines })).toEqual({ waves });
 });
 
 it('Velero restores what others need before us, and the rest of its kinds after us, each in one Restore', () => {
-  const { waves: before, direct } = shareWaves(plan);
+  const { waves: before, direct } = splitBetweenEngines(plan);
   expect(resourcesOf(before)).toEqual([['persistentvolumeclaims', 'roles.rbac.authorization.k8s.io']]);
   expect(resourcesOf(direct?.later)).toEqual([['widgets.example.org']]);
   expect(direct?.priorities).toEqual([['ingress']]);
@@ -41,7 +44,7 @@ it('Velero restores what others need before us, and the rest of its kinds after 
   if (first === undefined) throw new Error('there is no Restore');
   const restoreStatus = ['widgets.example.org'];
   expect(
-    restoreSpec({ ...work, restoreStatus, labelSelector: null } as unknown as RestoreWork, first, 'r-1'),
+    restoreSpec({ ...work, restoreStatus, labelSelector: null } as unknown as RestorePlanData, first, 'r-1'),
   ).toMatchObject({
     restoreStatus: { includedResources: restoreStatus },
     includedNamespaces: ['blog', 'ingress'],
@@ -52,7 +55,7 @@ it('Velero restores what others need before us, and the rest of its kinds after 
 it('definitions that Velero restores have a Restore without namespaces, which would pass over them', () => {
   const definitions = 'customresourcedefinitions.apiextensions.k8s.io';
   const engines = { ...plan.engines, kinds: [{ resource: definitions, why: 'rights', first: true }, ...kinds] };
-  const { waves: before } = shareWaves({ ...plan, engines } as SharedPlan);
+  const { waves: before } = splitBetweenEngines({ ...plan, engines } as EngineSplitInput);
   expect(before.map(({ part, namespaces }) => [part, namespaces])).toEqual([
     ['definitions', null],
     [undefined, ['blog', 'ingress']],
@@ -61,7 +64,7 @@ it('definitions that Velero restores have a Restore without namespaces, which wo
 });
 
 it('volumes have a Restore of their own where Velero is to change what exists', () => {
-  const { waves: before } = shareWaves({ ...plan, existing: 'update' });
+  const { waves: before } = splitBetweenEngines({ ...plan, existing: 'update' });
   expect(before.map(({ part, resources }) => [part, resources])).toEqual([
     ['volumes', ['persistentvolumeclaims']],
     ['rest', ['roles.rbac.authorization.k8s.io']],
@@ -70,8 +73,10 @@ it('volumes have a Restore of their own where Velero is to change what exists', 
 
 it('the time that is left follows from the rate until now, also after a new start in the middle', () => {
   const began = { at: 10_000, position: 2_000 };
-  expect(progressOf({ position: 4_000, failed: 0 }, 10_000, began, 14_000)).toBe(
+  expect(describeProgress({ position: 4_000, failed: 0 }, 10_000, began, 14_000)).toBe(
     '4000 of 10000 objects, about 12 s left',
   );
-  expect(progressOf({ position: 10_000, failed: 3 }, 10_000, began, 14_000)).toBe('10000 of 10000 objects, 3 refused');
+  expect(describeProgress({ position: 10_000, failed: 3 }, 10_000, began, 14_000)).toBe(
+    '10000 of 10000 objects, 3 refused',
+  );
 });

@@ -1,7 +1,7 @@
 /** What comes back while no Velero answers: everything that this recovery can restore by itself, or nothing. */
 import { expect, it } from 'vitest';
 import type { SnapshotSearchResult } from '../../../../../activities/aws/ec2/contract.ts';
-import type { EngineShare, RestoreSurvey, SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
+import type { EngineSplit, RestoreSurvey, SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/namespace-restore/decide.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
 import { surveyOf } from '../../../../worlds/restores/restore-survey.ts';
@@ -14,7 +14,7 @@ const input = {
   approval: 'automatic',
   namespaces: ['production'],
 } as const;
-const direct: EngineShare = { direct: 3, velero: 0, whole: null, kinds: [], owned: 0 };
+const direct: EngineSplit = { direct: 3, velero: 0, whole: null, kinds: [], owned: 0 };
 const volume: SnapshotVolume = {
   ...{ snapshotId: 'snap-1', type: 'gp3', iops: null, fromZone: 'us-east-1a', zone: 'us-east-1a' },
   volume: { metadata: { name: 'pv-1' }, spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-old' } } },

@@ -1,16 +1,20 @@
 /** What the signals of all nodes together come to, and the words that a person gets. */
 import { describe, expect, it } from 'vitest';
 import type { GroupFacts } from '../../../../../activities/kubernetes/node-groups/contract.ts';
-import { judgeExtent, judgeNodes, namesOf } from '../../../../../workflows/scenarios/node-replacement/judge.ts';
+import {
+  classifyExtent,
+  classifyNodes,
+  describeNodes,
+} from '../../../../../workflows/scenarios/node-replacement/classify.ts';
 import { deadNode, factsOf, livingNodes, type NodeSketch, silentNode } from './facts-of.ts';
 
 const ill: Partial<NodeSketch['node']> = { ready: 'False', leaseAgeSeconds: 8 };
 const partitioned = (id: string): NodeSketch => ({ id, node: silentNode });
 const since = 'not Ready since 2026-01-01 00:00 UTC';
-const extentOf = (...sketches: readonly NodeSketch[]) => judgeExtent(judgeNodes(factsOf(sketches)));
+const extentOf = (...sketches: readonly NodeSketch[]) => classifyExtent(classifyNodes(factsOf(sketches)));
 
 describe('the extent of a failure', () => {
-  it.each<[string, readonly NodeSketch[], ReturnType<typeof judgeExtent>]>([
+  it.each<[string, readonly NodeSketch[], ReturnType<typeof classifyExtent>]>([
     [
       'is doubted where no node is Ready',
       [deadNode('i-1'), deadNode('i-2'), partitioned('i-3'), { id: 'i-4', node: ill }],
@@ -54,21 +58,23 @@ describe('the extent of a failure', () => {
   });
 
   it('names ten nodes, and counts the others', () => {
-    const names = (count: number) => namesOf(judgeNodes(factsOf(livingNodes(count))));
+    const names = (count: number) => describeNodes(classifyNodes(factsOf(livingNodes(count))));
     expect(names(10)).toMatch(/node-i-b9 \(i-b9, running\)$/);
     expect(names(12)).toMatch(/node-i-b9 \(i-b9, running\) and 2 more$/);
     expect(names(12)).not.toContain('i-b10');
   });
 
   it('names a node without an instance as such', () => {
-    expect(namesOf(judgeNodes(factsOf([{ id: 'i-1', node: { instanceId: null } }])))).toBe('node-i-1 (no instance)');
+    expect(describeNodes(classifyNodes(factsOf([{ id: 'i-1', node: { instanceId: null } }])))).toBe(
+      'node-i-1 (no instance)',
+    );
   });
 });
 
 describe('the group of a node', () => {
   const groupOf = (change: Partial<GroupFacts>, group = 'workers-a') => {
     const facts = factsOf([{ id: 'i-1', machine: { group } }], { memberIds: [], ...change });
-    return judgeNodes(facts)[0]?.group;
+    return classifyNodes(facts)[0]?.group;
   };
 
   it.each<[string, Partial<GroupFacts>, string | null]>([

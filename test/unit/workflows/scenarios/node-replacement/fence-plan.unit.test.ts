@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Machine } from '../../../../../activities/aws/autoscaling/contract.ts';
 import type { NodeView, NodeWorkloads, WorkloadStatus } from '../../../../../activities/kubernetes/nodes/contract.ts';
-import { onlyLooking, type ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
+import { readOnlyContext, type ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
 import type { NodeReplacementInput } from '../../../../../workflows/scenarios/node-replacement/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
 import { checkRescheduled } from '../../../../../workflows/scenarios/node-replacement/fence-steps.ts';
@@ -22,7 +22,7 @@ interface Case {
 }
 
 const context: ScenarioContext = {
-  ...onlyLooking,
+  ...readOnlyContext,
   recoveryId: 'r',
   workflowId: 'w',
   settings: runSettings,

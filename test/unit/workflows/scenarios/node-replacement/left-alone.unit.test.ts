@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { classifyNodes, findSettlingNodes } from '../../../../../workflows/scenarios/node-replacement/classify.ts';
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
-import { judgeNodes, settlingNodes } from '../../../../../workflows/scenarios/node-replacement/judge.ts';
 import type { NodeFacts } from '../../../../../workflows/scenarios/node-replacement/model.ts';
 import { admittedOf, deadNode, factsOf, livingNodes, type NodeSketch, silentNode } from './facts-of.ts';
 
@@ -214,6 +214,6 @@ describe('what another look may settle', () => {
     ['a dead node', silentNode, 'stopped', 0],
   ] as const)('%s', (_what, node, state, count) => {
     const facts = factsOf([{ id: 'i-1', node, machine: { state, checks: 'unknown' } }, ...livingNodes(3)]);
-    expect(settlingNodes(judgeNodes(facts))).toHaveLength(count);
+    expect(findSettlingNodes(classifyNodes(facts))).toHaveLength(count);
   });
 });

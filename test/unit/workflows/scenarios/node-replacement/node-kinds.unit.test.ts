@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeClaimView } from '../../../../../activities/kubernetes/nodes/contract.ts';
-import { onlyLooking } from '../../../../../workflows/engine/scenario.ts';
+import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import type { NodeReplacementInput } from '../../../../../workflows/scenarios/node-replacement/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
 import type { NodeFacts } from '../../../../../workflows/scenarios/node-replacement/model.ts';
@@ -112,7 +112,7 @@ describe('dead Karpenter nodes', () => {
     const { work, draft } = plan({ ...createFacts([...dead, deadNode('i-3'), ...healthy]), workloads });
     expect(work.karpenter?.waves).toMatchObject([[{ nodeClaim: 'claim-i-2' }], [{ nodeClaim: 'claim-i-1' }]]);
     expect(draft.warnings.join()).toContain('kube-system/karpenter has a pod on a dead node');
-    const context = { ...onlyLooking, recoveryId: 'r-1', workflowId: 'w', settings: runSettings, report: () => {} };
+    const context = { ...readOnlyContext, recoveryId: 'r-1', workflowId: 'w', settings: runSettings, report: () => {} };
     expect(steps(work, { grown: false }, context).map(({ id }) => id)).toEqual([
       ...['hold-groups', 'pause-consolidation', 'launch-1', 'fence-1', 'retire-1', 'empty-1'],
       ...['fence-karpenter-1', 'save-nodeclaims-1', 'delete-nodeclaims-1'],

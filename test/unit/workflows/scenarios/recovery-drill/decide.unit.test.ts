@@ -5,9 +5,9 @@ import { medians } from '../../../../../workflows/engine/eta.ts';
 import { drillNames, namesInDrill } from '../../../../../workflows/scenarios/recovery-drill/assess.ts';
 import { drillKinds, type RecoveryDrillInput } from '../../../../../workflows/scenarios/recovery-drill/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/recovery-drill/decide.ts';
-import { checkClusterIsolation, judgeProbe } from '../../../../../workflows/scenarios/recovery-drill/judge-ground.ts';
+import { checkClusterIsolation, evaluateProbe } from '../../../../../workflows/scenarios/recovery-drill/isolation.ts';
 import type { DrillFacts } from '../../../../../workflows/scenarios/recovery-drill/model.ts';
-import { inTime } from '../../../../../workflows/scenarios/recovery-drill/verify.ts';
+import { checkTargets } from '../../../../../workflows/scenarios/recovery-drill/verify.ts';
 
 const admitted = { input: { cluster: 'prod', drillCluster: 'dr' } } as Admitted<RecoveryDrillInput>;
 const apart = {
@@ -120,7 +120,7 @@ describe('isolation', () => {
     ['unknown', { from: 'pod a/b', control: 'open', endpoints: [] }],
     ['unknown', { from: 'pod a/b', control: 'open', endpoints: [{ endpoint: 'api:443', outcome: 'unknown' }] }],
   ] as const)('is %s by %j', (outcome, answer) => {
-    expect(judgeProbe('out of reach', answer).outcome).toBe(outcome);
+    expect(evaluateProbe('out of reach', answer).outcome).toBe(outcome);
   });
 
   it.each([
@@ -129,7 +129,7 @@ describe('isolation', () => {
     ['closed', 'none of api:443'],
   ] as const)('names the endpoint that is %s', (outcome, detail) => {
     const endpoints = [{ endpoint: 'api:443', outcome }];
-    expect(judgeProbe('out of reach', { from: 'pod a/b', control: 'open', endpoints }).detail).toContain(detail);
+    expect(evaluateProbe('out of reach', { from: 'pod a/b', control: 'open', endpoints }).detail).toContain(detail);
   });
 
   it('of the ground needs an answer to each question', () => {
@@ -167,7 +167,7 @@ describe('a target', () => {
     [61, 'disproved'],
     [null, 'unknown'],
   ])('of 60 s is, after %s s, %s', (seconds, outcome) => {
-    expect(inTime(measured(seconds), { targets })).toMatchObject([{ claim: 'in-time', outcome }]);
+    expect(checkTargets(measured(seconds), { targets })).toMatchObject([{ claim: 'in-time', outcome }]);
   });
 });
 

@@ -2,7 +2,7 @@ import { ApplicationFailure } from '@temporalio/common';
 import { expect, it } from 'vitest';
 import type { SnapshotSearch } from '../../../../../activities/aws/ec2/contract.ts';
 import type { Admitted } from '../../../../../contracts/recovery/input.ts';
-import { onlyLooking } from '../../../../../workflows/engine/scenario.ts';
+import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import { assess } from '../../../../../workflows/scenarios/volume-rebind/assess.ts';
 import type { VolumeRebindInput } from '../../../../../workflows/scenarios/volume-rebind/contract.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
@@ -30,7 +30,13 @@ it('a recovery goes on where nobody says what other accounts share: its own snap
       snapshotCopies: { regions: [], accounts: ['999988887777'] },
     },
   };
-  const context = { recoveryId: 'r', workflowId: 'w', settings: admitted.settings, report: () => {}, ...onlyLooking };
+  const context = {
+    recoveryId: 'r',
+    workflowId: 'w',
+    settings: admitted.settings,
+    report: () => {},
+    ...readOnlyContext,
+  };
   const facts = await withActivities(activities, () => assess(admitted, context));
   expect(facts.ec2Snapshots?.candidates).toHaveLength(1);
   expect(facts.unread).toEqual(['snapshots that other accounts share (unavailable)']);

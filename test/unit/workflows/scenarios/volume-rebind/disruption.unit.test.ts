@@ -9,7 +9,7 @@ import {
 import type { Consumer } from '../../../../../activities/kubernetes/workloads/contract.ts';
 import { holdWorkload, releaseWorkload } from '../../../../../activities/kubernetes/workloads/hold-pod.ts';
 import { marks } from '../../../../../contracts/marks.ts';
-import { readyWith } from '../../../../../workflows/scenarios/volume-rebind/judge-evidence.ts';
+import { evaluateReadiness } from '../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { alive, consumer, proceeding, verdict } from './rebind-facts.ts';
@@ -184,7 +184,7 @@ describe('readiness', () => {
     const pace = new TestPace();
     await waitWorkloadReady(api, { ...input, limitSeconds: 1_800, heldLimitSeconds: null }, pace);
     expect(pace.reports.at(-1)).toBe('StatefulSet db has 2 of 3 replicas ready: db-2 Running');
-    expect(readyWith(await readReadiness(api, input, signal), 1).outcome).toBe('disproved');
+    expect(evaluateReadiness(await readReadiness(api, input, signal), 1).outcome).toBe('disproved');
   });
 
   it('is not awaited to the limit while a lower ordinal keeps the pod from being created', async () => {

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { VolumeFacts } from '../../../../../activities/aws/ec2/contract.ts';
 import type { ClaimBinding } from '../../../../../activities/kubernetes/volumes/contract.ts';
 import {
-  boundTo,
-  readyWith,
-  restoredByDriver,
-  restoredByEc2,
-} from '../../../../../workflows/scenarios/volume-rebind/judge-evidence.ts';
+  evaluateBinding,
+  evaluateCsiRestore,
+  evaluateEbsRestore,
+  evaluateReadiness,
+} from '../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
 import type { DataSource } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
 import { alive, ceph, cephSnapshots, proceeding } from './rebind-facts.ts';
 
@@ -41,7 +41,7 @@ describe('restored is', () => {
       'zone us-east-1b instead of us-east-1a',
     ],
   ])('%s', (_title, volume, outcome, detail) => {
-    const found = restoredByEc2(sourceOf('ebs-snapshot'), volume);
+    const found = evaluateEbsRestore(sourceOf('ebs-snapshot'), volume);
     expect(found).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   });
 
@@ -61,7 +61,7 @@ describe('restored is', () => {
     ['nothing said of several nodes by an older worker', { multiAttach: true }, {}, 'proved', 'compared'],
   ])('with %s', (_what, planned, is, outcome, end) => {
     const source = sourceOf('ebs-snapshot');
-    const found = restoredByEc2(
+    const found = evaluateEbsRestore(
       { ...source, volume: { ...source.volume, ...planned } },
       { ...made, shape: { ...shape, ...is } },
     );
@@ -69,7 +69,7 @@ describe('restored is', () => {
   });
 
   it('told with what EC2 says of the volume, as far as it does', () => {
-    const told = (volume: VolumeFacts) => restoredByEc2(sourceOf('ebs-snapshot'), volume).detail;
+    const told = (volume: VolumeFacts) => evaluateEbsRestore(sourceOf('ebs-snapshot'), volume).detail;
     const rest = 'from snap-1; blocks unknown; what is on it was not compared';
     expect(told(made)).toBe(`available, gp3, 10 GiB in us-east-1a, ${rest}`);
     expect(told({ ...made, state: 'missing', shape: null })).toBe(`missing, ?, ? GiB in us-east-1a, ${rest}`);
@@ -77,7 +77,9 @@ describe('restored is', () => {
 
   it.each(['proved', 'disproved'] as const)('%s by the old volume itself, as EC2 says', (outcome) => {
     const source = sourceOf('ebs-volume', { seen: { claim: null }, ec2Volume: alive });
-    expect(restoredByEc2(source, outcome === 'proved' ? alive : { ...alive, state: 'missing' }).outcome).toBe(outcome);
+    expect(evaluateEbsRestore(source, outcome === 'proved' ? alive : { ...alive, state: 'missing' }).outcome).toBe(
+      outcome,
+    );
   });
 
   const binding: ClaimBinding = {
@@ -102,7 +104,7 @@ describe('restored is', () => {
     const source = sourceOf('csi-snapshot', facts, { force: true });
     const learnt = { attempt: 1, claimUid: 'uid', volumeName: 'pvc-9', definitionsUri: null };
     const memory = { ...learnt, volumeId: 'image-2', snapshotName: 'imported' };
-    expect(restoredByDriver(source, memory, seen).outcome).toBe(outcome);
+    expect(evaluateCsiRestore(source, memory, seen).outcome).toBe(outcome);
   });
 });
 
@@ -119,11 +121,11 @@ describe('bound is', () => {
     ['disproved where nobody knows which it should be', { ...binding, handle: 'aws://a/null' }, null, 'disproved'],
     ['disproved by a claim that is gone', null, 'vol-2', 'disproved'],
   ])('%s', (_title, seen, volumeId, outcome) => {
-    expect(boundTo(seen, volumeId, false).outcome).toBe(outcome);
+    expect(evaluateBinding(seen, volumeId, false).outcome).toBe(outcome);
   });
 
   it('said with what was not looked for where the claim is another one', () => {
-    expect(boundTo(binding, 'vol-2', true).detail).toContain('what refers to its old uid was not looked for');
+    expect(evaluateBinding(binding, 'vol-2', true).detail).toContain('what refers to its old uid was not looked for');
   });
 });
 
@@ -134,6 +136,6 @@ describe('ready is', () => {
     ['not checked at 0 replicas', { missing: null, pods: [], detail: 'none' }, 1, 'unknown', 'wants no pod now'],
     ['not checked without a workload', { missing: null, pods: [], detail: 'none' }, 0, 'unknown', 'no workload uses'],
   ])('%s', (_title, readiness, workloads, outcome, detail) => {
-    expect(readyWith(readiness, workloads)).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
+    expect(evaluateReadiness(readiness, workloads)).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   });
 });

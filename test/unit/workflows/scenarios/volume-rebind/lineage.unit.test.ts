@@ -6,9 +6,13 @@ import { marks } from '../../../../../contracts/marks.ts';
 import type { VolumeRebindInput } from '../../../../../workflows/scenarios/volume-rebind/contract.ts';
 import { identifyPlan } from '../../../../../workflows/scenarios/volume-rebind/decide.ts';
 import { recreateClaimInput, swapInput } from '../../../../../workflows/scenarios/volume-rebind/effects.ts';
-import { restoredSibling } from '../../../../../workflows/scenarios/volume-rebind/judge-evidence.ts';
+import { evaluateSibling } from '../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
 import { toLineageTags, withLineage } from '../../../../../workflows/scenarios/volume-rebind/lineage/record.ts';
-import type { EbsWork, RebindFacts, RebindWork } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import type {
+  EbsPlanData,
+  RebindFacts,
+  RebindPlanData,
+} from '../../../../../workflows/scenarios/volume-rebind/model.ts';
 import {
   alive,
   ceph,
@@ -42,7 +46,7 @@ function taken(snapshotId: string, seconds: number, change: Partial<SnapshotCand
 }
 
 /** A PVC on a lost EBS volume, whose PV has the lineage that `previous` wrote. */
-function onEbs(volumeId: string, candidates: readonly SnapshotCandidate[], previous?: RebindWork): RebindFacts {
+function onEbs(volumeId: string, candidates: readonly SnapshotCandidate[], previous?: RebindPlanData): RebindFacts {
   const definition = withLineage(volume.definition, previous?.lineage);
   return {
     ...usual,
@@ -52,7 +56,7 @@ function onEbs(volumeId: string, candidates: readonly SnapshotCandidate[], previ
   };
 }
 
-function onCeph(handle: string, times: Readonly<Record<string, number>>, previous?: RebindWork): RebindFacts {
+function onCeph(handle: string, times: Readonly<Record<string, number>>, previous?: RebindPlanData): RebindFacts {
   const snapshots = Object.entries(times).map(([id, seconds]) => clusterSnapshot(id, { createdAt: at(seconds) }));
   const definition = (previous && recreateClaimInput(previous, identity, 'imported')?.desired) ?? claim.definition;
   const source = { kind: 'csi', driver: 'rbd.csi.ceph.com', handle } as const;
@@ -128,7 +132,7 @@ describe('after a rollback', () => {
   });
 
   it('the PV gets the record', () => {
-    const { desired } = swapInput(rollback as EbsWork, identity, { volumeId: 'vol-02', claimUid: 'uid' });
+    const { desired } = swapInput(rollback as EbsPlanData, identity, { volumeId: 'vol-02', claimUid: 'uid' });
     expect(JSON.parse(desired.metadata.annotations?.[marks.lineage] ?? '')).toMatchObject({
       version: 1,
       abandoned: [{ volume: 'vol-01', after: at(0), until: at(3_600) }],
@@ -243,6 +247,6 @@ describe('two PVCs of one pod', () => {
     const lineage = JSON.stringify({ recordedAt: at(0), restoredFrom, abandoned: [], pending: [] });
     const binding = { phase: 'Bound', volumeName: 'pv', handle, ...(id && { lineage }) } as ClaimBinding;
     const sibling = { claim: 'wal-db-0', volume: 'vol-0a', snapshot: 'wal-0' };
-    expect(restoredSibling({ cluster: 'prod', namespace: 'production' }, sibling, binding).outcome).toBe(outcome);
+    expect(evaluateSibling({ cluster: 'prod', namespace: 'production' }, sibling, binding).outcome).toBe(outcome);
   });
 });

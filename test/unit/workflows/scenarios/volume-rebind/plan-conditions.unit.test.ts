@@ -1,10 +1,10 @@
 /** What must hold before the plan is carried out. */
 import { describe, expect, it } from 'vitest';
 import {
+  computeRecoveryPoint,
   type DraftParts,
-  draftOf,
+  draftPlan,
   dryRunConditions,
-  recoveryPointOf,
 } from '../../../../../workflows/scenarios/volume-rebind/draft.ts';
 import { consumer } from './rebind-facts.ts';
 
@@ -21,7 +21,7 @@ const parts: DraftParts = {
   warnings: [],
   doubts: [],
 };
-const conditions = (change: Partial<DraftParts>) => draftOf({ ...parts, ...change }).preconditions;
+const conditions = (change: Partial<DraftParts>) => draftPlan({ ...parts, ...change }).preconditions;
 
 describe('the age of the data is within the target', () => {
   it.each<[string, number | null, number | null, boolean, string]>([
@@ -36,8 +36,8 @@ describe('the age of the data is within the target', () => {
 
   it('is never that of a clock that goes wrong', () => {
     const now = Date.parse('2026-01-01T00:00:00Z');
-    expect(recoveryPointOf('snap-1', '2026-01-01T00:00:09Z', now).seconds).toBe(0);
-    expect(recoveryPointOf('snap-1', null, now)).toMatchObject({ seconds: null });
+    expect(computeRecoveryPoint('snap-1', '2026-01-01T00:00:09Z', now).seconds).toBe(0);
+    expect(computeRecoveryPoint('snap-1', null, now)).toMatchObject({ seconds: null });
   });
 });
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
-import type { RebindWork } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import type { RebindPlanData } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
 import { steps } from '../../../../../workflows/scenarios/volume-rebind/steps.ts';
 import { alive, ceph, cephSnapshots, claim, cluster, consumer, gone, proceeding, volume } from './rebind-facts.ts';
 
 const context = { recoveryId: 'recovery-1', workflowId: 'volume-rebind/prod/production/data-db-0' } as ScenarioContext;
 
-function stepsOf(work: RebindWork) {
+function stepsOf(work: RebindPlanData) {
   const learnt = { attempt: 1, volumeId: null, claimUid: null, volumeName: null, snapshotName: null };
   return steps(work, { ...learnt, definitionsUri: null }, context);
 }

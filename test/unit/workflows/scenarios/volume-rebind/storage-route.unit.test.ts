@@ -3,7 +3,11 @@ import { describe, expect, it } from 'vitest';
 import type { KubernetesDefinition } from '../../../../../activities/kubernetes/api/objects.ts';
 import { autoModeDriver, ebsDriver } from '../../../../../contracts/ebs-driver.ts';
 import { isGeneratedName } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
-import { believed, knownVolumeId, storageRoute } from '../../../../../workflows/scenarios/volume-rebind/storage.ts';
+import {
+  dropStaleVolume,
+  knownVolumeId,
+  storageRoute,
+} from '../../../../../workflows/scenarios/volume-rebind/storage.ts';
 import { claim, cluster, volume } from './rebind-facts.ts';
 
 const savedClaim = { ...claim.definition, apiVersion: 'v1' } as unknown as KubernetesDefinition;
@@ -64,11 +68,11 @@ describe('a saved PersistentVolume', () => {
     ['counts while the claim names none', null, [savedClaim, ofEbs]],
     ['is left out once the claim names another one', 'pvc-2', [savedClaim]],
   ])('%s', (_when, volumeName, left) => {
-    expect(believed([savedClaim, ofEbs], { ...claim, volumeName })).toEqual(left);
+    expect(dropStaleVolume([savedClaim, ofEbs], { ...claim, volumeName })).toEqual(left);
   });
 
   it('counts where the claim is gone', () => {
-    expect(believed([savedClaim, ofEbs], null)).toEqual([savedClaim, ofEbs]);
+    expect(dropStaleVolume([savedClaim, ofEbs], null)).toEqual([savedClaim, ofEbs]);
   });
 
   it('tells the volume only where the cluster does not', () => {

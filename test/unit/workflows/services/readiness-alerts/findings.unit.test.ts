@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { createPagerDutyEvents, written } from '../../../../../activities/notifications/messages.ts';
-import { wantedSchedules } from '../../../../../client/schedules/wanted.ts';
+import { createPagerDutyEvents, renderNotice } from '../../../../../activities/notifications/messages.ts';
+import { listDesiredSchedules } from '../../../../../client/schedules/desired-schedules.ts';
 import { parseInventory } from '../../../../../config/load.ts';
 import type { EarlierDrill } from '../../../../../contracts/recovery/drill.ts';
-import type { JudgedTarget } from '../../../../../workflows/services/readiness/contract.ts';
+import type { TargetReadiness } from '../../../../../workflows/services/readiness/contract.ts';
 import {
   drillFinding,
+  failedCheckFinding,
   incidentOf,
   readinessFinding,
-  unseenFinding,
-  wellAgain,
+  resolvedFinding,
 } from '../../../../../workflows/services/readiness-alerts/findings.ts';
 
 const now = Date.parse('2026-12-24T00:00:00Z');
@@ -34,7 +34,7 @@ it.each([
   else expect(found?.lines[0]).toMatch(expected);
 });
 
-const target = (name: string, recoverable: JudgedTarget['recoverable']) =>
+const target = (name: string, recoverable: TargetReadiness['recoverable']) =>
   ({ kind: 'namespace', name, recoverable }) as const;
 
 it('what cannot be recovered is named, and called the same in whatever order it is found', () => {
@@ -46,14 +46,14 @@ it('what cannot be recovered is named, and called the same in whatever order it 
 });
 
 it('triggers a PagerDuty alert that links to the readiness page, and resolves it when the cluster is ready', () => {
-  const events = [drillFinding('prod', null, now), wellAgain('prod')].flatMap((finding) => {
+  const events = [drillFinding('prod', null, now), resolvedFinding('prod')].flatMap((finding) => {
     const recovery = incidentOf('prod');
     if (finding === null) throw new Error('a drill is overdue');
     const notice = { id: 'n', at: '2026-12-24T00:00:00Z', recovery, result: null, ...finding };
     return createPagerDutyEvents(
       'k',
       notice,
-      written(notice, 'https://rekindle.example.com/'),
+      renderNotice(notice, 'https://rekindle.example.com/'),
       finding.urgent ? [] : ['n'],
     );
   });
@@ -71,7 +71,7 @@ it('triggers a PagerDuty alert that links to the readiness page, and resolves it
 
 it('the schedule knows where drills take place', () => {
   const wanted = (schedules: string) =>
-    wantedSchedules(
+    listDesiredSchedules(
       parseInventory(
         `{version: 1, approval: {default: automatic}, clusters: {prod: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}, schedules: ${schedules}}}}`,
         'rekindle.yaml',
@@ -113,9 +113,9 @@ it('a notice is urgent, bounded, and gives only the reasons that stop a recovery
 
 it('a cluster that nobody could look at is urgent too', () => {
   const failure = { code: 'unavailable', message: 'no answer', next: 'Check the API.' } as Parameters<
-    typeof unseenFinding
+    typeof failedCheckFinding
   >[1];
-  expect(unseenFinding('prod', failure)).toMatchObject({
+  expect(failedCheckFinding('prod', failure)).toMatchObject({
     urgent: true,
     lines: ['unavailable: no answer', 'Check the API.'],
   });

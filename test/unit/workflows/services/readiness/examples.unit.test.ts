@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { examples } from '../../../../../workflows/services/readiness/assess.ts';
+import { chooseSamplePvcs } from '../../../../../workflows/services/readiness/assess.ts';
 import { claim } from '../../scenarios/cluster-backup/facts.ts';
 import { answer, backups, saved, seenBackup, silence } from './facts.ts';
 
 const inTree = { name: 'pv', backedBy: { kind: 'in-tree-ebs', handle: 'vol-2' } } as const;
 const claims = [claim('not-saved'), claim('data'), claim('more'), claim('old', { volume: inTree })];
 const withVolumes = (volumes: typeof seenBackup.volumes) =>
-  examples({ ...backups, standing: { ...backups.standing, claims }, backups: [{ ...seenBackup, volumes }] });
+  chooseSamplePvcs({ ...backups, standing: { ...backups.standing, claims }, backups: [{ ...seenBackup, volumes }] });
 
 it('takes the first claim of each kind of storage that has a snapshot', () => {
   expect([...withVolumes(answer([saved('data'), saved('more'), saved('old')]))]).toEqual([

@@ -1,27 +1,27 @@
 import type { SavedVolume, ScheduleFacts } from '../../../../../activities/velero/backup/contract.ts';
 import type { Plan } from '../../../../../contracts/recovery/plan.ts';
-import type { Foreseen } from '../../../../../workflows/engine/preview-plan.ts';
-import type { Asked } from '../../../../../workflows/engine/retries.ts';
+import type { PlanPreview } from '../../../../../workflows/engine/preview-plan.ts';
+import type { ReadResult } from '../../../../../workflows/engine/retries.ts';
 import type {
+  BackupPreview,
+  BackupPreviews,
+  EtcdPreview,
   ReadinessFacts,
-  SeenBackup,
-  SeenBackups,
-  SeenEtcd,
 } from '../../../../../workflows/services/readiness/facts.ts';
 import { backup, claim, standing } from '../../scenarios/cluster-backup/facts.ts';
 
 export const now = Date.parse('2026-01-01T05:17:00Z');
 
-export const answer = <Value>(value: Value): Asked<Value> => ({ kind: 'answer', answer: value });
-export const silence: Asked<never> = { kind: 'silence', because: 'unavailable: no answer', next: 'Wait.' };
+export const answer = <Value>(value: Value): ReadResult<Value> => ({ kind: 'answer', answer: value });
+export const silence: ReadResult<never> = { kind: 'silence', because: 'unavailable: no answer', next: 'Wait.' };
 
-export function planWith(preconditions: Plan['preconditions'] = []): Asked<Foreseen> {
+export function planWith(preconditions: Plan['preconditions'] = []): ReadResult<PlanPreview> {
   const recoveryPoint = { seconds: 60, basis: 'the backup' };
   const plan = { summary: 's', hash: 'h', recoveryTimeSeconds: 60, recoveryPoint, preconditions, warnings: [] };
   return answer({ kind: 'planned', plan });
 }
 
-export const refused: Asked<Foreseen> = answer({
+export const refused: ReadResult<PlanPreview> = answer({
   ...{ kind: 'refused', code: 'backup-location-unusable' },
   ...{ message: 'default is Unavailable', next: 'Correct the location.' },
 });
@@ -38,17 +38,17 @@ export const nightly: ScheduleFacts = {
 };
 
 /** Two critical namespaces of one backup, a claim in one of them, and an etcd: everything well. */
-export const etcd: SeenEtcd = {
+export const etcd: EtcdPreview = {
   plan: planWith(),
   snapshot: { key: 'etcd/prod/a.db', takenAt: '2026-01-01T04:00:00Z', tried: 'now' },
 };
 
-export const seenBackup: SeenBackup = {
+export const seenBackup: BackupPreview = {
   ...{ name: 'new', namespaces: ['production', 'staging'], plan: planWith(), empty: [], findings: [], errors: [] },
   volumes: answer([saved('data')]),
 };
 
-export const backups: SeenBackups = {
+export const backups: BackupPreviews = {
   standing: { ...standing, claims: [claim('data')], schedules: [nightly], backups: [backup('new')] },
   backups: [seenBackup],
   snapshots: [],

@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest';
-import { acceptedProofs } from '../../../../../workflows/services/readiness/assess.ts';
+import { parseReadinessProofs } from '../../../../../workflows/services/readiness/assess.ts';
 import type { Readiness } from '../../../../../workflows/services/readiness/contract.ts';
+import { evaluateReadiness } from '../../../../../workflows/services/readiness/evaluate.ts';
 import type {
+  BackupPreview,
+  BackupPreviews,
   ClaimSnapshot,
   ReadinessFacts,
-  SeenBackup,
-  SeenBackups,
 } from '../../../../../workflows/services/readiness/facts.ts';
-import { judge } from '../../../../../workflows/services/readiness/judge.ts';
 import { backup, claim } from '../../scenarios/cluster-backup/facts.ts';
 import { answer, backups, etcd, facts, nightly, now, planWith, refused, saved, seenBackup, silence } from './facts.ts';
 
-const withBackups = (changes: Partial<SeenBackups>): Partial<ReadinessFacts> => ({
+const withBackups = (changes: Partial<BackupPreviews>): Partial<ReadinessFacts> => ({
   backups: answer({ ...backups, ...changes }),
 });
-const withBackup = (changes: Partial<SeenBackup>) => withBackups({ backups: [{ ...seenBackup, ...changes }] });
-const withStanding = (changes: Partial<SeenBackups['standing']>) =>
+const withBackup = (changes: Partial<BackupPreview>) => withBackups({ backups: [{ ...seenBackup, ...changes }] });
+const withStanding = (changes: Partial<BackupPreviews['standing']>) =>
   withBackups({ standing: { ...backups.standing, ...changes } });
 const unmet = planWith([{ name: 'Secrets can be read', blocking: false, met: false, detail: 'a lacks key 1' }]);
 
 it('a cluster where everything is well is ready, with all points and no reason', () => {
-  const found = judge('prod', facts, now);
+  const found = evaluateReadiness('prod', facts, now);
   expect(found).toMatchObject({ readiness: 'ready', score: 100, reasons: [], excluded: [], targetsOmitted: 0 });
   expect(found.parts.map(({ kind, ready, count }) => [kind, ready, count])).toEqual([
     ['etcd', 1, 1],
@@ -143,7 +143,7 @@ describe('each gap lowers the score and is named', () => {
       ...(['not-ready', 'namespace *', /names no critical namespaces/] as const),
     ],
   ])('%s', (_gap, changes, readiness, target, why) => {
-    const found = judge('prod', { ...facts, ...changes }, now);
+    const found = evaluateReadiness('prod', { ...facts, ...changes }, now);
     expect(found.score).toBeLessThan(100);
     expect(found.readiness).toBe(readiness);
     const reason = found.reasons.find(({ targets, detail }) => targets.includes(target) && why.test(detail));
@@ -153,7 +153,7 @@ describe('each gap lowers the score and is named', () => {
 });
 
 it('on EKS etcd is not judged, and takes no points away', () => {
-  const found = judge('prod', { ...facts, etcd: null }, now);
+  const found = evaluateReadiness('prod', { ...facts, etcd: null }, now);
   expect(found).toMatchObject({ readiness: 'ready', score: 100 });
   expect(found.excluded).toEqual(['etcd: AWS runs the control plane of EKS']);
 });
@@ -174,14 +174,14 @@ describe('a claim that the backup lacks and another tool has', () => {
   ])('%s', (_what, snapshot, recoverable, why) => {
     const lacking = { ...seenBackup, volumes: answer([]) };
     const seen = answer({ ...backups, snapshots: [snapshot], backups: [lacking] });
-    const found = judge('prod', { ...facts, backups: seen }, now);
+    const found = evaluateReadiness('prod', { ...facts, backups: seen }, now);
     expect(found.targets).toContainEqual(expect.objectContaining({ name: 'production/data', recoverable }));
     expect(found.reasons.map(({ detail }) => detail)).toContainEqual(expect.stringMatching(why));
   });
 });
 
 it('a claim that still waits for its first volume has nothing to lose', () => {
-  const found = judge(
+  const found = evaluateReadiness(
     'prod',
     { ...facts, ...withStanding({ claims: [claim('new', { phase: 'Pending', volume: null })] }) },
     now,
@@ -199,6 +199,6 @@ it('what anybody may send as a proof is one only when it can be', () => {
     { ...good, at: 'x' },
     { ...good, at: '2099-01-01T00:00:00Z' },
   ];
-  expect(acceptedProofs([...others, good], now)).toEqual([good]);
-  expect(acceptedProofs(undefined, now)).toBeNull();
+  expect(parseReadinessProofs([...others, good], now)).toEqual([good]);
+  expect(parseReadinessProofs(undefined, now)).toBeNull();
 });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import type { SeenBackups, SeenKasten } from '../../../../../workflows/services/readiness/facts.ts';
-import { judge } from '../../../../../workflows/services/readiness/judge.ts';
+import { evaluateReadiness } from '../../../../../workflows/services/readiness/evaluate.ts';
+import type { BackupPreviews, KastenPreview } from '../../../../../workflows/services/readiness/facts.ts';
 import { answer, backups, facts, now, planWith, refused, silence } from './facts.ts';
 
 const at = '2026-01-01T02:00:00Z';
-const judged = (change: Partial<SeenBackups>, proofs = facts.proofs) =>
-  judge('prod', { ...facts, proofs, backups: answer({ ...backups, ...change }) }, now);
+const judged = (change: Partial<BackupPreviews>, proofs = facts.proofs) =>
+  evaluateReadiness('prod', { ...facts, proofs, backups: answer({ ...backups, ...change }) }, now);
 
 it.each([
   ['proved', 'ready', 100],
@@ -21,7 +21,7 @@ it('restore tests that cannot be read are not taken for passed', () => {
   expect(judged({ tests: silence }).readiness).toBe('partly');
 });
 
-it.each<[string, Partial<SeenKasten>, boolean, unknown[]]>([
+it.each<[string, Partial<KastenPreview>, boolean, unknown[]]>([
   ['exported and restored before', {}, true, ['yes', 'yes', 'yes']],
   ['never restored', {}, false, ['yes', 'yes', 'partly']],
   ['never exported', { exported: false }, true, ['partly', 'yes', 'yes']],

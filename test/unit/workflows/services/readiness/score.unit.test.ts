@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type AnsweredTarget, no, partly, unknown, yes } from '../../../../../workflows/services/readiness/answer.ts';
 import { worst } from '../../../../../workflows/services/readiness/contract.ts';
-import { judge } from '../../../../../workflows/services/readiness/judge.ts';
+import { evaluateReadiness } from '../../../../../workflows/services/readiness/evaluate.ts';
 import { scoreOf } from '../../../../../workflows/services/readiness/score.ts';
 import { claim } from '../../scenarios/cluster-backup/facts.ts';
 import { answer, backups, facts, now, saved, seenBackup } from './facts.ts';
@@ -77,7 +77,7 @@ it('500 namespaces with ten claims each are judged in one go, as a workflow must
     Array.from({ length: 10 }, (_, index) => claim(`c${index}`, { namespace })),
   );
   const volumes = claims.map(({ namespace, name }) => saved(name, { namespace, handle: `snap-${namespace}-${name}` }));
-  const found = judge(
+  const found = evaluateReadiness(
     'prod',
     {
       ...facts,

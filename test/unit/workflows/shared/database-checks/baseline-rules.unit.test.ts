@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { emptyDatabase } from '../../../../../activities/databases/answer-lines.ts';
 import type { Baseline, CheckAnswer, LocatedCheck } from '../../../../../activities/databases/contract.ts';
+import { emptyDatabase } from '../../../../../activities/databases/script-output.ts';
 import type { ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
-import type { CheckMemory, CheckWork } from '../../../../../workflows/scenarios/consistency-check/model.ts';
+import type { CheckPlanData, CheckStepState } from '../../../../../workflows/scenarios/consistency-check/model.ts';
 import { steps } from '../../../../../workflows/scenarios/consistency-check/steps.ts';
 import { verify } from '../../../../../workflows/scenarios/consistency-check/verify.ts';
-import { judge } from '../../../../../workflows/shared/database-checks/judge.ts';
+import { evaluateCheck } from '../../../../../workflows/shared/database-checks/evaluate.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 
 type Figures = Record<string, number>;
@@ -36,26 +36,26 @@ describe('a baseline of an earlier release', () => {
       'unknown',
     ],
   ])('%s', (_title, before, now, outcome) => {
-    expect(judge(check, answer(now), baseline(before)).outcome).toBe(outcome);
+    expect(evaluateCheck(check, answer(now), baseline(before)).outcome).toBe(outcome);
   });
 
   it('without row counts is as good as none for a recovery', () => {
     const options = { purpose: 'recovery', restored: true } as const;
-    expect(judge(check, answer({ 'rows shop.public.a': 3 }), baseline(large), options)).toEqual({
+    expect(evaluateCheck(check, answer({ 'rows shop.public.a': 3 }), baseline(large), options)).toEqual({
       outcome: 'proved',
       detail: expect.stringContaining('has no row counts for shop'),
     });
-    expect(judge(check, empty, baseline(large), options).outcome).toBe('unknown');
+    expect(evaluateCheck(check, empty, baseline(large), options).outcome).toBe('unknown');
   });
 });
 
 describe('baseline: record', () => {
   async function record(given: CheckAnswer, previous: Baseline | null, acceptLoss = false) {
-    const work: CheckWork = {
+    const work: CheckPlanData = {
       ...{ cluster: 'prod', namespace: 'shop', region: 'r', artefactBucket: 'b', checks: [check], unchecked: [] },
       ...{ measure: null, record: true, ...(acceptLoss && { acceptLoss }) },
     };
-    const memory: CheckMemory = { answers: { 'check-1': given }, baseline: null };
+    const memory: CheckStepState = { answers: { 'check-1': given }, baseline: null };
     const saved: Figures[] = [];
     const step = steps(work, memory, { recoveryId: 'r' } as ScenarioContext).at(-1);
     await withActivities(
@@ -89,7 +89,7 @@ describe('baseline: record', () => {
   it('records an empty database only with acceptLoss, after which it passes', async () => {
     expect(await record(empty, null)).toMatchObject({ outcome: 'unknown', saved: [] });
     const { saved } = await record(empty, null, true);
-    expect(judge(check, empty, baseline(saved[0] ?? {})).outcome).toBe('proved');
+    expect(evaluateCheck(check, empty, baseline(saved[0] ?? {})).outcome).toBe('proved');
   });
 
   it('never records a damaged database', async () => {

@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import type { CheckAnswer, FindBaselineInput, LocatedCheck } from '../../../../../activities/databases/contract.ts';
-import { checkNamed, checkRecovered } from '../../../../../workflows/shared/database-checks/check-recovered.ts';
+import {
+  checkRecovered,
+  runConfiguredChecks,
+} from '../../../../../workflows/shared/database-checks/check-recovered.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 
 const check = (name: string, namespace: string, claims: readonly string[], declared = false): LocatedCheck => ({
@@ -75,8 +78,8 @@ it('the whole leaves out what its parts have checked, and runs every other check
     baselines: { region: 'r', bucket: 'b' },
   };
   const checked = { claims: ['shop/lost'], namespaces: ['web'] };
-  const { asked } = await asking(located, () => checkNamed({ ...data, checked }));
+  const { asked } = await asking(located, () => runConfiguredChecks({ ...data, checked }));
   expect(asked.checks).toEqual(['page', 'untouched']);
-  const nothing = await asking(located.slice(0, 2), () => checkNamed({ ...data, checked }));
+  const nothing = await asking(located.slice(0, 2), () => runConfiguredChecks({ ...data, checked }));
   expect([nothing.result.outcome, nothing.asked.checks]).toEqual(['proved', []]);
 });

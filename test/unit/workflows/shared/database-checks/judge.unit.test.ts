@@ -6,7 +6,7 @@ import type {
   LocatedCheck,
 } from '../../../../../activities/databases/contract.ts';
 import { concerns } from '../../../../../workflows/shared/database-checks/check-recovered.ts';
-import { judge, together } from '../../../../../workflows/shared/database-checks/judge.ts';
+import { combineResults, evaluateCheck } from '../../../../../workflows/shared/database-checks/evaluate.ts';
 
 const check: LocatedCheck = {
   ...{ name: 'orders', declared: true, kind: 'postgresql', namespace: 'shop', pod: 'db-0', container: 'db' },
@@ -34,7 +34,7 @@ describe('what an answer proves', () => {
     ['there is no answer', null, 'unknown'],
     ['any finding is against it', answer([one('proved'), one('disproved', false), one('unknown')]), 'disproved'],
   ])('where %s', (_title, given, outcome) => {
-    expect(judge(check, given, null).outcome).toBe(outcome);
+    expect(evaluateCheck(check, given, null).outcome).toBe(outcome);
   });
 });
 
@@ -51,7 +51,7 @@ describe('against a baseline', () => {
       'database shop': 1,
       ...(rows === null ? {} : { 'rows shop.orders': rows }),
     });
-    const judged = judge({ ...check, tolerancePercent }, given, baseline);
+    const judged = evaluateCheck({ ...check, tolerancePercent }, given, baseline);
     expect(judged).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   });
 
@@ -59,7 +59,7 @@ describe('against a baseline', () => {
     ['there is none', 'none-found'],
     ['it has nothing of the check', { ...baseline, checks: [] }],
   ] as const)('nothing is proved where %s', (_title, measure) => {
-    expect(judge(check, answer([one('proved')]), measure).outcome).toBe('unknown');
+    expect(evaluateCheck(check, answer([one('proved')]), measure).outcome).toBe('unknown');
   });
 });
 
@@ -115,7 +115,7 @@ describe('what an answer is told with', () => {
       /by its own means/,
     ],
   ])('%s', (_what, given, said, measure, detail, next) => {
-    const judged = judge(given, said, measure);
+    const judged = evaluateCheck(given, said, measure);
     expect(judged.detail).toBe(detail);
     if (next === undefined) expect(judged).not.toHaveProperty('next');
     else expect(judged.next).toMatch(next);
@@ -124,7 +124,7 @@ describe('what an answer is told with', () => {
   it('what is missing, up to twenty by name, and where to look for it', () => {
     const figures = Object.fromEntries(Array.from({ length: 25 }, (_, index) => [`keys k${index}`, 1]));
     const before = { ...baseline, checks: [{ namespace: 'shop', name: 'orders', figures }] };
-    const judged = judge(check, answer([one('proved')]), before);
+    const judged = evaluateCheck(check, answer([one('proved')]), before);
     expect(judged.detail).toMatch(
       /against the baseline of 2026-01-01T00:00:00Z: k0 is not there .*, k19 [^,]*, 5 more$/,
     );
@@ -135,14 +135,16 @@ describe('what an answer is told with', () => {
     const figures = { 'figure balance': -100, 'database shop': 9_999 };
     const before = { ...baseline, checks: [{ namespace: 'shop', name: 'orders', figures }] };
     const at = (balance: number) =>
-      judge({ ...check, tolerancePercent: 10 }, answer([one('proved')], { 'figure balance': balance }), before);
+      evaluateCheck({ ...check, tolerancePercent: 10 }, answer([one('proved')], { 'figure balance': balance }), before);
     expect(at(-110)).toMatchObject({ outcome: 'proved', detail: expect.stringMatching(/; 1 counts are not below/) });
     expect(at(-111).detail).toMatch(/balance has -111 of -100 by its query$/);
   });
 
   it('that a baseline without counts says nothing of the data', () => {
     const empty = { ...baseline, checks: [{ namespace: 'shop', name: 'orders', figures: { 'database shop': 9 } }] };
-    expect(judge(check, answer([one('proved')]), empty).detail).toMatch(/; the baseline of \S+ counted nothing of it$/);
+    expect(evaluateCheck(check, answer([one('proved')]), empty).detail).toMatch(
+      /; the baseline of \S+ counted nothing of it$/,
+    );
   });
 
   it('the baseline of its own name and namespace alone', () => {
@@ -150,7 +152,7 @@ describe('what an answer is told with', () => {
       { namespace: 'shop', name: 'carts', figures: { 'rows a': 9 } },
       { namespace: 'blog', name: 'orders', figures: { 'rows a': 9 } },
     ];
-    const judged = judge(check, answer([one('proved')]), { ...baseline, checks: others });
+    const judged = evaluateCheck(check, answer([one('proved')]), { ...baseline, checks: others });
     expect(judged).toMatchObject({ outcome: 'unknown', detail: expect.stringContaining('has nothing of it') });
   });
 });
@@ -164,20 +166,20 @@ describe('several checks as one claim', () => {
     [[], [], 'unknown'],
     [[judged('unknown'), judged('disproved')], [], 'disproved'],
   ] as const)('%j and %j are %s', (all, open, outcome) => {
-    expect(together(all, open).outcome).toBe(outcome);
+    expect(combineResults(all, open).outcome).toBe(outcome);
   });
 
   it('tell first what is wrong, then what is open, then what is not checked, with what to do about the first', () => {
     const said = [judged('proved'), { ...judged('unknown'), next: 'Ask.' }, { ...judged('disproved'), next: 'Stop.' }];
-    expect(together(said, ['a', 'b'])).toEqual({
+    expect(combineResults(said, ['a', 'b'])).toEqual({
       outcome: 'disproved',
       detail: 'disproved; unknown; proved; not checked: a; b',
       next: 'Stop.',
     });
-    expect(together(said.slice(0, 2), []).next).toBe('Ask.');
-    expect(together(said.slice(0, 1), ['a']).next).toContain('consistencyChecks');
-    expect(together([], []).detail).toBe('nothing was found that can be asked about the data');
-    expect(together(said.slice(0, 1), [])).toEqual({ outcome: 'proved', detail: 'proved' });
+    expect(combineResults(said.slice(0, 2), []).next).toBe('Ask.');
+    expect(combineResults(said.slice(0, 1), ['a']).next).toContain('consistencyChecks');
+    expect(combineResults([], []).detail).toBe('nothing was found that can be asked about the data');
+    expect(combineResults(said.slice(0, 1), [])).toEqual({ outcome: 'proved', detail: 'proved' });
   });
 });
 

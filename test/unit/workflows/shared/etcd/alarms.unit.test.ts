@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EtcdClusterFacts } from '../../../../../activities/etcd/agent/host/contract.ts';
-import { adviceOn, knownAlarms, otherAlarms } from '../../../../../workflows/shared/etcd/alarms.ts';
+import { adviceOn, knownAlarms, listUnresolvedAlarms } from '../../../../../workflows/shared/etcd/alarms.ts';
 import { etcdOf } from '../../scenarios/etcd-restore/members-world.ts';
 import { factsOf, verdict } from '../../scenarios/etcd-restore/restore-world.ts';
 
@@ -41,7 +41,7 @@ describe('the alarm CORRUPT', () => {
 describe('an alarm that no replacement takes away', () => {
   it('stays although its member rejoins', () => {
     const etcd = alarmed(etcdOf([], { one: 8 }), idOf('one'), 'NOSPACE');
-    expect(otherAlarms(etcd, [{ memberId: idOf('one'), differs: true }])).toEqual(etcd.alarms);
+    expect(listUnresolvedAlarms(etcd, [{ memberId: idOf('one'), differs: true }])).toEqual(etcd.alarms);
     expect(verdict(factsOf({ etcd }))).toMatchObject({
       code: 'etcd-alarm',
       message: expect.stringContaining('of one'),

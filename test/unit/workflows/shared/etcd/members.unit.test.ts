@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { EtcdClusterFacts, EtcdMember, MemberStatus } from '../../../../../activities/etcd/agent/host/contract.ts';
-import { comparable, judgeEtcd } from '../../../../../workflows/shared/etcd/members.ts';
+import { areHashesComparable, evaluateEtcd } from '../../../../../workflows/shared/etcd/members.ts';
 import { clientUrl, etcdCompacting, etcdOf, names } from '../../scenarios/etcd-restore/members-world.ts';
 
 const expected = (...list: readonly string[]) =>
   list.map((name) => ({ name, peerUrl: `https://${name}:2380`, clientUrl: clientUrl(name) }));
-const judged = (etcd: EtcdClusterFacts, known?: number) => judgeEtcd(etcd, expected(...names), known);
+const judged = (etcd: EtcdClusterFacts, known?: number) => evaluateEtcd(etcd, expected(...names), known);
 
 /** What one member tells, by its place. */
 function telling(etcd: EtcdClusterFacts, index: number, change: Partial<MemberStatus>): EtcdClusterFacts {
@@ -85,7 +85,7 @@ describe('the quorum', () => {
         memberId: `${index}`,
       }));
       const facts = { ...etcdOf(), members, statuses: statuses as MemberStatus[], hashes: [] };
-      return judgeEtcd(facts, expected(...five)).kind;
+      return evaluateEtcd(facts, expected(...five)).kind;
     };
     expect([2, 3, 5].map(heldBy)).toEqual(['lost', 'minority-broken', 'healthy']);
   });
@@ -98,8 +98,8 @@ describe('the quorum', () => {
 
   it('counts hosts that could not be asked, where nobody lists the members', () => {
     const etcd = { ...etcdOf(['two', 'three'], {}, true), members: [] };
-    expect(judgeEtcd(etcd, expected('one'), 3).kind).toBe('lost');
-    expect(judgeEtcd(etcd, expected('one'), 1).kind).toBe('healthy');
+    expect(evaluateEtcd(etcd, expected('one'), 3).kind).toBe('lost');
+    expect(evaluateEtcd(etcd, expected('one'), 1).kind).toBe('healthy');
   });
 });
 
@@ -140,12 +140,14 @@ describe('hashes after different compactions', () => {
     }));
     const { hashes } = hashed([8, 1], [8, 1], [7, 50], [7, 50], [9, 50]);
     const facts = { ...etcdOf(), members, statuses: statuses as MemberStatus[], hashes };
-    expect(judgeEtcd(facts, expected(...five))).toMatchObject({ detail: expect.stringMatching(/five has other data/) });
+    expect(evaluateEtcd(facts, expected(...five))).toMatchObject({
+      detail: expect.stringMatching(/five has other data/),
+    });
   });
 });
 
 it('hashes after different compactions are no more comparable than none is needed', () => {
-  expect([etcdOf(), etcdCompacting('two'), null].map(comparable)).toEqual([true, false, true]);
+  expect([etcdOf(), etcdCompacting('two'), null].map(areHashesComparable)).toEqual([true, false, true]);
 });
 
 describe('a member with the alarm CORRUPT', () => {
@@ -184,7 +186,7 @@ it('the verdict says who follows which cluster, and how many could not be asked'
       new RegExp(`^${clientUrl('one')} \\(cluster 7\\); ${others.replace(/[()]/g, '\\$&')}`),
     ),
   });
-  const alone = judgeEtcd(etcdOf(['two', 'three'], {}, true), expected('one'), 3);
+  const alone = evaluateEtcd(etcdOf(['two', 'three'], {}, true), expected('one'), 3);
   expect(alone).toMatchObject({ kind: 'lost', detail: '2 hosts do not answer' });
   expect(judged(etcdOf(['two']))).toMatchObject({ detail: 'two does not answer' });
 });

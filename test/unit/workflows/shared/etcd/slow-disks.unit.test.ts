@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { percentileMs, slowDisks, toldDisks } from '../../../../../workflows/shared/etcd/slow-disks.ts';
+import { describeDisks, percentileMs, slowDisks } from '../../../../../workflows/shared/etcd/slow-disks.ts';
 import { diskOf, histogramOf } from '../../scenarios/etcd-restore/disk-world.ts';
 
 const many = (ms: number, count: number) => Array.from({ length: count }, () => ms);
@@ -37,13 +37,13 @@ it('the percentile is that of Prometheus', () => {
 it('what is told names hosts and figures, and nothing of members that do not sync', () => {
   const silent = { ...diskOf([]), syncs: false };
   expect(
-    toldDisks([
+    describeDisks([
       { host: 'host-one', disk: silent },
       { host: 'host-two', disk: null },
     ]),
   ).toBeNull();
   expect(
-    toldDisks([
+    describeDisks([
       { host: 'host-one', disk: silent },
       { host: 'host-two', disk: diskOf(many(3, 10)) },
     ]),

@@ -1,7 +1,7 @@
 /** Where each copy lies, whose it is, and what the list leaves out. */
 import { describe, expect, it } from 'vitest';
 import type { PointFacts } from '../../../../../workflows/shared/restore-points/found-point.ts';
-import { judgeBackups } from '../../../../../workflows/shared/restore-points/judge-backups.ts';
+import { summarizeRestorePoints } from '../../../../../workflows/shared/restore-points/summarize.ts';
 import { backup, claim, health } from '../../scenarios/cluster-backup/facts.ts';
 import { answer, silence } from '../../services/readiness/facts.ts';
 import {
@@ -183,6 +183,8 @@ describe('the list', () => {
     ['not installed: no namespace', { absent: 'no namespace' }],
   ])('says of Velero: %s', (detail, change) => {
     const seen = { facts, health: answer({ ...health, ...change }), proofs: [] };
-    expect(judgeBackups({ cluster: 'prod', namespace: null, claim: null }, seen, now).velero.detail).toBe(detail);
+    expect(summarizeRestorePoints({ cluster: 'prod', namespace: null, claim: null }, seen, now).velero.detail).toBe(
+      detail,
+    );
   });
 });

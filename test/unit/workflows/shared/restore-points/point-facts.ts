@@ -1,9 +1,9 @@
 import type { SurveyedSnapshot } from '../../../../../activities/aws/ec2/contract.ts';
-import type { HeldSnapshot } from '../../../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { CsiSnapshotSummary } from '../../../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { StorageLocationSummary } from '../../../../../activities/velero/api/contract.ts';
 import type { BackupsInput, ClusterBackups } from '../../../../../workflows/shared/restore-points/contract.ts';
 import type { PointFacts } from '../../../../../workflows/shared/restore-points/found-point.ts';
-import { judgeBackups } from '../../../../../workflows/shared/restore-points/judge-backups.ts';
+import { summarizeRestorePoints } from '../../../../../workflows/shared/restore-points/summarize.ts';
 import { backup, claim, csi, health, standing } from '../../scenarios/cluster-backup/facts.ts';
 import { answer, saved as savedClaim } from '../../services/readiness/facts.ts';
 
@@ -22,7 +22,7 @@ export function snapshot(snapshotId: string, change: Partial<SurveyedSnapshot> =
   };
 }
 
-export function held(name: string, change: Partial<HeldSnapshot> = {}): HeldSnapshot {
+export function held(name: string, change: Partial<CsiSnapshotSummary> = {}): CsiSnapshotSummary {
   return {
     ...{ name, claim: null, driver: 'rbd.csi.ceph.com', handle: `h-${name}`, volumeHandle: 'rbd-1', readyToUse: true },
     ...{ createdAt: '2026-01-01T03:00:00Z', restoreSizeBytes: 1, error: null, ...change },
@@ -32,7 +32,7 @@ export function held(name: string, change: Partial<HeldSnapshot> = {}): HeldSnap
 export const survey = (snapshots: readonly SurveyedSnapshot[], missing: readonly string[] = []) =>
   answer({ vantage, snapshots, omitted: 0, missing, restored: [{ snapshotId: 'snap-1', recoveryId: 'r-1' }] });
 export const savedVolume = (change: Parameters<typeof savedClaim>[1]) => savedClaim('data', change);
-export const objects = (...snapshots: HeldSnapshot[]) => answer({ snapshots, omitted: 0, skipped: [] });
+export const objects = (...snapshots: CsiSnapshotSummary[]) => answer({ snapshots, omitted: 0, skipped: [] });
 
 export const files = answer({
   copies: [
@@ -60,7 +60,7 @@ export function judged(change: Partial<PointFacts> = {}, scope: Partial<BackupsI
     // Of an earlier backup of the same name.
     { recoveryId: 'r-3', backup: 'nightly', namespaces: ['staging'], at: '2025-12-02T00:00:00Z' },
   ];
-  return judgeBackups(asked, { facts: { ...facts, ...change }, health: answer(health), proofs }, now);
+  return summarizeRestorePoints(asked, { facts: { ...facts, ...change }, health: answer(health), proofs }, now);
 }
 
 export const named = ({ points }: ClusterBackups) => points.map(({ name }) => name);

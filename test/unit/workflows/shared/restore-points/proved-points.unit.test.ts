@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { kastenKey, snapshotKey, veleroKey } from '../../../../../contracts/restore-point-key.ts';
 import type {
-  KastenWork,
-  RestoreMemory,
-  RestoreWork,
+  KastenPlanData,
+  RestorePlanData,
+  RestoreStepState,
 } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
 import {
   restoredFromKasten,
   restoredFromVelero,
 } from '../../../../../workflows/scenarios/namespace-restore/plan-identity.ts';
 import type { PointFacts } from '../../../../../workflows/shared/restore-points/found-point.ts';
+import { parseRestoreProofs } from '../../../../../workflows/shared/restore-points/list-restore-points.ts';
 import { pointsOf } from '../../../../../workflows/shared/restore-points/points.ts';
-import { acceptedProofs } from '../../../../../workflows/shared/restore-points/see-backups.ts';
 import { answer } from '../../services/readiness/facts.ts';
 import { facts, files, held, now, objects, savedVolume } from './point-facts.ts';
 
@@ -62,7 +62,7 @@ describe('a recovery proves what it has read, and nothing else', () => {
 
   it('keys that are no texts are no proof', () => {
     expect(
-      acceptedProofs(
+      parseRestoreProofs(
         [
           { ...proofOf([]), points: 'snapshot k' },
           { ...proofOf([]), points: [1] },
@@ -74,10 +74,10 @@ describe('a recovery proves what it has read, and nothing else', () => {
 });
 
 describe('what a restore of namespaces has read', () => {
-  const memory = { filledClaims: ['copy/data'] } as unknown as RestoreMemory;
+  const memory = { filledClaims: ['copy/data'] } as unknown as RestoreStepState;
   const whole = { backup: 'nightly', includedResources: null, labelSelector: null, namespaceMapping: {} };
 
-  it.each<[string, Partial<RestoreWork>, readonly string[]]>([
+  it.each<[string, Partial<RestorePlanData>, readonly string[]]>([
     ['the backup and its claims', {}, [veleroKey('nightly'), veleroKey('nightly', 'copy/data')]],
     ['of some kinds, only the claims', { includedResources: ['x'] }, [veleroKey('nightly', 'copy/data')]],
     ['by a selector, only the claims', { labelSelector: {} }, [veleroKey('nightly', 'copy/data')]],
@@ -88,7 +88,7 @@ describe('what a restore of namespaces has read', () => {
     ],
     ['no claim of namespaces that were merged', { namespaceMapping: { a: 'copy', b: 'copy' } }, [veleroKey('nightly')]],
   ])('%s', (_title, change, keys) => {
-    expect(restoredFromVelero({ ...whole, ...change } as RestoreWork, memory)).toEqual(keys);
+    expect(restoredFromVelero({ ...whole, ...change } as RestorePlanData, memory)).toEqual(keys);
   });
 
   it('of K10 each restore point with its own claims', () => {
@@ -96,7 +96,7 @@ describe('what a restore of namespaces has read', () => {
       { content: 'c', from: 'production', target: 'copy' },
       { content: 'd', from: 'cop', target: 'cop' },
     ];
-    expect(restoredFromKasten({ points } as unknown as KastenWork, memory)).toEqual([
+    expect(restoredFromKasten({ points } as unknown as KastenPlanData, memory)).toEqual([
       kastenKey('c'),
       kastenKey('c', data),
       kastenKey('d'),
@@ -105,6 +105,6 @@ describe('what a restore of namespaces has read', () => {
 
   it('of a part of a K10 restore point, only the claims', () => {
     const work = { points: [{ content: 'c', from: 'production', target: 'copy' }], narrowed: true };
-    expect(restoredFromKasten(work as unknown as KastenWork, memory)).toEqual([kastenKey('c', data)]);
+    expect(restoredFromKasten(work as unknown as KastenPlanData, memory)).toEqual([kastenKey('c', data)]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SurveyedSnapshot } from '../../../../../activities/aws/ec2/contract.ts';
 import type { PointFacts } from '../../../../../workflows/shared/restore-points/found-point.ts';
-import { acceptedProofs } from '../../../../../workflows/shared/restore-points/see-backups.ts';
+import { parseRestoreProofs } from '../../../../../workflows/shared/restore-points/list-restore-points.ts';
 import { backup, claim } from '../../scenarios/cluster-backup/facts.ts';
 import { answer, silence } from '../../services/readiness/facts.ts';
 import {
@@ -160,10 +160,10 @@ it('what anybody may send as a proof is one only when it can be', () => {
     { ...good, namespaces: ['shop', 1] },
     { ...good, at: '2099-01-01T00:00:00Z' },
   ];
-  expect(acceptedProofs([...others, good], now)).toEqual([good]);
+  expect(parseRestoreProofs([...others, good], now)).toEqual([good]);
   const ofVolume = { ...good, backup: null, at: new Date(now).toISOString() };
-  expect(acceptedProofs([ofVolume], now)).toEqual([ofVolume]);
-  expect(acceptedProofs(null, now)).toEqual([]);
+  expect(parseRestoreProofs([ofVolume], now)).toEqual([ofVolume]);
+  expect(parseRestoreProofs(null, now)).toEqual([]);
 });
 
 describe('a claim is exposed', () => {

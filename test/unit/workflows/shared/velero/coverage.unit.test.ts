@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { SavedVolume, ScheduleFacts } from '../../../../../activities/velero/backup/contract.ts';
-import { age, coverageLine, coverageOf } from '../../../../../workflows/shared/velero/coverage.ts';
+import { computeCoverage, describeCoverage, formatAge } from '../../../../../workflows/shared/velero/coverage.ts';
 import { backup, claim, standing } from '../../scenarios/cluster-backup/facts.ts';
 
 const now = Date.parse('2026-01-01T05:17:00Z');
@@ -31,7 +31,7 @@ const production = (
   completed = ['snap-1'],
 ) => {
   const sources = { standing: { ...standing, ...changes }, saved: { new: volumes }, completedSnapshots: completed };
-  const found = coverageOf(sources, now).find(({ namespace }) => namespace === 'production');
+  const found = computeCoverage(sources, now).find(({ namespace }) => namespace === 'production');
   if (found === undefined) throw new Error('no production');
   return found;
 };
@@ -40,7 +40,7 @@ it('names a claim without any snapshot, with the age of the backup against its s
   const found = production({ backups: [backup('new')], schedules: [schedule] }, [saved('data')]);
   expect(found).toMatchObject({ backup: 'new', ageSeconds: 10_800, overdueSince: null, claims: 2 });
   expect(found.unprotected).toEqual([{ claim: 'scratch', why: 'new does not hold its volume' }]);
-  expect(coverageLine(found)).toBe(
+  expect(describeCoverage(found)).toBe(
     'backup new, 3 h 0 min old; schedule nightly (17 2 * * *), in time; 2 claims, 1 unprotected: scratch (new does not hold its volume)',
   );
 });
@@ -61,13 +61,15 @@ it.each([
   ['that leaves it out', backup('new', { namespaces: { included: ['*'], excluded: ['production'] } })],
 ])('does not count a backup %s', (_title, found) => {
   expect(production({ backups: [found] })).toMatchObject({ backup: null, ageSeconds: null });
-  expect(coverageLine(production({ backups: [found] }))).toMatch(/no completed backup: everything in it would be lost/);
+  expect(describeCoverage(production({ backups: [found] }))).toMatch(
+    /no completed backup: everything in it would be lost/,
+  );
 });
 
 it('says since when a backup is overdue, and counts no paused schedule', () => {
   const late = { ...schedule, overdueSince: '2026-01-01T02:17:00.000Z' };
-  expect(coverageLine(production({ schedules: [late] }))).toMatch(/overdue since 2026-01-01T02:17/);
-  expect(coverageLine(production({ schedules: [{ ...late, paused: true }] }))).toMatch(/no schedule/);
+  expect(describeCoverage(production({ schedules: [late] }))).toMatch(/overdue since 2026-01-01T02:17/);
+  expect(describeCoverage(production({ schedules: [{ ...late, paused: true }] }))).toMatch(/no schedule/);
 });
 
 it.each([
@@ -78,7 +80,7 @@ it.each([
   [3_599, '59 min'],
   [11_100, '3 h 5 min'],
   [259_200, '3 days'],
-])('calls %s seconds %s', (seconds, words) => expect(age(seconds)).toBe(words));
+])('calls %s seconds %s', (seconds, words) => expect(formatAge(seconds)).toBe(words));
 
 it('takes a snapshot of another driver at the word of Velero: EC2 knows nothing of it', () => {
   const volumes = [saved('data', { handle: 'ceph-1' })];
@@ -93,7 +95,7 @@ it('is overdue since the first of its schedules was', () => {
 
 it('says of a namespace without claims, or with all of them saved, no more than that', () => {
   const line = (claims: (typeof standing)['claims']) =>
-    coverageLine(production({ backups: [backup('new')], claims }, [saved('data')]));
+    describeCoverage(production({ backups: [backup('new')], claims }, [saved('data')]));
   expect(line([])).toMatch(/; no schedule; no claims$/);
   expect(line([claim('data')])).toMatch(/; 1 claims, 0 unprotected$/);
 });
@@ -105,7 +107,7 @@ it('a claim of the same name in another namespace is no copy', () => {
     saved: { new: [saved('data', { namespace: 'staging' })] },
     completedSnapshots: ['snap-1'],
   };
-  const found = coverageOf(sources, now).map(({ namespace, unprotected }) => [namespace, unprotected.length]);
+  const found = computeCoverage(sources, now).map(({ namespace, unprotected }) => [namespace, unprotected.length]);
   expect(found).toEqual([
     ['production', 1],
     ['staging', 0],

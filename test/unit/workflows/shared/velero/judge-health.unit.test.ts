@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { StorageLocationSummary, VeleroHealth } from '../../../../../activities/velero/api/contract.ts';
-import { judgeHealth } from '../../../../../workflows/shared/velero/judge-health.ts';
+import { evaluateVeleroHealth } from '../../../../../workflows/shared/velero/health.ts';
 
 const location: StorageLocationSummary = {
   name: 'default',
@@ -17,7 +17,7 @@ const location: StorageLocationSummary = {
 const server = { version: 'v1.18.3', plugins: ['BackupItemAction velero.io/pod', 'ObjectStore velero.io/aws'] };
 
 const judge = (health: Partial<VeleroHealth>, access: 'read' | 'write' = 'write', name: string | null = null) =>
-  judgeHealth({ server, locations: [location], ...health }, { cluster: 'prod', location: name, access });
+  evaluateVeleroHealth({ server, locations: [location], ...health }, { cluster: 'prod', location: name, access });
 
 it('takes the default location of a Velero that answers', () => {
   expect(judge({})).toEqual({ kind: 'well', location });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FoundBackup, RestoreSurvey } from '../../../../../activities/restore/core/contract.ts';
-import { newestHolding } from '../../../../../workflows/shared/velero/newest-holding.ts';
+import { findNewestContaining } from '../../../../../workflows/shared/velero/find-backup.ts';
 
 /** Backups from the newest on, with the wanted namespaces that each has nothing of. */
 async function looked(backup: string, all: Readonly<Record<string, readonly string[]>>) {
@@ -14,7 +14,7 @@ async function looked(backup: string, all: Readonly<Record<string, readonly stri
     looks.push(chosen.name);
     return { backup: chosen, emptyNamespaces: all[chosen.name] } as RestoreSurvey;
   };
-  const { found, survey } = await newestHolding(backup, find, look);
+  const { found, survey } = await findNewestContaining(backup, find, look);
   return { looks, name: found.backup?.name, others: found.others, survey: survey?.backup.name };
 }
 

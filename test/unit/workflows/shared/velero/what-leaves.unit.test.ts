@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RestoreSurvey } from '../../../../../activities/restore/core/contract.ts';
-import { whatLeaves } from '../../../../../workflows/shared/velero/proxies.ts';
+import { listTerminating } from '../../../../../workflows/shared/velero/proxies.ts';
 
 const survey = {
   namespaces: [
@@ -14,7 +14,7 @@ const survey = {
 } as unknown as RestoreSurvey;
 
 it('a namespace that ends is waited for, and longer the volume that is deleted with its claim; one that is kept is not', () => {
-  expect(whatLeaves(survey, 0)).toEqual(['shop', 'the former volume of shop/data']);
-  expect(whatLeaves(survey, 60)).toEqual(['the former volume of shop/data']);
-  expect(whatLeaves(survey, 480)).toEqual([]);
+  expect(listTerminating(survey, 0)).toEqual(['shop', 'the former volume of shop/data']);
+  expect(listTerminating(survey, 60)).toEqual(['the former volume of shop/data']);
+  expect(listTerminating(survey, 480)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Which volumes several nodes may attach, and what the plan says of it. */
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate, VolumeShape } from '../../../../../activities/aws/ec2/contract.ts';
-import { type ShapeFacts, wantedShape } from '../../../../../workflows/shared/volumes/volume-shape.ts';
+import { planVolumeShape, type ShapeFacts } from '../../../../../workflows/shared/volumes/volume-shape.ts';
 
 const snapshot = { sizeGiB: 10, encrypted: false, kmsKeyId: null } as SnapshotCandidate;
 const unknown = { old: null, storageClass: null, requestBytes: null, capacityBytes: null };
@@ -32,7 +32,7 @@ describe('several nodes attach the new volume', () => {
       0,
     ],
   ])('%s', (_when, facts, multiAttach, warnings) => {
-    const shape = wantedShape({ ...unknown, snapshot, claim: block, ...facts });
+    const shape = planVolumeShape({ ...unknown, snapshot, claim: block, ...facts });
     expect([shape.multiAttach, shape.warnings.length]).toEqual([multiAttach, warnings]);
   });
 });
@@ -41,5 +41,5 @@ it('a volume of a type without IOPS of its own gets none, and nothing is said of
   const parameters = { type: 'st1', iopsPerGB: '3' };
   const storageClass = { name: 'cold', provisioner: 'x', parameters, bindingMode: 'Immediate', mountOptions: [] };
   const claim = { accessModes: ['ReadWriteOnce'], volumeMode: 'Filesystem' } as const;
-  expect(wantedShape({ ...unknown, snapshot, claim, storageClass })).toMatchObject({ iops: null, warnings: [] });
+  expect(planVolumeShape({ ...unknown, snapshot, claim, storageClass })).toMatchObject({ iops: null, warnings: [] });
 });

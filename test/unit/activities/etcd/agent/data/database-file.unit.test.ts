@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { newestRevision, readKeys } from '../../../../../../activities/etcd/agent/data/bolt-keys.ts';
-import { rewindOf } from '../../../../../../activities/etcd/agent/data/rewind.ts';
+import { diffKeys } from '../../../../../../activities/etcd/agent/data/rewind.ts';
 import { varint } from '../../../../../../activities/etcd/agent/data/varint.ts';
 import {
   branchPage,
@@ -96,6 +96,6 @@ it('lost objects are named with storage and workloads first, and what the cluste
   const keys = `${weighty} configmaps secrets ${renewed}`.split(' ');
   for (const listed of [keys, keys.toReversed()]) {
     const now = new Map(listed.map((kind) => [`/registry/${kind}/x`, 1]));
-    expect(rewindOf(new Map(), now, '').lost.names).toEqual(keys.map((kind) => `${kind.replace('services/', '')} x`));
+    expect(diffKeys(new Map(), now, '').lost.names).toEqual(keys.map((kind) => `${kind.replace('services/', '')} x`));
   }
 });

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { S3Region } from '../../../../../../activities/aws/s3/port.ts';
 import { translateDiskFull } from '../../../../../../activities/etcd/agent/data/data-layout.ts';
 import { prepareData, swapData } from '../../../../../../activities/etcd/agent/data/restore-data.ts';
-import { tryRestore } from '../../../../../../activities/etcd/agent/data/snapshot-files.ts';
+import { testRestore } from '../../../../../../activities/etcd/agent/data/snapshot-files.ts';
 import { entryOf } from '../../../../../../errors/codes.ts';
 import { toApplicationFailure } from '../../../../../../worker/interceptors/failure.ts';
 import { type FailureFacts, failureFacts } from '../../../../../../workflows/engine/failure.ts';
@@ -68,7 +68,7 @@ it('names the disk when any other write of a restore runs out of space', () => {
 
 it('does not call a snapshot broken when its trial restore runs out of space', async () => {
   failEtcdutl('no space left on device');
-  const trial = tryRestore(here.host, here.at('db'), here.at('scratch'), new AbortController().signal);
+  const trial = testRestore(here.host, here.at('db'), here.at('scratch'), new AbortController().signal);
   await expect(trial).rejects.toMatchObject({ code: 'host-not-ready', message: expect.stringContaining('is full') });
 });
 

@@ -5,9 +5,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { S3Region } from '../../../../../../activities/aws/s3/port.ts';
 import {
   dropPreparedData,
-  oldMember,
+  findOldMemberFolder,
   prepareData,
-  putBackData,
+  revertData,
   setAsideData,
   swapData,
 } from '../../../../../../activities/etcd/agent/data/restore-data.ts';
@@ -39,7 +39,7 @@ beforeEach(() => {
 afterEach(() => here.remove());
 
 describe('while etcd runs', () => {
-  const actions = { swapData, putBackData, setAsideData };
+  const actions = { swapData, putBackData: revertData, setAsideData };
 
   it.each(Object.keys(actions) as (keyof typeof actions)[])('%s moves nothing', async (action) => {
     data(beside('restored', 'member'), 'restored');
@@ -57,15 +57,18 @@ describe('restored data', () => {
     data(beside('restored', 'member'), 'restored');
     data(member(), 'old');
     const swapped = await swapData(here.host, 'r1', pace());
-    expect(swapped).toMatchObject({ now: { path: member() }, before: { path: oldMember(here.host, 'r1'), bytes: 3 } });
+    expect(swapped).toMatchObject({
+      now: { path: member() },
+      before: { path: findOldMemberFolder(here.host, 'r1'), bytes: 3 },
+    });
     expect(await swapData(here.host, 'r1', pace())).toEqual(swapped);
     expect(read()).toBe('restored');
     expect(dropPreparedData(here.host, 'r1')).toContain('holds old data and stays');
-    expect(read(oldMember(here.host, 'r1') ?? '')).toBe('old');
-    expect(await putBackData(here.host, 'r1', pace())).toContain('the old data is in place');
+    expect(read(findOldMemberFolder(here.host, 'r1') ?? '')).toBe('old');
+    expect(await revertData(here.host, 'r1', pace())).toContain('the old data is in place');
     expect(read()).toBe('old');
     expect(read(beside('restored', 'member'))).toBe('restored');
-    expect(oldMember(here.host, 'r1')).toBeNull();
+    expect(findOldMemberFolder(here.host, 'r1')).toBeNull();
   });
 
   it('takes its place after an attempt that died between the renames', async () => {
@@ -92,7 +95,7 @@ describe('restored data', () => {
     data(member(), 'restored');
     mkdirSync(beside('before-2026'), { recursive: true });
     writeFileSync(beside('prepared.json'), '{}');
-    expect(await putBackData(here.host, 'r1', pace())).toContain('without data, as before');
+    expect(await revertData(here.host, 'r1', pace())).toContain('without data, as before');
     expect(existsSync(member())).toBe(false);
   });
 });
@@ -105,15 +108,15 @@ describe('old data', () => {
     data(member(), 'joined');
     await setAsideData(here.host, 'r1', pace());
     expect(read()).toBe('joined');
-    expect(read(oldMember(here.host, 'r1') ?? '')).toBe('old');
-    expect(await putBackData(here.host, 'r1', pace())).toContain('the old data is in place');
+    expect(read(findOldMemberFolder(here.host, 'r1') ?? '')).toBe('old');
+    expect(await revertData(here.host, 'r1', pace())).toContain('the old data is in place');
     expect(read()).toBe('old');
   });
 
   it('comes back from between the renames of a swap', async () => {
     data(beside('restored', 'member'), 'restored');
     data(beside('before-2026', 'member'), 'old');
-    await putBackData(here.host, 'r1', pace());
+    await revertData(here.host, 'r1', pace());
     expect(read()).toBe('old');
     expect(read(beside('restored', 'member'))).toBe('restored');
   });
@@ -125,13 +128,13 @@ describe('old data', () => {
       data(beside('restored', 'member'), 'restored');
       writeFileSync(beside('prepared.json'), '{}');
     }
-    expect(await putBackData(here.host, 'r1', pace())).toContain('the old data is in place');
+    expect(await revertData(here.host, 'r1', pace())).toContain('the old data is in place');
     expect(read()).toBe('old');
   });
 
   it('is told as never moved where it was not', async () => {
     data(member(), 'old');
-    expect(await putBackData(here.host, 'r1', pace())).toContain('never moved');
+    expect(await revertData(here.host, 'r1', pace())).toContain('never moved');
     expect(read()).toBe('old');
   });
 });
@@ -161,7 +164,7 @@ describe('a log on a disk of its own (--wal-dir)', () => {
     expect([read(), read(log('wal'))]).toEqual(['restored', 'restored log']);
     await swapData(here.host, 'r1', pace());
     expect([read(), read(log('wal'))]).toEqual(['restored', 'restored log']);
-    await putBackData(here.host, 'r1', pace());
+    await revertData(here.host, 'r1', pace());
     expect([read(), read(log('wal'))]).toEqual(['old', 'old log']);
   });
 
@@ -180,7 +183,7 @@ describe('a log on a disk of its own (--wal-dir)', () => {
   it('is moved aside for a member that rejoins, which would replay it', async () => {
     await setAsideData(here.host, 'r1', pace());
     expect([existsSync(member()), existsSync(log('wal'))]).toEqual([false, false]);
-    await putBackData(here.host, 'r1', pace());
+    await revertData(here.host, 'r1', pace());
     expect([read(), read(log('wal'))]).toEqual(['old', 'old log']);
   });
 

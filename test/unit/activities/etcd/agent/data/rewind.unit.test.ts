@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { rewindOf } from '../../../../../../activities/etcd/agent/data/rewind.ts';
+import { diffKeys } from '../../../../../../activities/etcd/agent/data/rewind.ts';
 import {
-  beyondPlan,
-  couldBeRead,
+  findUnplannedLosses,
+  listsObjects,
   lossesOf,
 } from '../../../../../../workflows/scenarios/etcd-restore/restore-all/draft.ts';
 
@@ -24,7 +24,7 @@ const now = keys(
 );
 
 describe('what a return to a snapshot takes back', () => {
-  const rewind = rewindOf(then, now, 'the members that answer');
+  const rewind = diffKeys(then, now, 'the members that answer');
 
   it('is told by name, the weightiest kinds first', () => {
     expect(rewind.lost).toMatchObject({
@@ -37,7 +37,7 @@ describe('what a return to a snapshot takes back', () => {
 
   it('is bounded, and says how many are not named', () => {
     const many = keys(...Array.from({ length: 200 }, (_, index) => [`configmaps/default/c-${index}`, index] as const));
-    const found = rewindOf(keys(), many, 'the members that answer');
+    const found = diffKeys(keys(), many, 'the members that answer');
     expect(found.lost.count).toBe(200);
     expect(found.lost.names).toHaveLength(60);
     expect(lossesOf({ objects: found, cloud: [] }).join('\n')).toContain('and 140 more');
@@ -46,20 +46,20 @@ describe('what a return to a snapshot takes back', () => {
   it('beyond the plan is what was written after it: the plan’s own names are told apart, also the last of a list that goes on', () => {
     const many = Array.from({ length: 70 }, (_, index) => [`configmaps/default/c-${index}`, index] as const);
     const planned = lossesOf({
-      objects: rewindOf(then, new Map([...now, ...keys(...many)]), 'the members'),
+      objects: diffKeys(then, new Map([...now, ...keys(...many)]), 'the members'),
       cloud: [],
     });
     const later = new Map([...now, ...keys(...many, ['minions/node-2', 151])]);
     later.delete('/registry/services/specs/default/kubernetes');
-    const final = rewindOf(then, later, 'the old data of host-one');
+    const final = diffKeys(then, later, 'the old data of host-one');
     expect(final.revision).toBe(151);
-    expect(beyondPlan(planned, final)).toEqual(['gone nodes node-2', 'back services default/kubernetes']);
-    expect(beyondPlan(lossesOf({ objects: final, cloud: [] }), final)).toEqual([]);
+    expect(findUnplannedLosses(planned, final)).toEqual(['gone nodes node-2', 'back services default/kubernetes']);
+    expect(findUnplannedLosses(lossesOf({ objects: final, cloud: [] }), final)).toEqual([]);
   });
 
   it('is said to be unknown where nothing of now can be read', () => {
     expect(lossesOf(null)).toEqual([expect.stringContaining('cannot be read')]);
-    expect(couldBeRead(lossesOf(null))).toBe(false);
-    expect(couldBeRead(lossesOf({ objects: rewind, cloud: null }))).toBe(true);
+    expect(listsObjects(lossesOf(null))).toBe(false);
+    expect(listsObjects(lossesOf({ objects: rewind, cloud: null }))).toBe(true);
   });
 });

@@ -18,7 +18,7 @@ import { newestRevision, readKeys } from '../../../../../../activities/etcd/agen
 import {
   checkSnapshot,
   clearScratch,
-  keptSnapshot,
+  findKeptSnapshot,
 } from '../../../../../../activities/etcd/agent/data/snapshot-files.ts';
 import type { Host } from '../../../../../../activities/etcd/agent/host/host.ts';
 import type { SnapshotRecord } from '../../../../../../activities/etcd/cluster/contract.ts';
@@ -92,7 +92,7 @@ describe('the check of a snapshot on a host', () => {
   it('leaves the file for the restore that comes next, which is trial enough for bytes that were tried before', async () => {
     await checkSnapshot(host, store(), { ...address, keep: true }, signal);
     expect(existsSync(join(folder, 'asked'))).toBe(false);
-    expect(readFileSync(keptSnapshot(host, sha256) ?? '')).toEqual(bytes);
+    expect(readFileSync(findKeptSnapshot(host, sha256) ?? '')).toEqual(bytes);
     expect(left()).toEqual([]);
   });
 
@@ -116,7 +116,7 @@ describe('the check of a snapshot on a host', () => {
   ] as const)('ends as %s, and keeps nothing, for %s', async (code, _what, given) => {
     const checking = checkSnapshot(host, store(given), { ...address, keep: true }, signal);
     await expect(checking).rejects.toMatchObject({ code });
-    expect(keptSnapshot(host, sha256)).toBeNull();
+    expect(findKeptSnapshot(host, sha256)).toBeNull();
     expect(left()).toEqual([]);
   });
 });
@@ -124,7 +124,7 @@ describe('the check of a snapshot on a host', () => {
 it('an agent that starts removes a kept snapshot whose restore has not come for a day', async () => {
   await checkSnapshot(host, store(), { ...address, keep: true }, signal);
   clearScratch(host);
-  expect(keptSnapshot(host, sha256)).not.toBeNull();
+  expect(findKeptSnapshot(host, sha256)).not.toBeNull();
   const kept = join(folder, 'scratch', 'kept');
   const old = new Date(Date.now() - 25 * 3_600_000);
   utimesSync(kept, old, old);

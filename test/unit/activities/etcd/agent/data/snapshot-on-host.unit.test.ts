@@ -11,9 +11,9 @@ import {
   checkSnapshot,
   clearScratch,
   downloadSnapshot,
-  keptSnapshot,
+  findKeptSnapshot,
   readSnapshotStatus,
-  tryRestore,
+  testRestore,
 } from '../../../../../../activities/etcd/agent/data/snapshot-files.ts';
 import { TestPace } from '../../../../../adapters/test-pace.ts';
 import { etcdFile } from '../../../../../worlds/etcd/etcd-file.ts';
@@ -106,12 +106,12 @@ describe('a check', () => {
 
   it('keeps no file unless a restore follows', async () => {
     await check(JSON.stringify({ ...record, serviceAccountKey: null, sha256 }));
-    expect(keptSnapshot(here.host, sha256)).toBeNull();
+    expect(findKeptSnapshot(here.host, sha256)).toBeNull();
   });
 
   it('asks etcdutl, believes its exit code, and removes the trial', async () => {
     here.write('db', bytes);
-    await tryRestore(here.host, here.at('db'), here.at('scratch'), signal);
+    await testRestore(here.host, here.at('db'), here.at('scratch'), signal);
     expect(here.has('scratch/trial')).toBe(false);
     tool('etcdutl', 1);
     await expect(readSnapshotStatus(here.host, here.at('db'), signal)).rejects.toMatchObject({

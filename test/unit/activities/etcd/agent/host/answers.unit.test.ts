@@ -4,8 +4,8 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { answersPeers, greets } from '../../../../../../activities/etcd/agent/host/answers.ts';
 import type { Host } from '../../../../../../activities/etcd/agent/host/host.ts';
+import { completesHandshake, respondsToPeers } from '../../../../../../activities/etcd/agent/host/tls-probes.ts';
 import { loadAgentSettings } from '../../../../../../config/agent.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../../../../sandbox/cluster/certificates.ts';
 
@@ -51,23 +51,23 @@ const member = (answers: boolean) =>
 
 describe('a member', () => {
   it('greets once it serves, and not while it only takes connections', async () => {
-    expect(await greets(await urlOf(mute()), soonMs)).toBe(false);
-    expect(await greets(await urlOf(member(false)), patientMs)).toBe(true);
+    expect(await completesHandshake(await urlOf(mute()), soonMs)).toBe(false);
+    expect(await completesHandshake(await urlOf(member(false)), patientMs)).toBe(true);
   });
 
   it('that dies before it greets is known at once', async () => {
     const dying = createServer((socket) => socket.destroy());
-    expect(await greets(await urlOf(dying), 60_000)).toBe(false);
+    expect(await completesHandshake(await urlOf(dying), 60_000)).toBe(false);
   });
 
   it('answers its peers only when it says something', async () => {
-    expect(await answersPeers(host, await urlOf(mute()), soonMs)).toBe(false);
-    expect(await answersPeers(host, await urlOf(member(false)), soonMs)).toBe(false);
-    expect(await answersPeers(host, await urlOf(member(true)), patientMs)).toBe(true);
+    expect(await respondsToPeers(host, await urlOf(mute()), soonMs)).toBe(false);
+    expect(await respondsToPeers(host, await urlOf(member(false)), soonMs)).toBe(false);
+    expect(await respondsToPeers(host, await urlOf(member(true)), patientMs)).toBe(true);
   });
 
   it('without TLS has nothing to greet with', async () => {
-    expect(await greets('http://127.0.0.1:1', soonMs)).toBe(true);
-    expect(await answersPeers(host, '', soonMs)).toBe(true);
+    expect(await completesHandshake('http://127.0.0.1:1', soonMs)).toBe(true);
+    expect(await respondsToPeers(host, '', soonMs)).toBe(true);
   });
 });

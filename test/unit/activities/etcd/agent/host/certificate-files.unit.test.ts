@@ -5,7 +5,7 @@ import { rmSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { saveHostFiles } from '../../../../../../activities/etcd/agent/data/saved-files.ts';
-import { judgeCertificate, readCertificates } from '../../../../../../activities/etcd/agent/host/certificates.ts';
+import { evaluateCertificate, readCertificates } from '../../../../../../activities/etcd/agent/host/certificates.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../../../../sandbox/cluster/certificates.ts';
 import { FakeS3Region } from '../../../../../adapters/fake-s3.ts';
 import { etcdManifest, type HostFolder, hostFolder } from '../../../../../worlds/etcd/host-folder.ts';
@@ -80,7 +80,7 @@ it.each([
 
 it('an IPv6 address is looked for without its brackets, and no name is taken from the subject', () => {
   expect(certificates().flatMap(({ unnamed }) => unnamed ?? [])).toEqual(['::2']);
-  expect(judgeCertificate({ certificate: leaf.certificate, name: 'member' }, Date.now()).unnamed).toBe('member');
+  expect(evaluateCertificate({ certificate: leaf.certificate, name: 'member' }, Date.now()).unnamed).toBe('member');
 });
 
 it('a host without TLS flags has none', () => {
@@ -90,12 +90,12 @@ it('a host without TLS flags has none', () => {
 it('a chain lasts as long as its first certificate', () => {
   const certificate = leaf.certificate + authority.certificate;
   for (const used of [{ key: leaf.key }, { authority: authority.certificate }])
-    expect(judgeCertificate({ certificate, ...used }, Date.now())).toMatchObject({ daysLeft: 0, problem: null });
+    expect(evaluateCertificate({ certificate, ...used }, Date.now())).toMatchObject({ daysLeft: 0, problem: null });
 });
 
 it('a certificate does not vouch for itself', () => {
   expect(
-    judgeCertificate({ certificate: stranger.certificate, authority: authority.certificate }, Date.now()).problem,
+    evaluateCertificate({ certificate: stranger.certificate, authority: authority.certificate }, Date.now()).problem,
   ).toContain('none of the authorities');
 });
 
@@ -115,7 +115,7 @@ it('unsealed, no private key leaves the host, whatever its folder is called', as
 });
 
 it('a certificate is valid up to its last moment', () => {
-  const judged = (now: number) => judgeCertificate({ certificate: leaf.certificate }, now);
+  const judged = (now: number) => evaluateCertificate({ certificate: leaf.certificate }, now);
   const last = Date.parse(judged(0).expiresAt ?? '');
   expect([judged(last).problem, judged(last + 1).problem]).toEqual([null, expect.stringContaining('ran out')]);
 });

@@ -1,12 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { judgeCertificate } from '../../../../../../activities/etcd/agent/host/certificates.ts';
+import { evaluateCertificate } from '../../../../../../activities/etcd/agent/host/certificates.ts';
 import type { CertificateFacts, HostFacts } from '../../../../../../activities/etcd/agent/host/contract.ts';
 import { type KeyedCertificate, makeAuthority, makeLeaf } from '../../../../../../sandbox/cluster/certificates.ts';
 import {
   badCertificates,
-  endingCertificates,
+  certificatePreconditions,
+  expiringCertificates,
   misnamedCertificates,
-  soundCertificates,
 } from '../../../../../../workflows/shared/etcd/certificates.ts';
 import { hostOf } from '../../../../workflows/scenarios/etcd-restore/members-world.ts';
 
@@ -22,8 +22,8 @@ beforeAll(async () => {
   leaf = await makeLeaf(authority, { commonName: 'peer', usages: ['server'], notAfter: new Date(now + 10.5 * dayMs) });
 });
 
-const judged = (over: Partial<Parameters<typeof judgeCertificate>[0]> = {}, at = now) =>
-  judgeCertificate({ certificate: leaf.certificate, key: leaf.key, authority: authority.certificate, ...over }, at);
+const judged = (over: Partial<Parameters<typeof evaluateCertificate>[0]> = {}, at = now) =>
+  evaluateCertificate({ certificate: leaf.certificate, key: leaf.key, authority: authority.certificate, ...over }, at);
 
 describe('a certificate', () => {
   it('serves within its time, with its key, by an authority that the other side knows', () => {
@@ -57,7 +57,7 @@ describe('a certificate', () => {
       addresses: ['10.0.0.1', '::1'],
     } as const;
     const { certificate } = await makeLeaf(authority, made);
-    const unnamed = (name: string) => judgeCertificate({ certificate, name }, now).unnamed;
+    const unnamed = (name: string) => evaluateCertificate({ certificate, name }, now).unnamed;
     expect(['one.etcd.internal', '10.0.0.1', '::1'].map(unnamed)).toEqual([undefined, undefined, undefined]);
     expect(['peer-1', 'etcd.internal', '10.0.0.2'].map(unnamed)).toEqual(['peer-1', 'etcd.internal', '10.0.0.2']);
     expect(judged()).not.toHaveProperty('unnamed');
@@ -65,7 +65,7 @@ describe('a certificate', () => {
 
   it('of an authority lasts as long as the last in its file: two are in it while it is exchanged', () => {
     const [first, last] = [leaf.certificate, authority.certificate];
-    expect(judgeCertificate({ certificate: first + last }, now + 20 * dayMs).problem).toBeNull();
+    expect(evaluateCertificate({ certificate: first + last }, now + 20 * dayMs).problem).toBeNull();
   });
 });
 
@@ -76,23 +76,29 @@ describe('certificates of hosts', () => {
   it('that are bad are told with their host; nothing is known where an agent of before tells none', () => {
     expect(badCertificates(hosts({ ...file, problem: 'ran out' }))).toEqual(['peer.crt of host-two ran out']);
     expect(badCertificates(hosts(file))).toEqual([]);
-    expect(soundCertificates([hostOf('one')])).toEqual([]);
+    expect(certificatePreconditions([hostOf('one')])).toEqual([]);
   });
 
   it('that do not name their host are told, and are a precondition that blocks nothing', () => {
     const misnamed = hosts({ ...file, unnamed: '10.0.0.2' });
     const clause = 'peer.crt of host-two does not name 10.0.0.2, by which others reach it';
     expect(misnamedCertificates(misnamed)).toEqual([clause]);
-    expect(soundCertificates(misnamed)).toMatchObject([{ met: true }, { met: false, blocking: false, detail: clause }]);
+    expect(certificatePreconditions(misnamed)).toMatchObject([
+      { met: true },
+      { met: false, blocking: false, detail: clause },
+    ]);
     expect(badCertificates(misnamed)).toEqual([]);
   });
 
   it('that run out within a month are told, and are a precondition that blocks nothing', () => {
     const soon = { ...file, file: 'server.crt', expiresAt: '2026-12-01T00:00:00.000Z', daysLeft: 29 };
-    expect(endingCertificates(hosts(file, soon))).toEqual([
+    expect(expiringCertificates(hosts(file, soon))).toEqual([
       'The certificate server.crt of host-two runs out at 2026-12-01T00:00:00.000Z.',
     ]);
-    expect(soundCertificates(hosts(file, soon))[0]).toMatchObject({ met: false, blocking: false });
-    expect(soundCertificates(hosts(file))[0]).toMatchObject({ met: true, detail: expect.stringContaining('peer.crt') });
+    expect(certificatePreconditions(hosts(file, soon))[0]).toMatchObject({ met: false, blocking: false });
+    expect(certificatePreconditions(hosts(file))[0]).toMatchObject({
+      met: true,
+      detail: expect.stringContaining('peer.crt'),
+    });
   });
 });

@@ -1,12 +1,16 @@
 /** How an agent reads its host. What it does not understand it names, before anything is stopped. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { strangeData } from '../../../../../../activities/etcd/agent/data/facts.ts';
+import { findDataMismatch } from '../../../../../../activities/etcd/agent/data/facts.ts';
 import type { HostEtcdFacts } from '../../../../../../activities/etcd/agent/host/contract.ts';
-import { inside } from '../../../../../../activities/etcd/agent/host/host.ts';
+import { joinWithin } from '../../../../../../activities/etcd/agent/host/host.ts';
 import { withFlags } from '../../../../../../activities/etcd/agent/host/join-manifest.ts';
-import { doubtAbout, findManifest, manifestOf } from '../../../../../../activities/etcd/agent/host/manifests.ts';
-import { lookForMember, memberPlaces } from '../../../../../../activities/etcd/agent/host/member-places.ts';
+import {
+  findManifest,
+  findManifestProblem,
+  manifestOf,
+} from '../../../../../../activities/etcd/agent/host/manifests.ts';
+import { getMemberPaths, resolveMemberPaths } from '../../../../../../activities/etcd/agent/host/member-paths.ts';
 import { startPods, stopPods } from '../../../../../../activities/etcd/agent/host/pods.ts';
 import { parseStaticPod } from '../../../../../../activities/etcd/agent/host/static-pod.ts';
 import { TestPace } from '../../../../../adapters/test-pace.ts';
@@ -37,7 +41,7 @@ describe('a second file that defines etcd', () => {
       code: 'host-not-ready',
       message: expect.stringContaining('both define etcd'),
     });
-    expect(doubtAbout(here.host, 'etcd')).toContain(file);
+    expect(findManifestProblem(here.host, 'etcd')).toContain(file);
     expect([here.has('manifests/etcd.yaml'), here.has(`manifests/${file}`)]).toEqual([true, true]);
   });
 
@@ -45,7 +49,7 @@ describe('a second file that defines etcd', () => {
     here.write('manifests/.etcd.yaml', etcdManifest(here, { flags: { name: 'hidden' } }));
     here.write('manifests/notes.txt', 'a: [');
     mkdirSync(here.at('manifests/etcd'));
-    expect(doubtAbout(here.host, 'etcd')).toBeNull();
+    expect(findManifestProblem(here.host, 'etcd')).toBeNull();
     await stop();
   });
 
@@ -93,7 +97,7 @@ describe('the data of etcd', () => {
     const hostPaths = by.includes('below') ? { all: here.at() } : {};
     const text = etcdManifest(here, { ...change, env, hostPaths }).replace('"--data-dir=",', '');
     here.write('manifests/etcd.yaml', text);
-    expect(memberPlaces(here.host)).toEqual({ data: here.at('etcd'), log: null });
+    expect(getMemberPaths(here.host)).toEqual({ data: here.at('etcd'), log: null });
   });
 
   it('may lie behind a link of the host', () => {
@@ -104,7 +108,7 @@ describe('the data of etcd', () => {
       mountPaths: { data: '/var/lib/etcd' },
     };
     here.write('manifests/etcd.yaml', etcdManifest(here, change));
-    expect(memberPlaces(here.host).data).toBe(here.at('etcd'));
+    expect(getMemberPaths(here.host).data).toBe(here.at('etcd'));
   });
 
   it('has its log elsewhere by --wal-dir', () => {
@@ -114,7 +118,7 @@ describe('the data of etcd', () => {
       mountPaths: { log: '/log' },
     };
     here.write('manifests/etcd.yaml', etcdManifest(here, change));
-    expect(memberPlaces(here.host)).toEqual({ data: here.at('etcd'), log: here.at('disk/wal') });
+    expect(getMemberPaths(here.host)).toEqual({ data: here.at('etcd'), log: here.at('disk/wal') });
   });
 
   it.each<[string, ManifestChange, (text: string) => string]>([
@@ -139,7 +143,7 @@ describe('the data of etcd', () => {
     ['runs as user 2001', {}, (text) => text.replace('"volumes"', '"securityContext":{"runAsUser":2001},"volumes"')],
   ])('is not touched where the manifest is not understood: %s', async (reason, change, edit) => {
     here.write('manifests/etcd.yaml', edit(etcdManifest(here, change)));
-    expect(lookForMember(here.host)).toContain(reason);
+    expect(resolveMemberPaths(here.host)).toContain(reason);
     await expect(stop()).rejects.toMatchObject({ code: 'host-not-ready' });
     expect(here.has('manifests/etcd.yaml')).toBe(true);
   });
@@ -163,7 +167,7 @@ describe('a member that answers', () => {
     const { etcd } = hostOf('one');
     return { ...etcd, dataFound, status: etcd.status && { ...etcd.status, ...owner, ...change } };
   };
-  const strange = (etcd: HostEtcdFacts) => strangeData(memberPlaces(here.host), etcd);
+  const strange = (etcd: HostEtcdFacts) => findDataMismatch(getMemberPaths(here.host), etcd);
 
   it('runs on the data that its manifest names when the log there is its own', async () => {
     here.write('etcd/member/wal/0000000000000000-0000000000000000.wal', log);
@@ -208,9 +212,9 @@ spec:
 it('a path that is built from a name stays in its folder', () => {
   symlinkSync('/etc', here.at('etcd/rekindle-link'));
   symlinkSync('/nowhere/at/all', here.at('etcd/rekindle-lost'));
-  expect(inside(here.at('etcd'), 'rekindle-1', 'survivor')).toBe(here.at('etcd/rekindle-1/survivor'));
+  expect(joinWithin(here.at('etcd'), 'rekindle-1', 'survivor')).toBe(here.at('etcd/rekindle-1/survivor'));
   for (const name of ['..', '.', '', 'a/b', '../x', 'rekindle-link', 'rekindle-lost']) {
-    expect(() => inside(here.at('etcd'), name)).toThrow();
+    expect(() => joinWithin(here.at('etcd'), name)).toThrow();
   }
 });
 

@@ -3,17 +3,17 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import {
-  isWaiting,
+  createOldDataFolder,
+  hasStagedData,
   layoutOf,
-  newBeforeFolder,
-  renamedIn,
+  listRenameParents,
   syncFolders,
 } from '../../../../../../activities/etcd/agent/data/data-layout.ts';
 import { containersOf } from '../../../../../../activities/etcd/agent/host/containers.ts';
-import { inside } from '../../../../../../activities/etcd/agent/host/host.ts';
-import { keepManifest, withFlags } from '../../../../../../activities/etcd/agent/host/join-manifest.ts';
+import { joinWithin } from '../../../../../../activities/etcd/agent/host/host.ts';
+import { backUpManifest, withFlags } from '../../../../../../activities/etcd/agent/host/join-manifest.ts';
 import { allManifests } from '../../../../../../activities/etcd/agent/host/manifests.ts';
-import { lookForMember } from '../../../../../../activities/etcd/agent/host/member-places.ts';
+import { resolveMemberPaths } from '../../../../../../activities/etcd/agent/host/member-paths.ts';
 import { proveStopped } from '../../../../../../activities/etcd/agent/host/pods.ts';
 import { parseStaticPod } from '../../../../../../activities/etcd/agent/host/static-pod.ts';
 import { TestPace } from '../../../../../adapters/test-pace.ts';
@@ -73,10 +73,10 @@ it('a container is known by the uid that its manifest sets, and one of another n
 
 it('a log that is named at its usual place moves with the data, and a linked database does not', () => {
   here.write('manifests/etcd.yaml', etcdManifest(here, { flags: { 'wal-dir': here.at('etcd/member/wal') } }));
-  expect(lookForMember(here.host)).toEqual({ data: here.at('etcd'), log: null });
+  expect(resolveMemberPaths(here.host)).toEqual({ data: here.at('etcd'), log: null });
   mkdirSync(here.at('etcd/member/snap'), { recursive: true });
   symlinkSync(here.at('agent.yaml'), here.at('etcd/member/snap/db'));
-  expect(lookForMember(here.host)).toContain('db is a symbolic link');
+  expect(resolveMemberPaths(here.host)).toContain('db is a symbolic link');
 });
 
 it('two equal files are two definitions, and no proof that etcd is stopped', async () => {
@@ -97,13 +97,13 @@ it('the manifest that a recovery keeps is the first, whatever an attempt left un
   here.write('parked/etcd.yaml.new', 'half');
   for (const text of ['first', 'second']) {
     here.write('parked/etcd.yaml', text);
-    keepManifest(here.host, 'etcd.yaml', 'r1');
+    backUpManifest(here.host, 'etcd.yaml', 'r1');
   }
   expect(here.read('parked/etcd.yaml.before-r1')).toBe('first');
 });
 
 it.each(['', '.', '..'])('%j is no name, even where the path would stay in its folder', (name) => {
-  expect(() => inside(here.at('etcd'), 'a', name, 'b')).toThrow('leads out');
+  expect(() => joinWithin(here.at('etcd'), 'a', name, 'b')).toThrow('leads out');
 });
 
 it('every folder in which data or log is renamed is flushed to its disk', () => {
@@ -112,11 +112,11 @@ it('every folder in which data or log is renamed is flushed to its disk', () => 
     etcdManifest(here, { flags: { 'wal-dir': here.at('disk/wal') }, hostPaths: { log: here.at('disk') } }),
   );
   const layout = layoutOf(here.host, 'r1');
-  expect(renamedIn(layout)).toEqual([here.at('etcd'), here.at('disk')]);
-  expect(newBeforeFolder(layout, new TestPace())).toBe(here.at('etcd/rekindle-r1/before-2026-01-01T00-00-00.000Z'));
-  expect(renamedIn(layout)).toEqual(
+  expect(listRenameParents(layout)).toEqual([here.at('etcd'), here.at('disk')]);
+  expect(createOldDataFolder(layout, new TestPace())).toBe(here.at('etcd/rekindle-r1/before-2026-01-01T00-00-00.000Z'));
+  expect(listRenameParents(layout)).toEqual(
     ['etcd/rekindle-r1', 'etcd', 'disk/rekindle-r1-log', 'disk'].map((path) => here.at(path)),
   );
-  expect(isWaiting(layout)).toBe(false);
+  expect(hasStagedData(layout)).toBe(false);
   expect(() => syncFolders([here.at('gone')])).toThrow('ENOENT');
 });

@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { withFlags } from '../../../../../../activities/etcd/agent/host/join-manifest.ts';
 import { parseStaticPod } from '../../../../../../activities/etcd/agent/host/static-pod.ts';
-import { leftAlarms } from '../../../../../../activities/etcd/agent/members/etcd-health.ts';
-import { notInSync, quorumWithout } from '../../../../../../activities/etcd/agent/members/membership.ts';
+import { findRestoredAlarms } from '../../../../../../activities/etcd/agent/members/etcd-health.ts';
+import { findLearnerLag, findQuorumRisk } from '../../../../../../activities/etcd/agent/members/membership.ts';
 import { etcdOf, names } from '../../../../workflows/scenarios/etcd-restore/members-world.ts';
 
 const idOf = (index: number) => etcdOf().members[index]?.id ?? '';
 
 describe('the quorum without a member', () => {
   it('holds when the others are healthy', () => {
-    expect(quorumWithout(etcdOf(['two']), idOf(1))).toBeNull();
+    expect(findQuorumRisk(etcdOf(['two']), idOf(1))).toBeNull();
   });
 
   it('is lost when another one is silent', () => {
-    expect(quorumWithout(etcdOf(['two']), idOf(0))).toContain('2 voters, of which 1 are healthy; 2 are needed');
+    expect(findQuorumRisk(etcdOf(['two']), idOf(0))).toContain('2 voters, of which 1 are healthy; 2 are needed');
   });
 
   it('is lost when another one complains, but not by an alarm that it merely tells', () => {
@@ -22,24 +22,24 @@ describe('the quorum without a member', () => {
       const facts = etcdOf(['two']);
       return { ...facts, statuses: facts.statuses.map((status) => ({ ...status, errors })) };
     };
-    expect(quorumWithout(told(['memberID:1 alarm:CORRUPT']), idOf(1))).toBeNull();
-    expect(quorumWithout(told(['etcdserver: no leader']), idOf(1))).not.toBeNull();
+    expect(findQuorumRisk(told(['memberID:1 alarm:CORRUPT']), idOf(1))).toBeNull();
+    expect(findQuorumRisk(told(['etcdserver: no leader']), idOf(1))).not.toBeNull();
   });
 
   it('counts no learner', () => {
     const facts = etcdOf(['two']);
     const members = facts.members.map((member, index) => ({ ...member, learner: index === 2 }));
-    expect(quorumWithout({ ...facts, members }, idOf(1))).toBeNull();
-    expect(quorumWithout({ ...facts, members }, idOf(0))).not.toBeNull();
+    expect(findQuorumRisk({ ...facts, members }, idOf(1))).toBeNull();
+    expect(findQuorumRisk({ ...facts, members }, idOf(0))).not.toBeNull();
   });
 
   it('is none where the last voter would go, and never counts a member without a leader or one that learns', () => {
     const facts = etcdOf();
-    expect(quorumWithout({ ...facts, members: facts.members.slice(0, 1) }, idOf(0))).toContain('0 voters');
+    expect(findQuorumRisk({ ...facts, members: facts.members.slice(0, 1) }, idOf(0))).toContain('0 voters');
     for (const change of [{ leaderId: '0' }, { learner: true }]) {
       const statuses = facts.statuses.map((status, index) => (index === 1 ? { ...status, ...change } : status));
-      expect(quorumWithout({ ...facts, statuses }, idOf(0))).toContain('of which 1 are healthy');
-      expect(quorumWithout({ ...facts, statuses }, idOf(1))).toBeNull();
+      expect(findQuorumRisk({ ...facts, statuses }, idOf(0))).toContain('of which 1 are healthy');
+      expect(findQuorumRisk({ ...facts, statuses }, idOf(1))).toBeNull();
     }
   });
 });
@@ -56,14 +56,14 @@ describe('a learner', () => {
     }));
 
   it('is in sync when it has applied what the leader has, but for what is on its way', () => {
-    expect(notInSync({ ...facts, statuses: statuses(990) }, idOf(0))).toBeNull();
-    expect(notInSync({ ...facts, statuses: statuses(10) }, idOf(0))).toBe(
+    expect(findLearnerLag({ ...facts, statuses: statuses(990) }, idOf(0))).toBeNull();
+    expect(findLearnerLag({ ...facts, statuses: statuses(10) }, idOf(0))).toBe(
       'the learner is 990 entries behind the leader',
     );
   });
 
   it('is not before it answers', () => {
-    expect(notInSync({ ...facts, statuses: [] }, idOf(0))).toBe('the learner does not answer yet');
+    expect(findLearnerLag({ ...facts, statuses: [] }, idOf(0))).toBe('the learner does not answer yet');
   });
 
   it('is not without a leader to compare it with, nor with the data of another cluster', () => {
@@ -71,13 +71,13 @@ describe('a learner', () => {
       ...facts,
       statuses: statuses(1_000).map((status, index) => (index === 0 ? { ...status, ...change } : status)),
     });
-    expect(notInSync({ ...facts, statuses: statuses(1_000).slice(0, 2) }, idOf(0))).toContain('no member says');
-    expect(notInSync(others({ clusterId: '7' }), idOf(0))).toContain('of another cluster');
+    expect(findLearnerLag({ ...facts, statuses: statuses(1_000).slice(0, 2) }, idOf(0))).toContain('no member says');
+    expect(findLearnerLag(others({ clusterId: '7' }), idOf(0))).toContain('of another cluster');
   });
 
   it('may be a hundred entries behind, which the leader writes while it is asked', () => {
-    expect(notInSync({ ...facts, statuses: statuses(900) }, idOf(0))).toBeNull();
-    expect(notInSync({ ...facts, statuses: statuses(899) }, idOf(0))).toContain('101 entries behind');
+    expect(findLearnerLag({ ...facts, statuses: statuses(900) }, idOf(0))).toBeNull();
+    expect(findLearnerLag({ ...facts, statuses: statuses(899) }, idOf(0))).toContain('101 entries behind');
   });
 });
 
@@ -88,16 +88,16 @@ describe('alarms in a cluster that was recreated', () => {
   });
 
   it('came with the data where they name members of the former cluster, or nobody', () => {
-    expect(leftAlarms(of('77', '0'), names)).toHaveLength(2);
-    expect(leftAlarms(of(), names)).toEqual([]);
+    expect(findRestoredAlarms(of('77', '0'), names)).toHaveLength(2);
+    expect(findRestoredAlarms(of(), names)).toEqual([]);
   });
 
   it('stay, all of them, where one is of a member of this cluster: etcdctl clears all or none', () => {
-    expect(leftAlarms(of('77', idOf(1)), names)).toEqual([]);
+    expect(findRestoredAlarms(of('77', idOf(1)), names)).toEqual([]);
   });
 
   it('stay as long as not every member is listed', () => {
-    expect(leftAlarms(of('77'), [...names, 'four'])).toEqual([]);
+    expect(findRestoredAlarms(of('77'), [...names, 'four'])).toEqual([]);
   });
 });
 

@@ -4,9 +4,9 @@ import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { stopPods } from '../../../../../../activities/etcd/agent/host/pods.ts';
 import { runTool } from '../../../../../../activities/etcd/agent/host/run-tool.ts';
-import { etcdComplaint } from '../../../../../../activities/etcd/agent/members/etcd-health.ts';
+import { findEtcdProblem } from '../../../../../../activities/etcd/agent/members/etcd-health.ts';
 import { etcdClusterFacts, memberStatus } from '../../../../../../activities/etcd/agent/members/etcd-members.ts';
-import { changeEtcd, ledFacts } from '../../../../../../activities/etcd/agent/members/leader-operations.ts';
+import { changeEtcd, readFactsFromLeader } from '../../../../../../activities/etcd/agent/members/leader-operations.ts';
 import { TestPace } from '../../../../../adapters/test-pace.ts';
 import { type EtcdAnswers, etcdAnswers } from '../../../../../worlds/etcd/etcdctl-answers.ts';
 import {
@@ -49,7 +49,7 @@ it('lists come from members with a leader, and hashes from all at the revision t
   etcd.says(1, { leader: '0' });
   rewrite(`etcd-answers/status-${new URL(lost).port}`, '"revision":100', '"revision":90');
   rewrite('etcdctl', 'case', 'shift 2; echo "$ETCDCTL_ENDPOINTS $*" >> asked; case');
-  await ledFacts(here.host, [led, lost], new TestPace());
+  await readFactsFromLeader(here.host, [led, lost], new TestPace());
   const ofEach = ['endpoint status', 'endpoint hashkv --rev=90'];
   const asked = (url: string, questions: readonly string[]) => questions.map((one) => `${url} --write-out=json ${one}`);
   expect(here.read('etcd-answers/asked').trim().split('\n').sort()).toEqual(
@@ -69,14 +69,14 @@ it('without a leader the members are listed all the same, also one that never st
 
 it('an empty list of members decides nothing', async () => {
   etcd.list([]);
-  await expect(ledFacts(here.host, etcd.endpoints.slice(0, 1), new TestPace())).rejects.toMatchObject({
+  await expect(readFactsFromLeader(here.host, etcd.endpoints.slice(0, 1), new TestPace())).rejects.toMatchObject({
     code: 'etcd-not-healthy',
   });
 });
 
 it('members that agree on no list, or only on the hash, do not agree', () => {
-  expect(etcdComplaint({ ...etcdOf(), members: [] }, names, 0)).toBe('the members are not known');
-  expect(etcdComplaint(etcdCompacting('two'), names, 0)).toContain('differ');
+  expect(findEtcdProblem({ ...etcdOf(), members: [] }, names, 0)).toBe('the members are not known');
+  expect(findEtcdProblem(etcdCompacting('two'), names, 0)).toContain('differ');
 });
 
 it('a program gets no input, its output is bounded, and nothing listens for its cancel afterwards', async () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { policyFacts } from '../../../../../../activities/kasten/activities.ts';
+import { summarizePolicy } from '../../../../../../activities/kasten/activities.ts';
 import type { KastenPoint, KastenPolicyFacts } from '../../../../../../activities/kasten/contract.ts';
 import { decideKasten } from '../../../../../../workflows/scenarios/cluster-backup/kasten/decide.ts';
-import { judgeRun } from '../../../../../../workflows/scenarios/cluster-backup/kasten/steps.ts';
+import { checkKastenRun } from '../../../../../../workflows/scenarios/cluster-backup/kasten/steps.ts';
 import { answer, now } from '../../../services/readiness/facts.ts';
 import { policy } from '../facts.ts';
 
@@ -21,7 +21,7 @@ const point: KastenPoint = {
 function policyOf(spec: object, points: readonly KastenPoint[] = []) {
   const metadata = { namespace: 'kasten-io', name: 'daily', creationTimestamp: '2025-12-01T00:00:00Z' };
   const actions = [{ action: 'backup' }, { action: 'export', exportParameters: { receiveString: 'secret' } }];
-  return policyFacts({ metadata, spec: { actions, ...spec }, status: { validation: 'Success' } }, points, now);
+  return summarizePolicy({ metadata, spec: { actions, ...spec }, status: { validation: 'Success' } }, points, now);
 }
 
 it.each<[object, KastenPoint[], string | null]>([
@@ -64,5 +64,5 @@ it.each<[string, string, Partial<KastenPoint>, string]>([
 ])('an %s that is %s and left %o is %s', (action, state, change, outcome) => {
   const run = { cluster: 'prod', policy: name, digest: '', actions: [action] };
   const ended = { state, ended: state !== 'Running', percent: null, problems: [] };
-  expect(judgeRun(run, ended, ['shop'], [{ ...point, ...change }]).outcome).toBe(outcome);
+  expect(checkKastenRun(run, ended, ['shop'], [{ ...point, ...change }]).outcome).toBe(outcome);
 });

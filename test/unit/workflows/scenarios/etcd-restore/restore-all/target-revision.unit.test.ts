@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readStoredRevision } from '../../../../../../activities/etcd/agent/data/facts.ts';
 import { parseExactJson } from '../../../../../../activities/etcd/cluster/snapshot-record.ts';
-import { makeRunbook } from '../../../../../../client/runbook/runbook.ts';
+import { renderRunbook } from '../../../../../../client/runbook/runbook.ts';
 import { loadInventory } from '../../../../../../config/load.ts';
 import { chooseRevisions } from '../../../../../../workflows/scenarios/etcd-restore/restore-all/snapshot-reasons.ts';
 import { etcdFile } from '../../../../../worlds/etcd/etcd-file.ts';
@@ -58,7 +58,7 @@ describe('the target revision', () => {
   it.each([0, 2 ** 50])('is the same in the runbook, with HIGHEST=%d', (highest) => {
     const inventory = loadInventory('config/rekindle.example.yaml');
     const [cluster = ''] = Object.entries(inventory.clusters).find(([, { kind }]) => kind === 'self-managed') ?? [];
-    const runbook = makeRunbook({ inventory, cluster, inventorySha256: '', now }) ?? '';
+    const runbook = renderRunbook({ inventory, cluster, inventorySha256: '', now }) ?? '';
     const blocks = commandsOf(runbook, 'etcd restore from a snapshot, on all control-plane hosts');
     const choose = blocks.find((block) => block.includes('HIGHEST=0'))?.replace('HIGHEST=0', `HIGHEST=${highest}`);
     const restore = blocks

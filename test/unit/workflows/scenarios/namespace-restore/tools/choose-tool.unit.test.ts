@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/workflow';
 import { describe, expect, it } from 'vitest';
-import type { KastenSurvey, PassedPoint } from '../../../../../../activities/kasten/contract.ts';
+import type { KastenSurvey, SkippedPoint } from '../../../../../../activities/kasten/contract.ts';
 import type { RestoreSurvey } from '../../../../../../activities/restore/core/contract.ts';
 import { chooseBackup } from '../../../../../../activities/restore/velero/find-backup.ts';
 import { kastenKey } from '../../../../../../contracts/restore-point-key.ts';
@@ -8,7 +8,7 @@ import type { RefusalCode } from '../../../../../../errors/codes.ts';
 import type { RestoreFacts, ToolFacts } from '../../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { scenario } from '../../../../../../workflows/scenarios/namespace-restore/part.ts';
 import { chooseTool } from '../../../../../../workflows/scenarios/namespace-restore/tools/choose.ts';
-import { newestReadable } from '../../../../../../workflows/shared/velero/newest-holding.ts';
+import { findNewestReadable } from '../../../../../../workflows/shared/velero/find-backup.ts';
 import { withActivities } from '../../../../../adapters/workflow-context.ts';
 import { nightlyBackup } from '../../../../../worlds/restores/nightly-backup.ts';
 import { surveyOf } from '../../../../../worlds/restores/restore-survey.ts';
@@ -31,7 +31,7 @@ const ill = (code: 'velero-down' | 'velero-not-installed'): RestoreFacts => ({
 });
 const withoutData = veleroWith({ claims: [{ claim: 'production/data', code: 'no-data', detail: '' }] });
 
-function point(takenAt: string, passedOver: PassedPoint[] = [], create = 3): KastenSurvey {
+function point(takenAt: string, passedOver: SkippedPoint[] = [], create = 3): KastenSurvey {
   const chosen = {
     from: 'production',
     target: 'production',
@@ -43,13 +43,13 @@ function point(takenAt: string, passedOver: PassedPoint[] = [], create = 3): Kas
   };
   return { ...surveyOf({ create }), kind: 'planned', points: [chosen], passedOver };
 }
-const none = (code: RefusalCode, passedOver: PassedPoint[] = []): KastenSurvey => ({
+const none = (code: RefusalCode, passedOver: SkippedPoint[] = []): KastenSurvey => ({
   kind: 'refused',
   code,
   message: code,
   passedOver,
 });
-const broken = (takenAt: string): PassedPoint[] => [
+const broken = (takenAt: string): SkippedPoint[] => [
   { name: 'b', takenAt, code: 'kasten-profile-unusable', why: 'no profile' },
 ];
 
@@ -135,7 +135,7 @@ describe('a backup of Velero that cannot be read', () => {
   }));
   const looked = (backup: string, damaged: readonly string[]) =>
     withActivities({ answer: async () => null }, () =>
-      newestReadable(
+      findNewestReadable(
         backup,
         async (passed) => chooseBackup(backups, { backup, namespaces: null, ...passed }),
         async ({ backup: found }) => {

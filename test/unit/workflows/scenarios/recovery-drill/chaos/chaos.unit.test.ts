@@ -3,10 +3,14 @@ import { describe, expect, it } from 'vitest';
 import type { ModifierRule } from '../../../../../../activities/restore/core/contract.ts';
 import { readModifiers } from '../../../../../../activities/restore/transform/modifiers.ts';
 import type { ScenarioContext } from '../../../../../../workflows/engine/scenario.ts';
-import { heldBack } from '../../../../../../workflows/scenarios/recovery-drill/assess.ts';
+import { isolationModifiers } from '../../../../../../workflows/scenarios/recovery-drill/assess.ts';
 import { recoveryOf } from '../../../../../../workflows/scenarios/recovery-drill/chaos/steps.ts';
 import { chaosOf } from '../../../../../../workflows/scenarios/recovery-drill/chaos/victim.ts';
-import type { Chaos, DrillMemory, DrillWork } from '../../../../../../workflows/scenarios/recovery-drill/model.ts';
+import type {
+  Chaos,
+  DrillPlanData,
+  DrillStepState,
+} from '../../../../../../workflows/scenarios/recovery-drill/model.ts';
 import { verify } from '../../../../../../workflows/scenarios/recovery-drill/verify.ts';
 import { settings } from '../../etcd-restore/members-world.ts';
 
@@ -14,11 +18,11 @@ const context = { settings } as unknown as ScenarioContext;
 const work = {
   cluster: 'dr',
   names: { shop: 'shop' },
-  restore: { restore: { backup: 'nightly', modifiers: heldBack } },
-} as unknown as DrillWork;
+  restore: { restore: { backup: 'nightly', modifiers: isolationModifiers } },
+} as unknown as DrillPlanData;
 
 it('restored objects lose their AWS role, and their network policies open nothing', () => {
-  const { modified } = readModifiers(heldBack as readonly ModifierRule[]);
+  const { modified } = readModifiers(isolationModifiers as readonly ModifierRule[]);
   const metadata = { name: 'web', annotations: { 'eks.amazonaws.com/role-arn': 'arn', team: 'a' } };
   expect(modified('serviceaccounts', { metadata }).metadata.annotations).toEqual({ team: 'a' });
   expect(modified('namespaces', { metadata }).metadata).toEqual({ name: 'web' });
@@ -42,8 +46,12 @@ it('the victim is the first node, the smallest zone or the last host, in whateve
 describe('the recovery that a drill starts acts on the drill cluster', () => {
   const claim = { namespace: 'shop', pvc: 'data' };
   const started = (kind: Chaos['kind'], names = work.names, snapshotId: string | null = null) =>
-    recoveryOf({ ...work, names }, { kind } as Chaos, { lostVolume: { ...claim, snapshotId } } as DrillMemory, context)
-      .child;
+    recoveryOf(
+      { ...work, names },
+      { kind } as Chaos,
+      { lostVolume: { ...claim, snapshotId } } as DrillStepState,
+      context,
+    ).child;
 
   it.each([
     ['node', 'nodeReplacement', { maxUnhealthyPercent: 100 }],
@@ -53,7 +61,7 @@ describe('the recovery that a drill starts acts on the drill cluster', () => {
     [
       'namespace',
       'namespaceRestore',
-      { backup: 'nightly', namespaces: ['shop'], existing: 'update', modifiers: heldBack },
+      { backup: 'nightly', namespaces: ['shop'], existing: 'update', modifiers: isolationModifiers },
     ],
   ] as const)('after the loss of a %s', (kind, workflowType, input) => {
     expect(started(kind)).toEqual({
@@ -66,7 +74,7 @@ describe('the recovery that a drill starts acts on the drill cluster', () => {
   it('holds back custom resources again if the drill did', () => {
     const restore = { ...work.restore, restore: { ...work.restore.restore, heldBack: { count: 1 } } };
     const drill = { ...work, restore } as typeof work;
-    const { child } = recoveryOf(drill, { kind: 'namespace' } as Chaos, {} as DrillMemory, context);
+    const { child } = recoveryOf(drill, { kind: 'namespace' } as Chaos, {} as DrillStepState, context);
     expect(child.input).toHaveProperty('holdBackCustomResources', true);
   });
 
@@ -85,6 +93,6 @@ it.each([
   [['unknown', 'proved'], 'unknown', 'q0: seen'],
 ])('a clean-up with the findings %j is %s', async (found, outcome, detail) => {
   const cleanup = found.map((one, index) => ({ question: `q${index}`, outcome: one, detail: 'seen' }));
-  const checks = verify(work, { evidence: [], record: { cleanup } } as unknown as DrillMemory, context);
+  const checks = verify(work, { evidence: [], record: { cleanup } } as unknown as DrillStepState, context);
   expect(await Promise.all(checks.map(({ run }) => run()))).toMatchObject([{ claim: 'cleaned-up', outcome, detail }]);
 });

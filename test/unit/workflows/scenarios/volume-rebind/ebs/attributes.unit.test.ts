@@ -9,8 +9,8 @@ import { findImpairedClaims } from '../../../../../../activities/kubernetes/lost
 import { listAttributesClasses } from '../../../../../../activities/kubernetes/volumes/volume-state.ts';
 import type { AttributesClasses } from '../../../../../../contracts/ebs-volume-types.ts';
 import { RekindleError } from '../../../../../../errors/rekindle-error.ts';
-import { namesInTags } from '../../../../../../workflows/scenarios/volume-rebind/ebs/other-volumes.ts';
-import { restoredByEc2 } from '../../../../../../workflows/scenarios/volume-rebind/judge-evidence.ts';
+import { listClusterTagNames } from '../../../../../../workflows/scenarios/volume-rebind/ebs/other-volumes.ts';
+import { evaluateEbsRestore } from '../../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
 import { FakeEc2Region } from '../../../../../adapters/fake-ec2.ts';
 import { alive, claim, proceeding, searched, snapshot, usual, vantage, verdict, volume } from '../rebind-facts.ts';
 
@@ -59,7 +59,12 @@ function plan(pvc: Marked, pv: Marked = {}, facts: Partial<typeof usual> = {}, a
   });
   const verify = (change: object = {}) => {
     const shape = { ...request, iops: request.iops ?? 3000, ...change };
-    return restoredByEc2(source, { ...alive, sourceSnapshotId: snapshot.snapshotId, shape }, undefined, attributes);
+    return evaluateEbsRestore(
+      source,
+      { ...alive, sourceSnapshotId: snapshot.snapshotId, shape },
+      undefined,
+      attributes,
+    );
   };
   return { work, request, verify, warnings: draft.warnings.join('\n') };
 }
@@ -159,7 +164,9 @@ it.each([
   [['north', 'prod'], ['Shop_Prod']],
 ])('the EKS name is the one for new tags; other clusters: %j', (otherClusters, expected) => {
   const admitted = { input: { cluster: 'prod' }, settings: { awsClusterName: 'Shop_Prod', otherClusters } };
-  expect(namesInTags(admitted as unknown as Parameters<typeof namesInTags>[0], usual)).toEqual(expected);
+  expect(listClusterTagNames(admitted as unknown as Parameters<typeof listClusterTagNames>[0], usual)).toEqual(
+    expected,
+  );
 });
 
 describe('a volume that exists', () => {
@@ -205,6 +212,6 @@ describe('a volume that exists', () => {
     expect(verdict({ ec2Volume: disabled, ...found, seen: { volume: null } })).toMatchObject({
       code: 'volume-impaired',
     });
-    expect(restoredByEc2({ kind: 'ebs-volume', volumeId: alive.volumeId }, disabled).outcome).toBe('disproved');
+    expect(evaluateEbsRestore({ kind: 'ebs-volume', volumeId: alive.volumeId }, disabled).outcome).toBe('disproved');
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ZoneFit } from '../../../../../../activities/kubernetes/volumes/contract.ts';
-import { chooseZone, zoneOfVolume } from '../../../../../../workflows/scenarios/volume-rebind/ebs/decide.ts';
+import { chooseZone, keepVolumeZone } from '../../../../../../workflows/scenarios/volume-rebind/ebs/decide.ts';
 
 function zoneWith(zone: string, fittingNodes: number, change: Partial<ZoneFit> = {}): ZoneFit {
   return { zone, nodes: 2, fittingNodes, fittingAlone: fittingNodes, reasons: [], ...change };
@@ -56,7 +56,7 @@ describe('the zone of the new volume is', () => {
   ])('told with a warning where the one that was asked for %s', (_title, fits, warning) => {
     const expected = warning === null ? null : expect.stringContaining(warning);
     expect(chooseZone(fits, 'a', 'b')).toMatchObject({ warning: expected });
-    expect(zoneOfVolume(fits, 'b', null)).toMatchObject({ zone: 'b', warning: expected });
+    expect(keepVolumeZone(fits, 'b', null)).toMatchObject({ zone: 'b', warning: expected });
   });
 
   it.each<[string, readonly ZoneFit[], string | null, string | null, boolean]>([
@@ -83,13 +83,13 @@ describe('the zone of the new volume is', () => {
   });
 
   it('where the volume lies that is bound again, whatever was asked for', () => {
-    expect(zoneOfVolume([zoneWith('a', 1)], 'a', 'b')).toMatchObject({
+    expect(keepVolumeZone([zoneWith('a', 1)], 'a', 'b')).toMatchObject({
       zone: 'a',
       moved: false,
       warning: expect.stringContaining('cannot move to b'),
     });
-    expect(zoneOfVolume([zoneWith('a', 1)], 'a', 'a')).toMatchObject({ warning: null });
-    expect(zoneOfVolume([zoneWith('b', 1)], 'a', null)).toMatchObject({
+    expect(keepVolumeZone([zoneWith('a', 1)], 'a', 'a')).toMatchObject({ warning: null });
+    expect(keepVolumeZone([zoneWith('b', 1)], 'a', null)).toMatchObject({
       warning: expect.stringContaining('in a takes'),
     });
   });

@@ -4,7 +4,7 @@ import { clustersOf } from '../../../../../../contracts/cluster-tags.ts';
 import { autoModeDriver, ebsDriver } from '../../../../../../contracts/ebs-driver.ts';
 import {
   type NewVolumeFacts,
-  newVolume,
+  planNewVolume,
 } from '../../../../../../workflows/scenarios/volume-rebind/ebs/assemble-volume.ts';
 import { classParameters } from '../../../../../../workflows/shared/volumes/class-parameters.ts';
 import { newVolumeObject } from '../../../../../../workflows/shared/volumes/volume-object.ts';
@@ -100,7 +100,7 @@ describe('a volume that is made in place of the EBS driver', () => {
       { old: oldVolume({ type: 'gp3', iops: 5000 }) },
     ],
   ])('%s', (_title, parameters, expected, change) => {
-    expect(newVolume(facts(parameters, change)).volume).toMatchObject(expected);
+    expect(planNewVolume(facts(parameters, change)).volume).toMatchObject(expected);
   });
 
   it.each<[string, Record<string, string>, Record<string, string>, Partial<NewVolumeFacts>?]>([
@@ -148,7 +148,7 @@ describe('a volume that is made in place of the EBS driver', () => {
       },
     ],
   ])('carries %s', (_title, parameters, expected, change) => {
-    expect(newVolume(facts(parameters, change)).volume.tags).toMatchObject(expected);
+    expect(planNewVolume(facts(parameters, change)).volume.tags).toMatchObject(expected);
   });
 
   it.each([ebsDriver, autoModeDriver])(
@@ -158,7 +158,7 @@ describe('a volume that is made in place of the EBS driver', () => {
         ...{ team: 'orders', KubernetesCluster: 'north', 'kubernetes.io/cluster/north': 'owned' },
         ...{ 'eks:eks-cluster-name': 'north', 'eks:cluster-name': 'north', 'ebs.csi.aws.com/cluster-name': 'north' },
       };
-      const { volume } = newVolume(facts({}, { driver, clusterNames: ['prod'], snapshot: { ...snapshot, tags } }));
+      const { volume } = planNewVolume(facts({}, { driver, clusterNames: ['prod'], snapshot: { ...snapshot, tags } }));
       expect(volume.tags).toMatchObject({
         team: 'orders',
         'kubernetes.io/cluster/prod': 'owned',
@@ -186,14 +186,14 @@ describe('a volume that is made in place of the EBS driver', () => {
     ['a guessed name of the cluster of Auto Mode', {}, 'it becomes prod', { driver: autoModeDriver }],
     ['slow first reads', {}, 'first reads of the new volume are slow'],
   ])('warns of %s', (_title, parameters, expected, change) => {
-    expect(newVolume(facts(parameters, change)).warnings.join('\n')).toContain(expected);
+    expect(planNewVolume(facts(parameters, change)).warnings.join('\n')).toContain(expected);
   });
 
   it('warns of nothing where all is as the driver does it', () => {
     const known = { type: 'io2', iops: '1000', volumeInitializationRate: '200' };
-    expect(newVolume(facts(known)).warnings).toEqual([]);
+    expect(planNewVolume(facts(known)).warnings).toEqual([]);
     const old = oldVolume({ type: 'io2', iops: 1000 }, { 'eks:eks-cluster-name': 'shop' });
-    expect(newVolume(facts(known, { driver: autoModeDriver, old })).warnings).toEqual([]);
+    expect(planNewVolume(facts(known, { driver: autoModeDriver, old })).warnings).toEqual([]);
   });
 });
 

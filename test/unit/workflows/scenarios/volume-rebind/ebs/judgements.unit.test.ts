@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { VolumeFacts, VolumeShape, VolumeState } from '../../../../../../activities/aws/ec2/contract.ts';
 import type { Consumer } from '../../../../../../activities/kubernetes/workloads/contract.ts';
-import { judgeLoss } from '../../../../../../workflows/scenarios/volume-rebind/ebs/source-choice.ts';
+import { classifyLoss } from '../../../../../../workflows/scenarios/volume-rebind/ebs/source-choice.ts';
 import { quiesce } from '../../../../../../workflows/scenarios/volume-rebind/quiesce.ts';
-import { wantedShape } from '../../../../../../workflows/shared/volumes/volume-shape.ts';
+import { planVolumeShape } from '../../../../../../workflows/shared/volumes/volume-shape.ts';
 
 function volume(state: VolumeState): VolumeFacts {
   return {
@@ -34,11 +34,11 @@ describe('a volume is', () => {
     ['creating', 'us-east-1a', 'unknown'],
     ['unknown', 'us-east-1a', 'unknown'],
   ])('judged by its state %s in %s: %3$s', (state, zone, expected) => {
-    expect(judgeLoss(volume(state), zone).kind).toBe(expected);
+    expect(classifyLoss(volume(state), zone).kind).toBe(expected);
   });
 
   it('unknown when nothing tells which one it was', () => {
-    expect(judgeLoss(null, null).kind).toBe('unknown');
+    expect(classifyLoss(null, null).kind).toBe('unknown');
   });
 });
 
@@ -50,7 +50,7 @@ const old: VolumeShape = {
   encrypted: true,
   kmsKeyId: 'key',
 };
-const snapshot = { sizeGiB: 10, encrypted: false, kmsKeyId: null } as Parameters<typeof wantedShape>[0]['snapshot'];
+const snapshot = { sizeGiB: 10, encrypted: false, kmsKeyId: null } as Parameters<typeof planVolumeShape>[0]['snapshot'];
 const claim = { accessModes: ['ReadWriteOnce'], volumeMode: 'Filesystem' } as const;
 const plain = { snapshot, old: null, storageClass: null, requestBytes: null, capacityBytes: null, claim };
 
@@ -60,7 +60,7 @@ function storageClass(parameters: Record<string, string>) {
 
 describe('the new volume has', () => {
   it('type, performance, size and key of the old one where EC2 still describes it', () => {
-    expect(wantedShape({ ...plain, old, storageClass: storageClass({ type: 'gp3' }) })).toMatchObject({
+    expect(planVolumeShape({ ...plain, old, storageClass: storageClass({ type: 'gp3' }) })).toMatchObject({
       type: 'io2',
       iops: 5000,
       sizeGiB: 50,
@@ -70,7 +70,7 @@ describe('the new volume has', () => {
   });
 
   it('no IOPS of its own where they follow from the size', () => {
-    expect(wantedShape({ ...plain, old: { ...old, type: 'gp2', iops: 150 } })).toMatchObject({
+    expect(planVolumeShape({ ...plain, old: { ...old, type: 'gp2', iops: 150 } })).toMatchObject({
       type: 'gp2',
       iops: null,
     });
@@ -78,7 +78,7 @@ describe('the new volume has', () => {
 
   it('what the storage class says, in whatever case', () => {
     const parameters = { Type: 'gp3', IOPS: '4000', throughput: '250', encrypted: 'true', kmskeyid: 'arn' };
-    expect(wantedShape({ ...plain, storageClass: storageClass(parameters) })).toMatchObject({
+    expect(planVolumeShape({ ...plain, storageClass: storageClass(parameters) })).toMatchObject({
       type: 'gp3',
       iops: 4000,
       throughputMiBps: 250,
@@ -93,11 +93,11 @@ describe('the new volume has', () => {
       requestBytes: 20 * 1024 ** 3,
       storageClass: storageClass({ type: 'io1', iopsPerGB: '50' }),
     };
-    expect(wantedShape(asked)).toMatchObject({ iops: 1000, sizeGiB: 20 });
+    expect(planVolumeShape(asked)).toMatchObject({ iops: 1000, sizeGiB: 20 });
   });
 
   it('gp3 for want of anything else, at least as large as the snapshot', () => {
-    expect(wantedShape(plain)).toMatchObject({
+    expect(planVolumeShape(plain)).toMatchObject({
       type: 'gp3',
       iops: null,
       sizeGiB: 10,
@@ -108,7 +108,7 @@ describe('the new volume has', () => {
 
   it('encryption when the snapshot is encrypted, whatever the class says', () => {
     const encrypted = { ...snapshot, encrypted: true, kmsKeyId: 'snap-key' };
-    const { encrypted: is, kmsKeyId } = wantedShape({
+    const { encrypted: is, kmsKeyId } = planVolumeShape({
       ...plain,
       snapshot: encrypted,
       storageClass: storageClass({ encrypted: 'false' }),

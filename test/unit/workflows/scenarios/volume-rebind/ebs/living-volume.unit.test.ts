@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { VolumeCandidate } from '../../../../../../activities/aws/ec2/contract.ts';
 import type { VolumeUser, VolumeUsers } from '../../../../../../activities/kubernetes/volumes/contract.ts';
 import type { VolumeRebindInput } from '../../../../../../workflows/scenarios/volume-rebind/contract.ts';
-import { pvNamesOf } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-volume.ts';
+import { listTaggedPvNames } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-volume.ts';
 import type { RebindFacts } from '../../../../../../workflows/scenarios/volume-rebind/model.ts';
 import {
   alive,
@@ -272,7 +272,7 @@ describe('the PersistentVolume that a volume was made for', () => {
     [{ Name: 'old kubernetes-dynamic-pvc-1', CSIVolumeName: '' }, []],
     [{}, []],
   ])('is told by its tags %j', (tags, names) => {
-    expect(pvNamesOf({ tags })).toEqual(names);
+    expect(listTaggedPvNames({ tags })).toEqual(names);
   });
 });
 

@@ -2,11 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate, VolumeCandidate } from '../../../../../../activities/aws/ec2/contract.ts';
 import type { VolumeUser, VolumeUsers } from '../../../../../../activities/kubernetes/volumes/contract.ts';
-import { exclusivity, stillHeld } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-source.ts';
 import {
-  cameBackEmpty,
-  orBindVolume,
-  otherVolumes,
+  checkExclusivity,
+  describeHeldWorkloads,
+} from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-source.ts';
+import {
+  explainIfRecreatedEmpty,
+  listOtherVolumes,
+  suggestOtherVolumes,
 } from '../../../../../../workflows/scenarios/volume-rebind/ebs/other-volumes.ts';
 import { alive, claim, cluster, consumer, living, none, searched, snapshot, usual } from '../rebind-facts.ts';
 
@@ -55,7 +58,7 @@ describe('a volume', () => {
       free(expect.stringMatching(/: a, b, c\)$/)),
     ],
   ])('%s', (_title, volume, users, expected) => {
-    expect(exclusivity(volume, users, 'pvc-1')).toEqual(expected);
+    expect(checkExclusivity(volume, users, 'pvc-1')).toEqual(expected);
   });
 
   it.each([
@@ -66,7 +69,10 @@ describe('a volume', () => {
     ['Retain', /^PersistentVolume rescued, which is Released; .*: kubectl delete pv rescued$/],
   ])('that a released object of policy %s stands for is freed without being deleted', (reclaimPolicy, by) => {
     const objects = [{ ...user, phase: 'Released', reclaimPolicy }];
-    expect(exclusivity(alive, { ...nobody, objects }, null)).toEqual({ kind: 'taken', by: expect.stringMatching(by) });
+    expect(checkExclusivity(alive, { ...nobody, objects }, null)).toEqual({
+      kind: 'taken',
+      by: expect.stringMatching(by),
+    });
   });
 });
 
@@ -74,14 +80,14 @@ describe('a workload that an ended recovery left', () => {
   const heldBy = ['volume-rebind/prod/production/data-db-0'];
 
   it('is nothing to speak of where none is held', () => {
-    expect(stillHeld([consumer])).toBe('');
+    expect(describeHeldWorkloads([consumer])).toBe('');
   });
 
   it('is put back by its replicas, or resumed where it has none, and so is what was paused for it', () => {
     const application = { kind: 'Application', namespace: 'argocd', name: 'shop' };
     const job = { ...consumer, kind: 'CronJob', name: 'nightly', replicas: null, heldBy };
     const set = { ...consumer, heldBy, reconcilers: [application] } as unknown as typeof consumer;
-    const [, first, second] = stillHeld([set, consumer, job as typeof consumer]).split('. But ');
+    const [, first, second] = describeHeldWorkloads([set, consumer, job as typeof consumer]).split('. But ');
     expect(first).toMatch(
       /^StatefulSet production\/db .*"spec":\{"replicas":1\}\}', then resume Application argocd\/shop$/,
     );
@@ -92,7 +98,7 @@ describe('a workload that an ended recovery left', () => {
 describe('other volumes with the name of the claim', () => {
   const found = (...candidates: VolumeCandidate[]) => ({ ...usual, ...searched(...candidates) });
   const ids = (...candidates: VolumeCandidate[]) =>
-    otherVolumes(found(...candidates), 'vol-01').map((one) => one.volumeId);
+    listOtherVolumes(found(...candidates), 'vol-01').map((one) => one.volumeId);
 
   it('are those that more than the operator connects with it, without its own, and at most five', () => {
     const named = living('vol-3', { matches: ['named'] });
@@ -102,9 +108,13 @@ describe('other volumes with the name of the claim', () => {
   });
 
   it('are offered with a refusal, as what they are', () => {
-    expect(orBindVolume(found(), null)).toBe('');
-    expect(orBindVolume(found(living('vol-2')), null)).toMatch(/^\. But vol-2 \(.*\) exists and carries the name/);
-    expect(orBindVolume(found(living('vol-2'), living('vol-3')), null)).toMatch(/\), vol-3 \(.*\) exist and carry/);
+    expect(suggestOtherVolumes(found(), null)).toBe('');
+    expect(suggestOtherVolumes(found(living('vol-2')), null)).toMatch(
+      /^\. But vol-2 \(.*\) exists and carries the name/,
+    );
+    expect(suggestOtherVolumes(found(living('vol-2'), living('vol-3')), null)).toMatch(
+      /\), vol-3 \(.*\) exist and carry/,
+    );
   });
 });
 
@@ -112,7 +122,9 @@ describe('a claim came back empty', () => {
   const created = { ...cluster, claim: { ...claim, createdAt: '2026-01-01T00:00:00Z' } };
   const taken = (startedAt: string, volumeId: string): SnapshotCandidate => ({ ...snapshot, startedAt, volumeId });
   const told = (...candidates: SnapshotCandidate[]) =>
-    cameBackEmpty({ ...usual, cluster: created, ec2Volume: alive, ec2Snapshots: { ...none, candidates } }, ['prod']);
+    explainIfRecreatedEmpty({ ...usual, cluster: created, ec2Volume: alive, ec2Snapshots: { ...none, candidates } }, [
+      'prod',
+    ]);
 
   it('where a snapshot of another volume is older than the claim', () => {
     expect(told(taken('2025-12-31T00:00:00Z', 'vol-09'))).toMatch(/with force and snapshotId snap-1$/);

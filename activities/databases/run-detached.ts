@@ -1,0 +1,82 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+
+const runner = readFileSync(new URL('./scripts/detached.sh', import.meta.url), 'utf8');
+
+/** Wait per exec. The API server closes an exec that is idle for 5 minutes. */
+const waitSeconds = 20;
+const execSeconds = 60;
+const pauseMs = 1_000;
+/** A script that dies without a result is restarted once: the container may have run out of memory briefly. */
+const maxLostRuns = 2;
+
+export interface DetachedScript {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string | null;
+  /** Stable across retries and worker restarts. */
+  readonly id: string;
+  readonly script: string;
+  /** Names, numbers and queries; never a credential. */
+  readonly args: readonly string[];
+}
+
+export type DetachedResult =
+  | { readonly kind: 'done'; readonly exitCode: number; readonly text: string }
+  | { readonly kind: 'unknown'; readonly why: string };
+
+/** A short id that is safe in a path. */
+export function createExecutionId(recoveryId: string, ...parts: readonly string[]): string {
+  return createHash('sha256')
+    .update(JSON.stringify([recoveryId, ...parts]))
+    .digest('hex')
+    .slice(0, 24);
+}
+
+/**
+ * Runs a script in a pod and waits for its result, across dropped connections. After a disconnect it attaches to the
+ * script again. At the deadline the result is unknown.
+ */
+export async function runDetached(
+  cluster: KubernetesPort,
+  { namespace, pod, container, id, script, args }: DetachedScript,
+  pace: ActivityRuntime,
+  until: number,
+): Promise<DetachedResult> {
+  const command = ['sh', '-c', runner, 'rekindle-check', id, String(waitSeconds), script, ...args];
+  let lost = 0;
+  let why = 'no connection brought a status';
+  for (;;) {
+    const left = Math.max(1, Math.ceil((until - pace.now()) / 1000));
+    const limitSeconds = Math.min(left, execSeconds);
+    try {
+      const outcome = await cluster.exec({ namespace, pod, container, command, limitSeconds, signal: pace.signal() });
+      if (outcome.status === 'failure')
+        return { kind: 'unknown', why: `its container has no shell (${outcome.exitCode})` };
+      const answer = outcome.status === 'success' ? parseRunnerOutput(outcome.stdout) : 'silent';
+      if (typeof answer === 'object') return answer;
+      if (answer === 'lost') lost += 1;
+      if (lost >= maxLostRuns) return { kind: 'unknown', why: 'it ended without an answer, twice' };
+      why = answer === 'running' ? 'it still runs' : (outcome.reason ?? 'its answer was cut off');
+    } catch (error) {
+      // Keep trying while the pod is being replaced or the API server is unreachable.
+      if (!(error instanceof RekindleError) || !(error.retryable || error.code === 'not-found')) throw error;
+      why = error.message;
+    }
+    if (pace.now() + pauseMs >= until) return { kind: 'unknown', why: `no answer in time: ${why}` };
+    pace.report(`check in ${namespace}/${pod}: ${why}`);
+    await pace.sleep(pauseMs);
+  }
+}
+
+/** Parses the runner's output. `silent`: the sentinel line is missing. */
+function parseRunnerOutput(stdout: string): DetachedResult | 'running' | 'lost' | 'silent' {
+  const [state, ...lines] = stdout.trimEnd().split('\n');
+  if (state === 'running' || state === 'lost') return state;
+  const exitCode = /^end (\d{1,3})$/.exec(lines.at(-1) ?? '')?.[1];
+  if (state !== 'done' || exitCode === undefined) return 'silent';
+  return { kind: 'done', exitCode: Number(exitCode), text: lines.slice(0, -1).join('\n') };
+}

@@ -1,0 +1,213 @@
+import pLimit from 'p-limit';
+
+import { groupBy } from '../../../lib/objects.ts';
+import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
+import type { RunMessage } from '../../velero/api/results.ts';
+import type { FailedObject, PlannedObject } from '../core/contract.ts';
+import type { LiveKinds } from '../core/live-kinds.ts';
+import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
+import { nameOf } from '../core/saved-objects.ts';
+import { type CreatedContext, explainNotCompared, findLostFields } from '../plan/created-object.ts';
+import { ownerPath } from '../plan/definitions.ts';
+import { matchesModifier } from '../transform/prepare-object.ts';
+import { finishedReason } from '../transform/skipped-objects.ts';
+
+/** The number of kinds read concurrently. */
+const kindsAtOnce = 6;
+
+export interface VerificationSources {
+  readonly planned: readonly PlannedObject[];
+  readonly savedOf: SavedOf;
+  readonly messages: MessageIndex;
+  readonly live: LiveKinds;
+  readonly context: CreatedContext;
+}
+
+/** Compares each planned object with the live cluster. */
+export async function verifyObjects(sources: VerificationSources) {
+  const meant = groupBy(
+    sources.planned.filter(({ action }) => action !== 'leave'),
+    ({ resource }) => resource,
+  );
+  const heldOwners = new Set(
+    sources.planned.flatMap(({ heldBack, why, namespace, kind, name }) =>
+      heldBack || why === finishedReason ? `${namespace ?? ''} ${ownerPath}[${kind} ${name}]` : [],
+    ),
+  );
+  const limited = pLimit(kindsAtOnce);
+  const judged = await Promise.all(
+    [...meant].map(([resource, group]) =>
+      limited(() =>
+        sources.live.judge(resource, group, (planned, found) => verifyObject(planned, found, sources, heldOwners)),
+      ),
+    ),
+  );
+  const all = judged.flat();
+  const uncompared = new Map<string, number>();
+  for (const { notCompared: what } of all) if (what !== null) uncompared.set(what, (uncompared.get(what) ?? 0) + 1);
+  const fine = all.filter(({ failure }) => failure === null);
+  const asSaved = fine.filter(({ same }) => same).length;
+  return {
+    ...{ restored: fine.length - asSaved, asSaved, left: sources.planned.length - all.length },
+    withoutOwner: all.filter(({ ownerLost }) => ownerLost).length,
+    failures: all.flatMap(({ failure }) => failure ?? []),
+    uncompared: [...uncompared].map(([what, count]) => `${count} ${what}`).sort(),
+  };
+}
+
+function verifyObject(
+  object: PlannedObject,
+  found: SavedObject['object'] | null,
+  { savedOf, context, messages, live }: VerificationSources,
+  heldOwners: ReadonlySet<string>,
+) {
+  const kept = savedOf(object);
+  const paths = found === null || kept === undefined ? [] : findDifferences(object, found, kept, context);
+  // An owner that was held back, or left out as finished, is not lost.
+  const differs = paths.filter((path) => !heldOwners.has(`${object.namespace} ${path}`) && !heldOwners.has(` ${path}`));
+  const failure = describeFailure(object, found !== null, differs, messages(object), live.silence(object.resource));
+  const why = found === null || kept === undefined ? 'under another name' : explainNotCompared(kept, found, context);
+  return {
+    failure,
+    same: object.action === 'same',
+    ownerLost: differs.some((path) => path.startsWith(ownerPath)),
+    notCompared: failure !== null || why === null ? null : `${object.kind} ${why}`,
+  };
+}
+
+function findDifferences(
+  { action, resource }: PlannedObject,
+  found: SavedObject['object'],
+  kept: SavedObject,
+  created: CreatedContext,
+): string[] {
+  // Modified objects and existing namespaces may have additional fields.
+  const isOwn = resource === 'namespaces' || matchesModifier(kept, created);
+  if (action === 'create' || action === 'recreate' || isOwn) return findLostFields(kept, found, created);
+  return differences(comparable(resource, kept.object, created.mapping), comparable(resource, found));
+}
+
+/** Null if the object matches the plan. */
+export function describeFailure(
+  planned: PlannedObject,
+  there: boolean,
+  differs: readonly string[],
+  messages: readonly RunMessage[],
+  silence: string | null = null,
+): FailedObject | null {
+  const object = nameOf(planned);
+  const said = messages.find(({ text, namespace, object: about }) =>
+    about === undefined
+      ? (namespace === null || namespace === planned.namespace) && mentions(text, planned.name)
+      : about === object,
+  );
+  const told = said === undefined ? '' : `; ${said.object === undefined ? 'Velero: ' : ''}${vendorMessage(said.text)}`;
+  switch (planned.action) {
+    case 'keep':
+      if (planned.shared) {
+        return {
+          object,
+          reason: `it is ${planned.namespace === null ? 'cluster-scoped' : 'outside the copy'} and shared with the original namespace, so the copy does not change it: ${describeDifferences(planned)}`,
+          next: `If the copy needs it, create a separate ${planned.kind} under another name. Changing this one would affect the original namespace.`,
+        };
+      }
+      return {
+        object,
+        reason: `kept as it is, by the policy: ${describeDifferences(planned)}`,
+        next:
+          planned.resource === 'namespaces'
+            ? `Set them by hand, as \`kubectl label namespace ${planned.name}\` does; the backup has the values.`
+            : 'Start again with existing "update" or "recreate" where the saved state is wanted.',
+      };
+    case 'conflict':
+      return {
+        object,
+        reason: `${planned.why ?? 'it cannot be changed'}: ${describeDifferences(planned)}`,
+        next: 'Change it by hand, or start again with existing "recreate" once nothing that the reason names prevents its deletion.',
+      };
+    case 'unserved':
+      return {
+        object,
+        reason: planned.why ?? 'its kind is not served',
+        next: 'Install what defines the kind, in the API version that the backup has, then start again. Or run `velero backup download`, convert the manifest and apply it.',
+      };
+    default:
+      if (silence !== null) {
+        return {
+          object,
+          reason: `it could not be looked at: ${vendorMessage(silence)}`,
+          next: 'Bring back what serves its kind (`kubectl get apiservices`), then look at it by hand.',
+        };
+      }
+      if (!there) {
+        return {
+          object,
+          reason: `it is not in the cluster${told}`,
+          next: 'Fix what the reason names, then start again: what is there already is left as it is.',
+        };
+      }
+      if (differs.length > 0 && differs.every((path) => path.startsWith(ownerPath))) {
+        return {
+          object,
+          reason: `it has lost its owner: ${differs.slice(0, 5).join(', ')}`,
+          next: 'Write the reference again with the new uid of the owner, or let its operator make the object again; else it outlives its owner, and the operator may refuse it.',
+        };
+      }
+      if (differs.length > 0) {
+        return {
+          object,
+          reason: `it differs from the saved one in ${differs.slice(0, 5).join(', ')}${told}`,
+          next: 'Compare it by hand; something else may write these fields.',
+        };
+      }
+      if (said?.incomplete) {
+        return {
+          object,
+          reason: `it is not complete${told}`,
+          next: 'Write by hand what the reason names; the backup has it.',
+        };
+      }
+      return null;
+  }
+}
+
+function describeDifferences({ differs = [], why }: PlannedObject): string {
+  return differs.length === 0 ? (why ?? 'it differs') : `differs in ${differs.slice(0, 5).join(', ')}`;
+}
+
+/** Velero's messages refer to an object by its bare name. */
+export function mentions(text: string, name: string): boolean {
+  const quoted = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  return new RegExp(`(^|[^a-z0-9.-])${quoted}($|[^a-z0-9.-]|\\.($|\\s))`).test(text);
+}
+
+/** The messages that may concern an object: the direct engine's first, then Velero's. */
+export type MessageIndex = (planned: PlannedObject) => readonly RunMessage[];
+
+/**
+ * A quota or policy can reject thousands of objects. Scanning all messages per object would block heartbeats for
+ * minutes, so Velero's are indexed by word and looked up by the rarest word of the name.
+ */
+export function indexMessages(messages: readonly RunMessage[]): MessageIndex {
+  const byKey = new Map<string, RunMessage[]>();
+  for (const message of messages) {
+    // `Kind namespace/name` contains a space, so it never collides with a word.
+    for (const key of message.object === undefined ? wordsOf(message.text) : [message.object]) {
+      const known = byKey.get(key) ?? [];
+      known.push(message);
+      byKey.set(key, known);
+    }
+  }
+  const ofVelero = messages.filter(({ object }) => object === undefined);
+  return (planned) => {
+    const rarest = wordsOf(planned.name)
+      .map((word) => byKey.get(word) ?? [])
+      .reduce((fewest, found) => (found.length < fewest.length ? found : fewest), ofVelero);
+    return [...(byKey.get(nameOf(planned)) ?? []), ...rarest];
+  };
+}
+
+function wordsOf(text: string): string[] {
+  return [...new Set(text.match(/[a-z0-9-]+/g))];
+}

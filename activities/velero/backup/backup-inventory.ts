@@ -1,0 +1,123 @@
+import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../kubernetes/api/objects.ts';
+import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import { listClaimsAndVolumes, sourceOf } from '../../kubernetes/volumes/volume-state.ts';
+import type { BackupObject } from '../api/objects.ts';
+import { veleroKinds } from '../api/objects.ts';
+import { backupSummary } from '../api/translate.ts';
+import type { BackedBy, BackupInventory, KeepCopiesInput, SavedVolume, ScopeClaim } from './contract.ts';
+import type { ScheduleObject } from './objects.ts';
+import { backupKinds } from './objects.ts';
+import { policyLabel, summarizeSchedule, toListedBackup } from './translate.ts';
+
+const componentLabel = 'app.kubernetes.io/component';
+
+/**
+ * Only this many of the newest backups are considered. A namespace whose last backup is older counts as not covered.
+ */
+const maxBackups = 100;
+
+/**
+ * Reads a cluster's namespaces, PVCs, schedules and backups. `veleroNamespace` is null without Velero. `now` is in
+ * milliseconds since the epoch.
+ */
+export async function readBackupInventory(
+  cluster: KubernetesPort,
+  veleroNamespace: string | null,
+  now: number,
+  signal: AbortSignal,
+): Promise<BackupInventory> {
+  const ofVelero = async <T extends KubernetesObject>(kind: Kind): Promise<readonly T[]> =>
+    veleroNamespace === null ? [] : cluster.list<T>(kind, { namespace: veleroNamespace }, signal);
+  const [namespaces, { claims, volumes }, pods, schedules, backups] = await Promise.all([
+    cluster.list<KubernetesObject>(kinds.namespace, {}, signal),
+    listClaimsAndVolumes(cluster, {}, signal),
+    cluster.list<Pod>(kinds.pod, { fieldSelector: 'status.phase=Running' }, signal),
+    ofVelero<ScheduleObject>(backupKinds.schedule),
+    ofVelero<BackupObject>(veleroKinds.backup),
+  ]);
+  const byName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
+  const mounted = new Set(pods.flatMap(mountedClaims));
+  return {
+    namespaces: namespaces.map(({ metadata: { name } }) => name).sort(),
+    claims: claims.map((claim) => scopeClaim(claim, byName, mounted)).sort(byPath),
+    schedules: schedules.map((schedule) => summarizeSchedule(schedule, backups, now)),
+    backups: backups
+      .map(toListedBackup)
+      .sort((one, other) => (other.startedAt ?? '').localeCompare(one.startedAt ?? ''))
+      .slice(0, maxBackups),
+  };
+}
+
+function mountedClaims({ metadata: { namespace }, spec }: Pod): string[] {
+  return (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) =>
+    claim === undefined ? [] : [`${namespace}/${claim.claimName}`],
+  );
+}
+
+function scopeClaim(
+  { metadata, spec, status }: PersistentVolumeClaim,
+  volumes: ReadonlyMap<string, PersistentVolume>,
+  mounted: ReadonlySet<string>,
+): ScopeClaim {
+  const { name, namespace = '' } = metadata;
+  const volume = volumes.get(spec.volumeName ?? '');
+  return {
+    namespace,
+    name,
+    phase: status?.phase ?? 'Pending',
+    createdAt: metadata.creationTimestamp ?? null,
+    component: metadata.labels?.[componentLabel] ?? null,
+    volume: volume === undefined ? null : { name: volume.metadata.name, backedBy: backedBy(volume) },
+    mounted: mounted.has(`${namespace}/${name}`),
+  };
+}
+
+function backedBy(volume: PersistentVolume): BackedBy {
+  return sourceOf(volume);
+}
+
+function byPath(one: ScopeClaim, other: ScopeClaim): number {
+  return `${one.namespace}/${one.name}`.localeCompare(`${other.namespace}/${other.name}`);
+}
+
+/** The recovery that last extended the backup's expiry. */
+const keptAnnotation = 'rekindle.io/kept-by';
+/** About a day of hourly backups, each of which costs a download. Previously extended backups are always read. */
+const maxBackupsRead = 25;
+
+/**
+ * Extends the expiry of the policy's backups that hold a PVC's last good copy. Velero deletes a backup at
+ * `status.expiration` even if no newer one replaces it.
+ */
+export async function keepLastCopies(
+  cluster: KubernetesPort,
+  { veleroNamespace: namespace, policy, whole, claims, newest, until, recoveryId }: KeepCopiesInput,
+  volumesOf: (backup: string) => Promise<readonly SavedVolume[]>,
+): Promise<string[]> {
+  const listed = await cluster.list<BackupObject>(veleroKinds.backup, {
+    namespace,
+  });
+  const backups = listed
+    .filter(({ metadata }) => metadata.labels?.[policyLabel] === policy)
+    .map((one) => ({ ...backupSummary(one), keptBefore: keptAnnotation in (one.metadata.annotations ?? {}) }))
+    .filter(({ name, phase }) => name !== newest && ['Completed', 'PartiallyFailed'].includes(phase))
+    .sort((one, other) => (other.startedAt ?? '').localeCompare(one.startedAt ?? ''));
+  const lastWhole = whole ? backups.find(({ phase }) => phase === 'Completed') : undefined;
+  const lacking = new Set(claims);
+  const kept: string[] = [];
+  for (const [index, backup] of backups.entries()) {
+    const { name, uid, expiresAt, keptBefore } = backup;
+    const volumes = lacking.size > 0 && (index < maxBackupsRead || keptBefore) ? await volumesOf(name) : [];
+    const held = volumes.filter((one) => one.succeeded && lacking.delete(`${one.namespace}/${one.claim}`));
+    if (held.length === 0 && backup !== lastWhole) continue;
+    const early = expiresAt !== null && Date.parse(expiresAt) < Date.parse(until);
+    const body = {
+      metadata: { annotations: { [keptAnnotation]: recoveryId } },
+      ...(early && { status: { expiration: until } }),
+    };
+    await cluster.patch(veleroKinds.backup, { namespace, name }, body, { uid });
+    kept.push(name);
+  }
+  return kept;
+}

@@ -1,0 +1,87 @@
+/**
+ * Moves a staged volume out of the scratch namespace, or deletes it. Invariants:
+ * 1. The patch that assigns it to the real PVC also sets `Retain`.
+ * 2. `Delete` is set only on a volume that was provisioned for the scratch PVC and still belongs to it.
+ */
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { formerPolicyAnnotation, getRecoveryId } from '../kubernetes/api/annotations.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import type { KubernetesPort, MergePatch } from '../kubernetes/api/port.ts';
+import { retainPatch } from '../kubernetes/volumes/reclaim-policy.ts';
+import { reboundPatch } from '../kubernetes/volumes/swap-volume.ts';
+import { waitWorkloadQuiet } from '../kubernetes/volumes/waits.ts';
+import { poll } from '../runtime/polling.ts';
+import { excludeFromBackupLabel, type StagingContext, stagingRef } from './context.ts';
+import type { MoveVolumeInput, StagingTarget } from './contract.ts';
+
+/** Per activity attempt. */
+const limitSeconds = 90;
+
+export async function moveVolume({ port, pace }: StagingContext, input: MoveVolumeInput): Promise<string> {
+  const { claim: name, volumeName, to } = input;
+  const pod = stagingRef(input);
+  const [from, namespace] = to === 'claim' ? [pod.namespace, input.namespace] : [input.namespace, pod.namespace];
+  const target = `claim ${namespace}/${name}`;
+  if (to === 'claim') {
+    await port.remove(kinds.pod, pod);
+    await waitWorkloadQuiet(
+      port,
+      { ...input, namespace: from, volumeName: null, completedPodsCount: false, limitSeconds },
+      pace,
+    );
+  }
+  const claim = await port.read(kinds.claim, { namespace, name }, pace.signal());
+  if (claim === null || (to === 'claim' && getRecoveryId(claim) !== input.recoveryId))
+    throw new RekindleError('drifted', `${target} is not the one that this recovery created`);
+  const { uid = '' } = claim.metadata;
+  const volume = await port.read<PersistentVolume>(kinds.volume, { name: volumeName }, pace.signal());
+  const { claimRef, persistentVolumeReclaimPolicy: policy = 'Retain' } = volume?.spec ?? {};
+  if (claimRef?.uid !== uid) {
+    if (volume === null || claimRef?.namespace !== from || claimRef.name !== name)
+      throw new RekindleError('drifted', `PersistentVolume ${volumeName} no longer belongs to claim ${from}/${name}`);
+    const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
+    await change(port, volume, {
+      ...retainPatch(input, former),
+      spec: {
+        persistentVolumeReclaimPolicy: to === 'claim' ? 'Retain' : former,
+        claimRef: { namespace, uid, resourceVersion: null },
+      },
+    });
+  }
+  await port.patch(kinds.claim, claim.metadata, reboundPatch(input.recoveryId), { uid });
+  const lost =
+    input.lostVolume === null
+      ? null
+      : await port.read<PersistentVolume>(kinds.volume, { name: input.lostVolume }, pace.signal());
+  if (lost !== null)
+    await change(port, lost, { metadata: { labels: { [excludeFromBackupLabel]: to === 'claim' ? 'true' : null } } });
+  return `${volumeName} belongs to ${target}`;
+}
+
+export async function removeStaging({ port, pace }: StagingContext, input: StagingTarget): Promise<readonly string[]> {
+  const { namespace: name } = stagingRef(input);
+  await poll(pace, limitSeconds, 'not-yet', async () => {
+    const found = await port.read(kinds.namespace, { name }, pace.signal());
+    if (found === null) return { done: true };
+    if (getRecoveryId(found) !== input.recoveryId)
+      throw new RekindleError('drifted', `namespace ${name} was created by somebody else`);
+    const { uid = '', deletionTimestamp } = found.metadata;
+    if (deletionTimestamp === undefined) await port.remove(kinds.namespace, { name }, { uid });
+    return { missing: `namespace ${name} is being deleted` };
+  });
+  const kept: string[] = [];
+  for (const volume of await port.list<PersistentVolume>(kinds.volume, {}, pace.signal())) {
+    const { claimRef, persistentVolumeReclaimPolicy: policy } = volume.spec;
+    if (claimRef?.namespace !== name || policy === 'Delete') continue;
+    if (volume.metadata.name === `pvc-${claimRef.uid}`)
+      await change(port, volume, { spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+    else kept.push(volume.metadata.name);
+  }
+  return kept;
+}
+
+function change(port: KubernetesPort, { metadata }: PersistentVolume, patch: MergePatch): Promise<unknown> {
+  const { uid = '', resourceVersion = '' } = metadata;
+  return port.patch(kinds.volume, metadata, patch, { uid, resourceVersion });
+}

@@ -1,0 +1,61 @@
+import { readEnvironment } from '../../config/environment/environment.ts';
+import { readRemoteServer } from '../../config/environment/server-environment.ts';
+import { loadSettings, type Settings } from '../../config/settings.ts';
+import {
+  type DeferredSummary,
+  listDeferredStarts,
+  summarizeDeferredStart,
+} from '../../server/alerts/deferred-starts.ts';
+import type { HistorySource, RecoverySource, Steerer } from '../recoveries/recovery-source.ts';
+import { Steering } from '../recoveries/steering.ts';
+import { RemoteRecoveries, RemoteSteering } from '../remote/remote-recoveries.ts';
+import { ServerClient } from '../remote/server-client.ts';
+import { withLocalHistory, withSession } from '../session.ts';
+import { UsageError } from './output.ts';
+
+export interface RecoveryBackend {
+  readonly recoveries: RecoverySource;
+  readonly history: HistorySource;
+  readonly steering: Steerer;
+  listDeferred(): Promise<readonly DeferredSummary[]>;
+}
+
+/** Runs `work` against `rekindle server` if one is configured, otherwise directly against Temporal. */
+export async function withRecoveries<T>(work: (reached: RecoveryBackend) => Promise<T>, given?: Settings): Promise<T> {
+  const server = readRemoteServer();
+  if (server === null) {
+    return withSession(({ recoveries, history, settings }) => {
+      const listDeferred = async () =>
+        (await listDeferredStarts(recoveries, settings.inventory)).map(summarizeDeferredStart);
+      return work({ recoveries, history, steering: new Steering(recoveries), listDeferred });
+    }, given);
+  }
+  const client = new ServerClient(server);
+  const recoveries = new RemoteRecoveries(client);
+  const listDeferred = async () =>
+    (await client.json<{ deferredStarts: DeferredSummary[] }>('/v1/deferred-starts')).deferredStarts;
+  return work({ recoveries, history: recoveries, steering: new RemoteSteering(client), listDeferred });
+}
+
+/** For commands that only read. Without a server they also work while Temporal is unreachable. */
+export function withHistory<T>(work: (history: HistorySource) => Promise<T>): Promise<T> {
+  const server = readRemoteServer();
+  return server === null
+    ? withLocalHistory(work, loadSettings())
+    : work(new RemoteRecoveries(new ServerClient(server)));
+}
+
+/** `--actor`, else REKINDLE_ACTOR, else user@host. */
+export function actorOf(option: string | undefined): string {
+  return requester(option, readEnvironment().actor).requestedBy;
+}
+
+/**
+ * The requester of a start. `actor` is set only if `--actor` was given, so that a conflict with the input is detected.
+ */
+export function requester(option: string | undefined, otherwise: string): { requestedBy: string; actor?: string } {
+  if (option === undefined) return { requestedBy: otherwise };
+  const actor = option.trim();
+  if (actor === '') throw new UsageError('--actor: got nothing, expected who acts, such as jo@example.com.');
+  return { requestedBy: actor, actor };
+}

@@ -1,0 +1,124 @@
+import type { approvalFor } from '../../config/approval.ts';
+import type { Progress } from '../../contracts/recovery/progress.ts';
+import type { Report } from '../../contracts/recovery/report.ts';
+import { exitCodes, leftRunning, type RecoveryStatus } from '../../contracts/recovery/result.ts';
+import { ClientError, isUnreadable } from '../recoveries/client-error.ts';
+import type { RunReader } from '../recoveries/recovery-source.ts';
+import { commands } from './commands.ts';
+import { type FollowLimits, follow, isTransient } from './follow.ts';
+import { type OutputOptions, printJson, printStderr, printText, styleOf } from './output.ts';
+import { createPainter, type Screen } from './painters.ts';
+import { printable } from './render/format.ts';
+import { renderResult } from './render/progress.ts';
+
+/** The worker that finished the recovery may be restarting. */
+const reportAttempts = 3;
+
+/** Follows a recovery, prints its result and sets the exit code. */
+export async function followToEnd(
+  recoveries: RunReader,
+  workflowId: string,
+  { output }: OutputOptions,
+  runId?: string,
+  limits: FollowLimits = {},
+): Promise<void> {
+  const json = output === 'json';
+  const stream = json ? process.stderr : process.stdout;
+  const leave = () => {
+    printStderr(`\nno longer followed; the recovery goes on. Follow it again: rekindle watch ${workflowId}`);
+    process.exit(130);
+  };
+  process.once('SIGINT', leave);
+  const screen = createScreen(stream);
+  const ended = await follow(recoveries, workflowId, createPainter(screen), runId, limits).catch((error: unknown) => {
+    if (error instanceof ClientError && error.code === 'failed') return error;
+    throw error;
+  });
+  process.off('SIGINT', leave);
+  const failure = ended instanceof ClientError ? ended : null;
+  const left = ended instanceof ClientError || ended.kind === 'ended' ? null : ended;
+  const result = ended instanceof ClientError || ended.kind === 'left' ? null : ended.result;
+  if (json) {
+    const report = await fetchReport(recoveries, workflowId, runId);
+    const ids = { workflowId, runId: runId ?? report?.runId ?? null };
+    printJson({
+      ...ids,
+      result,
+      report,
+      ...(left !== null && { left: left.why }),
+      ...(failure !== null && { error: failure.message }),
+    });
+  } else if (result !== null && screen.size() === null) {
+    printText(renderResult(printable(result), screen.style).join('\n'));
+  }
+  if (failure !== null) throw failure;
+  if (left === null) {
+    process.exitCode = exitCode(result?.status ?? null);
+    return;
+  }
+  const because = left.why === 'person' ? 'it waits for a person' : 'the time that --timeout gives is over';
+  printStderr(`\n${because}; the recovery goes on. Follow it: rekindle watch ${workflowId}`);
+  process.exitCode = leftRunning[left.why];
+}
+
+/** 1 for a run without a result. */
+export function exitCode(status: string | null): number {
+  return status !== null && Object.hasOwn(exitCodes, status) ? exitCodes[status as RecoveryStatus] : 1;
+}
+
+async function fetchReport(recoveries: RunReader, workflowId: string, runId?: string): Promise<Report | null> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await recoveries.report(workflowId, runId);
+    } catch (error) {
+      const attempts = isUnreadable(error) ? 1 : reportAttempts;
+      if (!isTransient(error) && !isUnreadable(error)) throw error;
+      if (attempt < attempts) continue;
+      printStderr(printable(`rekindle: without a report: ${error.message}`));
+      return null;
+    }
+  }
+}
+
+export function createScreen(stream: NodeJS.WriteStream): Screen {
+  return {
+    style: styleOf(stream),
+    size: () => (stream.isTTY === true ? { columns: stream.columns || 80, rows: stream.rows || 24 } : null),
+    write: (text) => stream.write(text),
+  };
+}
+
+// The Temporal of `rekindle run` exists only inside that command, so its advice cannot name `approve`, `show` or `worker`.
+
+const worksWithoutTemporal: readonly string[] = ['run', 'init', 'doctor', 'config', 'runbook', 'host-files'];
+const others = Object.keys(commands).filter((name) => !worksWithoutTemporal.includes(name));
+
+/** Matches a command that needs a Temporal service. */
+export const serviceCommand = new RegExp(`\\brekindle (?:${others.join('|')})\\b`);
+
+/** The message without the sentences and clauses that name such a command. */
+export function removeServiceCommands(message: string): string {
+  if (!serviceCommand.test(message)) return message;
+  const kept = message.split(/(?<=[.;])\s+/).filter((clause) => !serviceCommand.test(clause));
+  return kept.join(' ').replace(/;$/, '.');
+}
+
+/** A result or report with `run` in place of `start` in the commands that it advises. */
+export function withRunCommands<T>(value: T): T {
+  return JSON.parse(JSON.stringify(value).replaceAll(/\brekindle start (?=[a-z-]+ --cluster )/g, 'rekindle run ')) as T;
+}
+
+/** What to do about a recovery that `run` leaves waiting for an operator. */
+export function describeNextStep(
+  standstill: Progress['standstill'],
+  { requireProof, fourEyes }: Pick<ReturnType<typeof approvalFor>, 'requireProof' | 'fourEyes'>,
+): string {
+  const again = 'run the same command in a terminal';
+  if (standstill === 'paused') return `${again} to resume the recovery`;
+  if (standstill !== 'awaiting-approval') return `${again} to decide about the step`;
+  if (requireProof) {
+    return `\`run\` cannot approve a plan while the inventory sets approval.requireProof. To reject the plan, ${again}`;
+  }
+  if (fourEyes) return `a second operator must ${again}, with their own --actor, to approve or reject the plan`;
+  return `${again} to approve or reject the plan`;
+}

@@ -1,0 +1,72 @@
+import { createInterface } from 'node:readline/promises';
+import type { Decision, Progress } from '../../contracts/recovery/progress.ts';
+import { sanitizeLine } from '../../lib/sanitize.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import type { Steering } from '../recoveries/steering.ts';
+import { removeServiceCommands } from './outcome.ts';
+import { printStderr, styleOf } from './output.ts';
+import { printable } from './render/format.ts';
+import { renderPlan } from './render/progress.ts';
+
+/** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if nothing was sent. */
+export async function promptOperator(progress: Progress, steering: Steering, actor: string): Promise<boolean> {
+  if (process.stdin.isTTY !== true) return false;
+  const question = buildQuestion(progress, steering, actor);
+  if (question === null) return false;
+  printStderr(['', ...question.about].join('\n'));
+  const given =
+    (await promptLine(`\n${question.words} [${Object.keys(question.answers).join('/')}/later] `))?.toLowerCase() ?? '';
+  const send = Object.hasOwn(question.answers, given) ? question.answers[given] : undefined;
+  if (send === undefined) return false;
+  try {
+    printStderr(sanitizeLine(await send()));
+  } catch (error) {
+    // For example, a self-approval under the four-eyes policy.
+    if (!(error instanceof ClientError && error.code === 'rejected')) throw error;
+    printStderr(printable(removeServiceCommands(error.message)));
+    return false;
+  }
+  return true;
+}
+
+interface Question {
+  readonly about: readonly string[];
+  readonly words: string;
+  readonly answers: Readonly<Record<string, () => Promise<string>>>;
+}
+
+function buildQuestion(progress: Progress, steering: Steering, actor: string): Question | null {
+  const { standstill, plan, operatorRequest, workflowId } = progress;
+  const style = styleOf(process.stderr);
+  if (standstill === 'awaiting-approval' && plan !== null) {
+    const answer = (decision: 'approve' | 'reject') => () =>
+      steering.approve(progress, { actor, planHash: plan.hash, decision });
+    const answers = { yes: answer('approve'), no: answer('reject') };
+    return { about: renderPlan(printable(plan), style), words: 'Approve this plan?', answers };
+  }
+  if (standstill === 'needs-operator' && operatorRequest !== null) {
+    const { stepId, title, code, message, next, allowed } = operatorRequest;
+    const decide = (decision: Decision) => () => steering.decide(progress, { actor, decision, stepId });
+    const answers = Object.fromEntries(allowed.map((decision) => [decision, decide(decision)]));
+    return { about: printable([`${title}: ${code}: ${message}`, next]), words: 'What to do with this step?', answers };
+  }
+  if (standstill !== 'paused') return null;
+  return {
+    about: ['The recovery is paused.'],
+    words: 'Go on?',
+    answers: { yes: () => steering.resume(workflowId, { actor }) },
+  };
+}
+
+/** Reads one trimmed line. Null without a terminal, or after Ctrl-C or Ctrl-D. */
+export async function promptLine(words: string): Promise<string | null> {
+  if (process.stdin.isTTY !== true) return null;
+  const line = createInterface({ input: process.stdin, output: process.stderr });
+  line.on('SIGINT', () => line.close());
+  const closed = new Promise<null>((resolve) => line.once('close', () => resolve(null)));
+  try {
+    return (await Promise.race([line.question(words), closed]))?.trim() ?? null;
+  } finally {
+    line.close();
+  }
+}

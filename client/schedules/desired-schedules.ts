@@ -1,0 +1,188 @@
+import type { CalendarSpec, ScheduleOptions } from '@temporalio/client';
+import { approvalFor } from '../../config/approval.ts';
+import { checkInput } from '../../config/check-input.ts';
+import { watchSlug } from '../../config/schema/schedules.ts';
+import type { Inventory, Schedule } from '../../config/schema.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
+import { queueOf } from '../../contracts/task-queues.ts';
+import { formats } from '../../errors/formats.ts';
+import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
+import {
+  type WatchInput,
+  workflowId as watchId,
+  workflowType as watchType,
+} from '../../workflows/services/readiness-alerts/contract.ts';
+import { ClientError } from '../recoveries/client-error.ts';
+import { startOptions } from '../recoveries/start-options.ts';
+
+/** Stored in a schedule's memo. Only schedules with this value are updated or deleted. */
+export const madeBy = 'rekindle schedules apply';
+
+/** A schedule as the inventory declares it. */
+export interface DesiredSchedule {
+  /** `<scenario>/<cluster>` */
+  readonly id: string;
+  readonly scenario: Slug | typeof watchSlug;
+  readonly cluster: string;
+  /** As written: `17 2 * * * (Europe/Berlin)`, `every 6h`. */
+  readonly when: string;
+  readonly options: ScheduleOptions & { readonly policies: NonNullable<ScheduleOptions['policies']> };
+}
+
+export function scheduleId(scenario: string, cluster: string): string {
+  return `${scenario}/${cluster}`;
+}
+
+/**
+ * The schedules of one cluster or of all. Throws ClientError `schedule-not-valid` that lists every invalid input, and
+ * every schedule whose runs would wait for approval without declaring it.
+ */
+export function listDesiredSchedules(inventory: Inventory, only?: string): DesiredSchedule[] {
+  const problems: string[] = [];
+  const wanted: DesiredSchedule[] = [];
+  for (const [cluster, { schedules }] of Object.entries(inventory.clusters)) {
+    if (only !== undefined && only !== cluster) continue;
+    for (const [slug, schedule] of Object.entries(schedules) as [Slug | typeof watchSlug, Schedule][]) {
+      const where = `clusters.${cluster}.schedules.${slug}`;
+      if (slug === watchSlug) {
+        if (Object.keys(schedule.input).length === 0) wanted.push(buildReadinessSchedule(inventory, cluster, schedule));
+        else problems.push(`${where}.input: got a value, expected nothing. Remove it.`);
+        continue;
+      }
+      const scenario = scenarios.find((one) => one.slug === slug);
+      if (scenario === undefined) {
+        const known = scenarios.map((one) => one.slug).join(', ');
+        problems.push(`${where}: this scenario cannot be started; there is: ${known}. Remove it.`);
+        continue;
+      }
+      const found = problemsOf(inventory, scenario, cluster, schedule).map((problem) => `${where}.${problem}`);
+      problems.push(...found);
+      if (found.length === 0) wanted.push(buildScenarioSchedule(inventory, scenario, cluster, schedule));
+    }
+  }
+  if (problems.length === 0) return wanted;
+  const lines = problems.map((problem) => `  ${problem}`);
+  throw new ClientError(
+    'schedule-not-valid',
+    ['schedules of the inventory are not valid; nothing was changed:', ...lines].join('\n'),
+  );
+}
+
+function problemsOf(inventory: Inventory, scenario: StartableScenario, cluster: string, { input }: Schedule): string[] {
+  if (input.cluster !== undefined) {
+    return [
+      `input.cluster: got ${JSON.stringify(input.cluster)}, expected nothing: it is ${cluster}. Remove the field.`,
+    ];
+  }
+  const checked = checkInput(scenario.schema, { ...input, cluster });
+  if (!checked.ok) {
+    return checked.problems.map(
+      ({ path, given, expected, advice }) =>
+        `input${path === '' ? '' : `.${path}`}: got ${given}, expected ${expected}. ${advice}`,
+    );
+  }
+  const waits = input.approval !== 'required' && approvalFor(inventory, cluster, scenario.slug).mode === 'required';
+  if (!waits) return [];
+  return [
+    `input.approval: got ${input.approval ?? 'nothing'}, expected required, because the approval policy lets each run wait for a person. Set ` +
+      `approval.byScenario.${scenario.slug} to automatic, or say that this is meant: input.approval: required.`,
+  ];
+}
+
+function buildScenarioSchedule(
+  inventory: Inventory,
+  scenario: StartableScenario,
+  cluster: string,
+  schedule: Schedule,
+): DesiredSchedule {
+  const { slug } = scenario;
+  const input = { requestedBy: `schedule ${scheduleId(slug, cluster)}`, ...schedule.input, cluster } as RecoveryInput;
+  return buildSchedule(slug, cluster, schedule, {
+    ...startOptions(scenario, input),
+    type: 'startWorkflow',
+    workflowType: scenario.workflowType,
+    // Temporal appends the start time, so only the lease prevents overlap with a manual run.
+    workflowId: scenario.workflowId(input),
+    taskQueue: queueOf(inventory.temporal, cluster),
+    args: [input],
+  });
+}
+
+/** The readiness schedule also monitors the cluster's scheduled drill. */
+function buildReadinessSchedule(inventory: Inventory, cluster: string, schedule: Schedule): DesiredSchedule {
+  const { drillCluster } = inventory.clusters[cluster]?.schedules['recovery-drill']?.input ?? {};
+  const input: WatchInput = { cluster, drillCluster: typeof drillCluster === 'string' ? drillCluster : null };
+  return buildSchedule(watchSlug, cluster, schedule, {
+    type: 'startWorkflow',
+    workflowType: watchType,
+    workflowId: watchId(input),
+    taskQueue: queueOf(inventory.temporal, cluster),
+    args: [input],
+    staticSummary: `Whether ${cluster} could be recovered now`,
+  });
+}
+
+function buildSchedule(
+  slug: DesiredSchedule['scenario'],
+  cluster: string,
+  schedule: Schedule,
+  action: ScheduleOptions['action'],
+): DesiredSchedule {
+  const id = scheduleId(slug, cluster);
+  const { cron, every, timeZone, jitterMinutes, catchUpMinutes, pauseOnFailure, blackouts } = schedule;
+  return {
+    id,
+    scenario: slug,
+    cluster,
+    when: cron === undefined ? `every ${every}` : `${cron}${timeZone === undefined ? '' : ` (${timeZone})`}`,
+    options: {
+      scheduleId: id,
+      spec: {
+        ...(cron === undefined ? { intervals: [{ every: milliseconds(every ?? '') }] } : { cronExpressions: [cron] }),
+        ...(timeZone !== undefined && { timezone: timeZone }),
+        jitter: jitterMinutes * 60_000,
+        ...(blackouts.length > 0 && { skip: blackouts.flatMap(blackoutDays) }),
+      },
+      // Temporal's default catch-up window is a year: a week's outage would start a week of backups.
+      policies: { overlap: 'SKIP', catchupWindow: catchUpMinutes * 60_000, pauseOnFailure },
+      action,
+      memo: { version: formats.schedule.current, madeBy, scenario: slug, cluster },
+      typedSearchAttributes: [
+        { key: recoveryAttributes.scenario, value: slug },
+        { key: recoveryAttributes.cluster, value: cluster },
+      ],
+    },
+  };
+}
+
+const unit: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+function milliseconds(interval: string): number {
+  return Number.parseInt(interval, 10) * (unit[interval.at(-1) ?? ''] ?? 0);
+}
+
+const months = [
+  ...(['JANUARY', 'FEBRUARY', 'MARCH', 'APRIL', 'MAY', 'JUNE'] as const),
+  ...(['JULY', 'AUGUST', 'SEPTEMBER', 'OCTOBER', 'NOVEMBER', 'DECEMBER'] as const),
+] as const;
+const always = { second: '*', minute: '*', hour: '*' } as const;
+
+/** Converts an inclusive `MM-DD` range to one Temporal calendar spec per month. */
+export function blackoutDays({ from, to }: { readonly from: string; readonly to: string }): CalendarSpec[] {
+  const [first, firstDay] = monthAndDay(from);
+  const [last, lastDay] = monthAndDay(to);
+  const wraps = from > to;
+  const count = wraps ? last + 12 - first : last - first;
+  return Array.from({ length: count + 1 }, (_, index): CalendarSpec => {
+    const month = months[(first + index) % 12] ?? 'JANUARY';
+    const dayOfMonth = { start: index === 0 ? firstDay : 1, end: index === count ? lastDay : 31 };
+    return { ...always, month, dayOfMonth };
+  });
+}
+
+/** The month is zero-based. */
+function monthAndDay(text: string): readonly [number, number] {
+  return [Number(text.slice(0, 2)) - 1, Number(text.slice(3))];
+}

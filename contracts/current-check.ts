@@ -1,0 +1,2 @@
+/** The query that returns what a read-only workflow is checking now. */
+export const currentCheckQueryName = 'looking-at';

@@ -1,2 +1,0 @@
-/** The query that returns what a read-only workflow is checking now. */
-export const lookingAtName = 'looking-at';

@@ -1,0 +1,200 @@
+import { z } from 'zod';
+import { unreadableCauses } from '../../contracts/recovery/unreadable.ts';
+import { ignoreReasons } from '../alerts/signal.ts';
+
+/**
+ * Response schemas for the OpenAPI document. Responses can have more fields than are listed here: the full types are
+ * in `contracts/recovery/`.
+ */
+
+const time = z.string().describe('ISO 8601, UTC.');
+const milliseconds = z.number().describe('Milliseconds since the epoch.');
+
+export const problem = z
+  .looseObject({
+    type: z.string(),
+    title: z.string(),
+    status: z.int(),
+    detail: z.string().describe('What was found and why the call was not done.'),
+    code: z.string().describe('Never changes its meaning.'),
+    next: z.string().optional().describe('What to do next.'),
+    problems: z
+      .array(z.object({ path: z.string(), given: z.string(), expected: z.string(), advice: z.string() }))
+      .optional()
+      .describe('Field by field, for an input that is not valid.'),
+  })
+  .describe('RFC 9457');
+
+export const startedRecovery = z.object({ workflowId: z.string(), runId: z.string() });
+
+export const controlResponse = z.object({
+  workflowId: z.string(),
+  answer: z.string().describe('What the recovery said to it.'),
+});
+
+const result = z
+  .looseObject({
+    status: z.enum(['recovered', 'planned', 'nothing-to-do', 'refused', 'partial', 'cancelled']),
+  })
+  .nullable()
+  .describe('How it ended; null while it runs, and for a run that broke.');
+
+export const plan = z.looseObject({
+  hash: z.string().describe('An approval names it.'),
+  summary: z.string(),
+  steps: z.array(z.looseObject({ id: z.string(), title: z.string(), target: z.string(), effect: z.string() })),
+  warnings: z.array(z.string()),
+  recoveryTimeSeconds: z.number(),
+  recoveryPoint: z.looseObject({ seconds: z.number().nullable(), basis: z.string() }),
+});
+
+export const progress = z.looseObject({
+  workflowId: z.string(),
+  runId: z.string(),
+  status: z.string().describe('Of the workflow: `running`, `completed`, `failed`, `terminated`...'),
+  phase: z.string(),
+  standstill: z.string().nullable().describe('What it waits for: `awaiting-approval`, `needs-operator`, `paused`...'),
+  plan: plan.nullable(),
+  steps: z.array(z.looseObject({ id: z.string(), title: z.string(), state: z.string() })),
+  waits: z
+    .array(z.looseObject({ workflowId: z.string(), step: z.string(), detail: z.string() }))
+    .optional()
+    .describe('What a running recovery and its child recoveries are waiting for.'),
+  timeline: z.array(z.looseObject({ at: milliseconds, what: z.string(), actor: z.string().nullable() })),
+  result,
+  error: z.string().optional().describe('Why the run broke.'),
+  warnings: z.array(z.string()).optional().describe('For a finished run: problems with its stored report.'),
+});
+
+export const report = z.looseObject({
+  version: z.literal(1),
+  workflowId: z.string(),
+  startedAt: time,
+  endedAt: time.nullable(),
+  result,
+});
+
+export const recoveryListResponse = z.object({
+  recoveries: z.array(
+    z.looseObject({
+      workflowId: z.string(),
+      runId: z.string(),
+      scenario: z.string(),
+      cluster: z.string(),
+      target: z.string(),
+      status: z.string(),
+      phase: z.string().nullable(),
+      waitingFor: z.string().nullable(),
+      result: z.string().nullable(),
+      startedAt: time,
+      closedAt: time.nullable(),
+      restoredFrom: z.array(z.string()).optional().describe('The restore points that it has proved.'),
+      unreadable: z
+        .object({ cause: z.enum(unreadableCauses), detail: z.string() })
+        .optional()
+        .describe('Present if its data cannot be decrypted, or if it is running and workers cannot process it.'),
+      unverified: z.string().optional().describe('Why the stored report of this run cannot be verified or read.'),
+    }),
+  ),
+  problems: z.array(z.string()).optional().describe('With `history=true`: why runs may be missing.'),
+  next: z.string().nullable().describe('`cursor` of the next page; null on the last.'),
+});
+
+export const schedules = z.array(
+  z.looseObject({ id: z.string(), when: z.string().nullable(), kept: z.looseObject({}).nullable() }),
+);
+
+export const alertsResponse = z.object({
+  alerts: z.array(
+    z.object({
+      fingerprint: z.string(),
+      outcome: z
+        .enum(['started', 'repeated', 'under-way', 'cooling-down', 'resolved', 'no-rule'])
+        .describe(
+          '`repeated`: this alert or event was handled before. `under-way`: its target is being recovered. `cooling-down`: it was, a short while ago.',
+        ),
+      rule: z.string().nullable(),
+      workflowId: z.string().nullable(),
+      deferred: z
+        .boolean()
+        .describe('True if this request was stored: a recovery starts after the current run and the cooldown.'),
+      ignored: z.enum(ignoreReasons).optional().describe('Why an alert of Grafana was not matched against the rules.'),
+    }),
+  ),
+});
+
+export const deferredStarts = z.object({
+  deferredStarts: z.array(
+    z.object({
+      id: z.string().describe('Workflow id of the record in Temporal. Terminate that workflow to discard the start.'),
+      deferredAt: time,
+      workflowId: z.string().nullable().describe('Of the recovery. Null if the record is unreadable.'),
+      rule: z.string().nullable(),
+      requestedBy: z.string().nullable(),
+      reason: z.string().nullable(),
+      problem: z.string().nullable().describe('Why this server cannot start it. Null if it only waits.'),
+    }),
+  ),
+});
+
+export const runbook = z.object({
+  clusters: z.array(z.string()),
+  madeAt: time,
+  inventorySha256: z.string().describe('As `sha256sum` prints it of the inventory that the server was started with.'),
+  markdown: z.string(),
+});
+
+const state = z
+  .enum(['ready', 'partly', 'not-ready'])
+  .describe(
+    '`not-ready`: something cannot be recovered, or could not be asked. `partly`: something is late or unproved.',
+  );
+
+export const readiness = z.object({
+  readiness: state.nullable().describe('The worst of all clusters; null while one of them is looked at.'),
+  clusters: z.array(
+    z.looseObject({
+      cluster: z.string(),
+      madeAt: time,
+      readiness: state,
+      score: z.int().describe('0 to 100; 100 means that nothing is missing.'),
+      reasons: z.array(
+        z.looseObject({ detail: z.string(), next: z.string(), targets: z.array(z.string()), count: z.int() }),
+      ),
+      targets: z.array(z.looseObject({ kind: z.string(), name: z.string(), readiness: state })),
+    }),
+  ),
+  pending: z.array(z.string()).describe('Clusters that are looked at now: ask again when `retry-after` is over.'),
+});
+
+export const backups = z.object({
+  clusters: z.array(
+    z.looseObject({
+      cluster: z.string(),
+      madeAt: time,
+      points: z
+        .array(
+          z.looseObject({
+            kind: z.string(),
+            name: z.string(),
+            claim: z.string().nullable().describe('`namespace/claim`; null for a backup of namespaces.'),
+            takenAt: time.nullable(),
+            domain: z
+              .string()
+              .describe(
+                'What is lost together with it: `storage` or `region` of the cluster; `elsewhere`: it lies in another region.',
+              ),
+            usable: z.boolean(),
+            because: z.string().nullable().describe('Why it cannot be used, or what to look at before.'),
+            provedAt: time.nullable().describe('When it was last restored from and all checks held.'),
+          }),
+        )
+        .describe('Newest first.'),
+      exposed: z
+        .array(z.looseObject({ claim: z.string(), domain: z.string().nullable(), because: z.string() }))
+        .describe('Claims without a usable copy (`domain: null`), or without one outside of the region.'),
+      unread: z.array(z.string()).describe('What could not be asked: restore points may be missing.'),
+    }),
+  ),
+  pending: z.array(z.string()).describe('Clusters that are looked at now: ask again when `retry-after` is over.'),
+});

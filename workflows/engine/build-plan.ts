@@ -1,0 +1,95 @@
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { joinFixes, type Plan, type PlanDraft, type PlanStep, type Verdict } from '../../contracts/recovery/plan.ts';
+import { hashJson } from '../../lib/canonical-json.ts';
+import type { Scenario, ScenarioContext, Step } from './scenario.ts';
+
+/**
+ * The plan from the draft and the steps. The hash covers `identity` and the effect of each step. It covers no display text and no estimate,
+ * so nothing of the draft.
+ */
+export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, steps: readonly Step[]): Plan {
+  const lines = steps.map(planLine);
+  return {
+    ...draft,
+    preconditions: draft.preconditions.map(({ fix, ...rest }) =>
+      rest.met || fix === undefined ? rest : { ...rest, fix },
+    ),
+    hash: hashJson({ slug, identity, steps: lines.map(identifyStep) }),
+    steps: lines,
+    recoveryTimeSeconds: lines.reduce((sum, { expectedSeconds }) => sum + expectedSeconds, 0),
+  };
+}
+
+/** Whether two plans have the same steps with the same effects, however they are worded. */
+export function haveSameSteps(left: Pick<Plan, 'steps'>, right: Pick<Plan, 'steps'>): boolean {
+  return hashJson(left.steps.map(identifyStep)) === hashJson(right.steps.map(identifyStep));
+}
+
+function identifyStep({ id, effect, undo, pointOfNoReturn }: PlanStep) {
+  return { id, effect, hasUndo: undo !== null, isPointOfNoReturn: pointOfNoReturn !== null };
+}
+
+/** A scenario's input and the facts that it found. */
+export interface Assessment<Input extends RecoveryInput, Facts> {
+  readonly input: Input;
+  readonly facts: Facts;
+}
+
+export function identifyWork<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  work: Work,
+  { input, facts }: Assessment<Input, Facts>,
+): unknown {
+  return scenario.identify === undefined ? work : scenario.identify(work, facts, input);
+}
+
+export interface Planned {
+  readonly plan: Plan;
+  /** Why approval is required regardless of the policy; null if the policy decides. */
+  readonly because: string | null;
+  /** The unmet blocking preconditions; null if there are none. */
+  readonly unmet: { readonly message: string; readonly next: string | undefined } | null;
+}
+
+export function buildScenarioPlan<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  { work, draft }: Pick<Extract<Verdict<Work>, { kind: 'proceed' }>, 'work' | 'draft'>,
+  assessment: Assessment<Input, Facts>,
+  context: ScenarioContext,
+): Planned {
+  const because = approvalBecause(draft, context.settings.targets.recoveryPointSeconds);
+  const asked = because === null ? draft : { ...draft, approvalBecause: because };
+  const steps = scenario.steps(work, scenario.memory(work), context);
+  const plan = buildPlan(scenario.slug, identifyWork(scenario, work, assessment), asked, steps);
+  const unmet = draft.preconditions.filter(({ met, blocking }) => blocking && !met);
+  const told = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
+  return { plan, because, unmet: unmet.length === 0 ? null : { message: told, next: joinFixes(unmet) } };
+}
+
+function planLine(step: Step): PlanStep {
+  return {
+    id: step.id,
+    title: step.title,
+    target: step.target,
+    effect: step.effect,
+    undo: step.undo?.title ?? null,
+    expectedSeconds: step.expectedSeconds,
+    pointOfNoReturn: step.pointOfNoReturn ?? null,
+  };
+}
+
+/** Why approval is required regardless of the policy; null if the policy decides. */
+export function approvalBecause(
+  { approvalBecause: own, recoveryPoint }: PlanDraft,
+  targetSeconds: number | null,
+): string | null {
+  const reasons = own === undefined ? [] : [own];
+  if (targetSeconds !== null && recoveryPoint.ifLostNow !== true) {
+    const { seconds, basis } = recoveryPoint;
+    if (seconds === null)
+      reasons.push(`how much data is lost is not known (${basis}), and the target is ${targetSeconds} s`);
+    else if (seconds > targetSeconds)
+      reasons.push(`the data of ${seconds} s is lost, and the target is ${targetSeconds} s`);
+  }
+  return reasons.length === 0 ? null : reasons.join('; ');
+}

@@ -1,0 +1,202 @@
+/**
+ * Evaluates the results of the verification checks. A check passes only on a positive result from everything that was
+ * queried. A missing, empty or partial result is inconclusive.
+ */
+
+import type { HealthyEtcd, HostFacts, Rewind } from '../../../activities/etcd/agent/host/contract.ts';
+import type { NodeNames, ProbedKubelets } from '../../../activities/etcd/cluster/contract.ts';
+import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { areHashesComparable, evaluateEtcd, quorumOf } from '../../shared/etcd/members.ts';
+import { onEveryHost, onHost, orNull } from '../../shared/etcd/on-host.ts';
+import { snapshotCheckOptions } from '../../shared/etcd/proxies.ts';
+import type { RestoreHost, RestoreStepState, SnapshotPlanData } from './model.ts';
+import { findUnplannedLosses, listsObjects } from './restore-all/draft.ts';
+
+const unknown = (detail: string, next?: string): Judgement => ({
+  outcome: 'unknown',
+  detail,
+  ...(next !== undefined && { next }),
+});
+
+/** Requires all voters, one leader, one cluster id, no alarm, equal hashes at one revision, and `minimumRevision`. */
+export function evaluateAgreement(
+  answer: HealthyEtcd,
+  hosts: readonly RestoreHost[],
+  minimumRevision: number,
+): Judgement {
+  const { members, statuses, hashes, alarms, unanswered = [], hashRevision } = answer;
+  const [status] = statuses;
+  const [hash] = hashes;
+  if (unanswered.length > 0) return unknown(`etcd did not report its ${unanswered.join(' and ')}`);
+  if (status === undefined || hash === undefined || hosts.length === 0)
+    return unknown('no member reported its state and its hash');
+  const all = [members, statuses, hashes].every(({ length }) => length === hosts.length);
+  if (!all || !areHashesComparable(answer)) {
+    const told = `${members.length} members, ${statuses.length} statuses, ${hashes.length} hashes`;
+    return unknown(`${told} of ${hosts.length} members, or hashes after different compactions`);
+  }
+  const expected = hosts.map(({ member: name, peerUrl, clientUrl }) => ({ name, peerUrl, clientUrl }));
+  const state = evaluateEtcd(answer, expected);
+  if (state.kind !== 'healthy') return { outcome: 'disproved', detail: state.detail };
+  const [alarm] = alarms;
+  if (alarm !== undefined)
+    return { outcome: 'disproved', detail: `the alarm ${alarm.alarm} of member ${alarm.memberId} stands` };
+  const behind = statuses.find(({ revision }) => revision < minimumRevision);
+  if (behind !== undefined) {
+    return {
+      outcome: 'disproved',
+      detail: `${behind.endpoint} is at revision ${behind.revision}, not at ${minimumRevision}`,
+    };
+  }
+  const detail =
+    `${members.length} voters, leader ${status.leaderId}, cluster ${status.clusterId}, no alarm, ` +
+    `hash ${hash.hash} at revision ${hashRevision} on all`;
+  return { outcome: 'proved', detail };
+}
+
+/** Each host that had data at planning time must still have it, moved aside. */
+export function evaluateOldData(
+  hosts: readonly RestoreHost[],
+  { before }: Pick<RestoreStepState, 'before'>,
+): Judgement {
+  const each = hosts.map(({ host, hadData = true }): Judgement => {
+    const path = before[host];
+    if (path === undefined) return unknown(`${host}: nobody looked for its old data`);
+    if (path !== null) return { outcome: 'proved', detail: `${host}: old data at ${path}` };
+    return hadData
+      ? {
+          outcome: 'disproved',
+          detail: `${host}: the data that was there when the plan was made was not found when it was to be moved aside`,
+        }
+      : {
+          outcome: 'proved',
+          detail: `${host}: it had no data, when the plan was made and when it was to be moved aside`,
+        };
+  });
+  return combineResults(each);
+}
+
+export function evaluateApiServers(ready: readonly string[], hosts: readonly RestoreHost[]): Judgement {
+  const told = ready.filter((text) => text !== '');
+  if (told.length === 0 || told.length < hosts.length)
+    return unknown(`${told.length} of ${hosts.length} API servers report that they are ready`);
+  return { outcome: 'proved', detail: told.join('; ') };
+}
+
+/** Old service account tokens stay valid if the signing key is unchanged. `wanted` is the snapshot's key, if known. */
+export function evaluateSigningKey(facts: readonly HostFacts[], wanted: string | null): Judgement {
+  if (facts.length === 0 || wanted === null) return unknown('the service-account key of the snapshot is not known');
+  const unread = facts.filter(({ serviceAccountKey }) => serviceAccountKey === null).map(({ host }) => host);
+  const others = facts.filter(({ serviceAccountKey: key }) => key !== null && key !== wanted).map(({ host }) => host);
+  if (others.length > 0) {
+    const next =
+      'Put the old key pair (sa.key, sa.pub) back on these hosts, or restart every pod so that it gets a new token.';
+    return {
+      outcome: 'disproved',
+      detail: `${others.join(', ')}: another service-account key than the snapshot`,
+      next,
+    };
+  }
+  if (unread.length > 0) return unknown(`the service-account key of ${unread.join(', ')} cannot be read`);
+  return { outcome: 'proved', detail: `all ${facts.length} hosts have the service-account key of the snapshot` };
+}
+
+const checkKubeletsManually = 'Run `systemctl restart kubelet` on every node, or check that a new pod starts on each.';
+
+/** Nodes that are not Ready are named but do not fail the check: they are the job of node-replacement. */
+export function evaluateKubelets({ responded, silent, notReady }: ProbedKubelets): Judgement {
+  const skipped = notReady.count === 0 ? '' : `; not Ready, so not checked: ${listNodes(notReady)}`;
+  if (silent.count > 0) {
+    return {
+      outcome: 'disproved',
+      detail: `${silent.count} of ${silent.count + responded} kubelets ignored a pod created after the restore: ${listNodes(silent)}${skipped}`,
+      next: `Run \`systemctl restart kubelet\` on ${listNodes(silent)}. Until then these nodes start no new pods and keep running deleted ones.`,
+    };
+  }
+  if (responded === 0) {
+    return unknown(`no node is Ready${skipped}`, 'Bring the nodes back, then check that a new pod starts on each.');
+  }
+  return { outcome: 'proved', detail: `${responded} kubelets acted on a pod created after the restore${skipped}` };
+}
+
+export function evaluateProbeFailure({
+  code,
+  message,
+}: {
+  readonly code: string;
+  readonly message: string;
+}): Judgement {
+  const fix =
+    code === 'forbidden'
+      ? 'Apply deploy/rbac/etcd-restore.yaml again: the restore also reverted RBAC, and the check must create and delete pods in kube-system.'
+      : 'Allow pods with the label rekindle.io/kubelet-probe in kube-system.';
+  const isRejected = ['forbidden', 'admission-refused', 'rejected-by-api'].includes(code);
+  return unknown(
+    `the kubelets were not checked: ${code}: ${message}`,
+    isRejected ? `${fix} ${checkKubeletsManually}` : checkKubeletsManually,
+  );
+}
+
+function listNodes({ count, names }: NodeNames): string {
+  return `${names.join(', ')}${count > names.length ? ` and ${count - names.length} more` : ''}`;
+}
+
+const maxNames = 30;
+
+/**
+ * Reports the final data loss from the old data of the hosts. Fenced hosts cannot be read. An acknowledged write is on
+ * a quorum of members, so enough hosts must be read to overlap every quorum.
+ */
+export function evaluateDataLoss(
+  found: readonly (Rewind | null)[],
+  fenced: number,
+  losses: readonly string[],
+): Judgement {
+  const members = found.length + fenced;
+  const read = found.filter((one) => one !== null);
+  const [furthest] = read.toSorted((left, right) => right.revision - left.revision);
+  if (furthest === undefined) return unknown('no host can read its old data');
+  const { lost, returning, changed } = furthest;
+  const late = findUnplannedLosses(losses, furthest);
+  const more = late.length > maxNames ? `; and ${late.length - maxNames} more` : '';
+  const detail =
+    `${lost.count} objects gone, ${returning.count} back, ${changed.count} as they were then; written after the plan, and not named ` +
+    `in it: ${late.length === 0 ? 'nothing' : `${late.slice(0, maxNames).join('; ')}${more}`}`;
+  const needed = members - quorumOf(members) + 1;
+  if (read.length >= needed) return { outcome: 'proved', detail };
+  const told = `${detail}; by the data of ${read.length} of ${members} members, and others may have had more`;
+  return read.length === found.length ? { outcome: 'proved', detail: told } : unknown(told);
+}
+
+/** Passes if all pass, and fails if any fails. */
+function combineResults(each: readonly Judgement[]): Judgement {
+  const outcomes = each.map(({ outcome }) => outcome);
+  const detail = each.length === 0 ? 'nobody was asked' : each.map((one) => one.detail).join('; ');
+  if (outcomes.includes('disproved')) return { outcome: 'disproved', detail };
+  return { outcome: outcomes.length > 0 && outcomes.every((one) => one === 'proved') ? 'proved' : 'unknown', detail };
+}
+
+/**
+ * Checks what the restore actually reverted. Clients can write between planning and the stop of the API servers, and
+ * only the old data shows those writes. Omitted if the plan could not list the losses.
+ */
+export function dataLossChecks(work: SnapshotPlanData, { recoveryId, plan }: ScenarioContext): readonly Check[] {
+  const { cluster, region, hosts, fenced, snapshot: source } = work;
+  const losses = plan()?.recoveryPoint.losses ?? [];
+  if (source === null || !listsObjects(losses)) return [];
+  const about = { claim: 'restored', target: 'what the rewind took back', source: 'the old data' } as const;
+  const { bucket, key, sha256 } = source;
+  const question = { snapshot: { region, bucket, key }, sha256, endpoints: [], movedAsideBy: recoveryId };
+  return [
+    {
+      ...about,
+      run: async () => {
+        const found = await onEveryHost(hosts, ({ host }) =>
+          orNull(() => onHost(cluster, host, snapshotCheckOptions).readEtcdRewind(question)),
+        );
+        return { ...about, ...evaluateDataLoss(found, fenced.length, losses) };
+      },
+    },
+  ];
+}

@@ -1,0 +1,37 @@
+import type { PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
+import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
+import type { PlannedVolume } from '../../../shared/volumes/snapshot-volume.ts';
+import type { VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
+
+/** The PVs that this recovery reserves for PVCs before either engine starts. */
+export interface ClaimVolumesPlanData {
+  /** The stored plan names each PV; the digest puts them into the plan hash. */
+  readonly reserved: { readonly count: number; readonly sha256: string };
+  readonly retainedCount: number;
+  readonly newVolumes: readonly NewVolume[];
+  readonly replacements: readonly Replacement[];
+  /** The workloads that use the replaced PVCs, each once. */
+  readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
+}
+
+export interface NewVolume {
+  readonly volume: PlannedVolume;
+  readonly object: VolumeObjectPlan;
+  readonly formerPolicy: string;
+}
+
+export interface Replacement {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** The PVC as it is recreated, naming its new PV. */
+  readonly desired: PersistentVolumeClaim;
+  readonly currentVolume: { readonly name: string; readonly uid: string } | null;
+}
+
+/** A PVC that exists without the saved data, as the plan and the result report it. */
+export interface MismatchProblem {
+  readonly target: string;
+  readonly detail: string;
+  readonly next: string;
+}

@@ -1,0 +1,57 @@
+/**
+ * Evaluates verification results. A check passes only on a positive result for everything in its scope; an empty or
+ * partial result is inconclusive. Pure.
+ */
+
+import type { Readiness, VerificationResult } from '../../../activities/restore/core/contract.ts';
+import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { locateList } from './model.ts';
+
+export type CheckResult = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
+
+const inconclusive = (detail: string, next?: string): CheckResult => ({
+  outcome: 'unknown',
+  detail,
+  ...(next && { next }),
+});
+
+export function evaluateObjects(judgement: VerificationResult | null, planned: number): CheckResult {
+  if (judgement === null) return inconclusive('the judgement was skipped');
+  const { restored, asSaved, left, failed, otherMessages, notCompared = [], list } = judgement;
+  const where = list === null ? '' : `, all of them in ${locateList(list)}`;
+  const veleroMessages = otherMessages.length === 0 ? '' : `; Velero also said: ${otherMessages.join('; ')}`;
+  const uncompared = notCompared.length === 0 ? '' : `; not compared with the backup: ${notCompared.join(', ')}`;
+  const detail = `${restored} restored, ${asSaved} were as saved, ${left} left out, ${failed} failed${where}${uncompared}${veleroMessages}`;
+  const next = 'Each failed object is a problem of its own, with what to do next.';
+  if (failed > 0 || otherMessages.length > 0) return { outcome: 'disproved', detail, next };
+  const checkedCount = restored + asSaved + left;
+  if (checkedCount < planned)
+    return inconclusive(`${detail}; ${planned - checkedCount} of ${planned} objects were not looked at`);
+  return restored + asSaved === 0 ? inconclusive(`${detail}: nothing was looked at`) : { outcome: 'proved', detail };
+}
+
+export function evaluateBound({ bound, missing }: Readiness['claims'], expected: number): CheckResult {
+  const detail = [`${bound} of ${expected} bound`, ...missing].join('; ');
+  if (missing.length > 0) return { outcome: 'disproved', detail };
+  return bound > 0 && bound >= expected ? { outcome: 'proved', detail } : inconclusive(detail);
+}
+
+/** A workload that was saved with no replicas passes, with a note that it was not shown to run. */
+export function evaluateReady(
+  { ready, missing, idle, idleCount }: Readiness['workloads'],
+  expected: number,
+  { others = { ready: 0, missing: [] }, next }: Pick<Readiness, 'others' | 'next'> = {},
+): CheckResult {
+  const resting =
+    idle.length === 0 ? [] : [`as saved these run nothing, so that they could is not shown: ${idle.join('; ')}`];
+  const detail = [
+    ...(expected > 0 || others.ready + others.missing.length === 0 ? [`${ready} of ${expected} ready`] : []),
+    ...missing,
+    ...others.missing,
+    ...(others.ready === 0 ? [] : [`${others.ready} custom controllers and Services have their pods and addresses`]),
+    ...resting,
+  ].join('; ');
+  if (missing.length + others.missing.length > 0) return { outcome: 'disproved', detail, ...(next && { next }) };
+  const checked = ready + idleCount;
+  return checked + others.ready > 0 && checked >= expected ? { outcome: 'proved', detail } : inconclusive(detail);
+}

@@ -1,0 +1,95 @@
+import { computeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
+import {
+  type Answer,
+  type AnsweredTarget,
+  checkFreshness,
+  checkPlan,
+  checkRecentRestore,
+  newestProof,
+  no,
+  partly,
+  unknown,
+  yes,
+} from './answer.ts';
+import type { BackupPreview, ReadinessFacts } from './facts.ts';
+
+const mostErrors = 3;
+
+/** Evaluates the critical namespaces in priority order. `now` is in milliseconds since the epoch. */
+export function evaluateNamespaces(facts: ReadinessFacts, now: number): readonly AnsweredTarget[] {
+  const { controlPlane, backups, proofs } = facts;
+  const names = byPriority(controlPlane.criticalNamespaces);
+  if (names.length === 0) return [noCriticalNamespaces];
+  const answer = (name: string, source: string | null, ageSeconds: number | null, known: Known): AnsweredTarget => {
+    const provedAt = newestProof(proofs, { kind: 'namespace', name });
+    const isProved = proofs === null ? unknown(historyNotRead, 'Ask with `rekindle readiness`.') : null;
+    return {
+      ...{ kind: 'namespace', name, source, ageSeconds, provedAt },
+      answers: { ...known, proved: isProved ?? checkRecentRestore(provedAt, restoreIt, now) },
+    };
+  };
+  if (backups.kind === 'silence') {
+    const recoverable = unknown(`the backups could not be read (${backups.because})`, backups.next);
+    return names.map((name) => answer(name, null, null, { recoverable, fresh: null }));
+  }
+  const { standing, backups: seen } = backups.answer;
+  // PVCs are evaluated separately.
+  const sources = { standing: { ...standing, namespaces: names, claims: [] }, saved: {}, completedSnapshots: [] };
+  return computeCoverage(sources, now).map((covered) => {
+    const { namespace, backup, ageSeconds } = covered;
+    const recoverable = checkRestorable(namespace, backup, seen);
+    return answer(namespace, backup, ageSeconds, {
+      recoverable,
+      fresh: backup === null ? null : checkBackupAge(covered, facts),
+    });
+  });
+}
+
+type Known = Omit<AnsweredTarget['answers'], 'proved'>;
+
+const historyNotRead = 'past recoveries were not looked up';
+const restoreIt =
+  'Start recovery-drill. Or restore it into another cluster (cross-cluster-restore) or another namespace (namespace-restore with `namespaceMapping`), naming it in `namespaces`.';
+
+export function byPriority(critical: ReadinessFacts['controlPlane']['criticalNamespaces']): readonly string[] {
+  return critical.toSorted((left, right) => left.priority - right.priority).map(({ name }) => name);
+}
+
+/** An empty list of critical namespaces does not show that nothing is critical. */
+const noCriticalNamespaces: AnsweredTarget = {
+  ...{ kind: 'namespace', name: '*', source: null, ageSeconds: null, provedAt: null },
+  answers: {
+    recoverable: unknown(
+      'the inventory names no critical namespaces, so none was checked',
+      'Name them under `criticalNamespaces` of the cluster.',
+    ),
+    fresh: null,
+    proved: null,
+  },
+};
+
+function checkRestorable(namespace: string, backup: string | null, backups: readonly BackupPreview[]): Answer {
+  if (backup === null) return no('no completed backup holds it', 'Start cluster-backup with a policy that takes it.');
+  const seen = backups.find(({ name }) => name === backup);
+  if (seen === undefined) {
+    const next = 'Back up several namespaces by one policy, or start a dry run of namespace-restore for it.';
+    return unknown('its backup was not checked, because there are too many', next);
+  }
+  const { plan, empty, errors } = seen;
+  const answer = checkPlan(plan);
+  if (answer.outcome !== 'yes') return answer;
+  if (empty.includes(namespace)) return no(`${backup} contains none of its objects`, 'Start cluster-backup.');
+  if (errors.length === 0) return yes;
+  const told = errors.slice(0, mostErrors).join('; ');
+  return partly(`${backup} has errors (${told})`, 'Fix what the errors name, then start cluster-backup.');
+}
+
+function checkBackupAge(covered: NamespaceCoverage, { recoveryPointTargetSeconds }: ReadinessFacts): Answer {
+  return checkFreshness(covered.ageSeconds, {
+    scenario: 'cluster-backup',
+    targetSeconds: recoveryPointTargetSeconds,
+    intervalSeconds: null,
+    overdueSince: covered.overdueSince,
+    scheduled: covered.schedules.length > 0,
+  });
+}

@@ -1,0 +1,120 @@
+import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
+import type { SavedVolume, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
+import { explainUnsaved } from '../../shared/velero/coverage.ts';
+import {
+  type Answer,
+  type AnsweredTarget,
+  checkPlanAndPreconditions,
+  newestProof,
+  no,
+  partly,
+  unknown,
+  yes,
+} from './answer.ts';
+import type { BackupPreview, BackupPreviews, ClaimSnapshot, ReadinessFacts } from './facts.ts';
+
+const inBackup = 'Start cluster-backup: its plan says how each claim is saved, or why none can be.';
+
+const byVolumeRebind =
+  'Start cluster-backup. Until then a restore of the namespace brings the claim back without its data, and volume-rebind with it.';
+
+/**
+ * Evaluates the PVCs with data in the critical namespaces. Backup age is evaluated per namespace, in `namespaces`.
+ * `now` is in milliseconds since the epoch.
+ */
+export function evaluatePvcs(
+  facts: ReadinessFacts,
+  namespaces: readonly AnsweredTarget[],
+  now: number,
+): readonly AnsweredTarget[] {
+  const { backups, storage, proofs, recoveryPointTargetSeconds } = facts;
+  // The PVCs are unknown then. The namespaces report the failure.
+  if (backups.kind === 'silence') return [];
+  const { standing, completedSnapshots, snapshots } = backups.answer;
+  const bySnapshot = new Map(snapshots.map((one) => [one.claim, one]));
+  const byNamespace = new Map(namespaces.map((one) => [one.name, one]));
+  const accounts = new Map(backups.answer.backups.map((backup) => [backup.name, indexVolumes(backup)]));
+  const completed = new Set(completedSnapshots.kind === 'answer' ? completedSnapshots.answer : []);
+  const oldest = recoveryPointTargetSeconds === null ? null : now - recoveryPointTargetSeconds * 1000;
+  const answerOf = (claim: ScopeClaim): Answer => {
+    const path = `${claim.namespace}/${claim.name}`;
+    const source = byNamespace.get(claim.namespace)?.source ?? null;
+    if (source === null) {
+      return orBySnapshot(no('no completed backup holds its namespace', inBackup), bySnapshot.get(path), oldest);
+    }
+    const account = accounts.get(source);
+    if (account === undefined) return unknown('the backup of its namespace was not checked', inBackup);
+    const { backup, saved, findings } = account;
+    const copy = checkCopy(saved.get(path), backup, completedSnapshots, completed);
+    if (copy.outcome !== 'yes') return orBySnapshot(copy, bySnapshot.get(path), oldest);
+    const example = storage.find((one) => one.claim === path);
+    const plan = example === undefined ? yes : checkPlanAndPreconditions(example.plan);
+    if (plan.outcome !== 'yes') {
+      return { ...plan, detail: `as an example of all claims on ${example?.storage}: ${plan.detail}` };
+    }
+    const finding = findings.get(path);
+    return finding === undefined
+      ? yes
+      : partly(`a restore would not complete (${finding.detail})`, 'Add what is missing to the cluster.');
+  };
+  return claimsWithData(standing.claims)
+    .filter(({ namespace }) => byNamespace.has(namespace))
+    .map((claim) => {
+      const { namespace, name } = claim;
+      const { source = null, ageSeconds = null, provedAt = null } = byNamespace.get(namespace) ?? {};
+      const own = newestProof(proofs, { kind: 'claim', name: `${namespace}/${name}` });
+      return {
+        ...{ kind: 'claim', name: `${namespace}/${name}`, source, ageSeconds, provedAt: own ?? provedAt },
+        answers: { recoverable: answerOf(claim), fresh: null, proved: null },
+      };
+    });
+}
+
+/**
+ * A PVC that the backup lacks is partly recoverable if another tool has a recent snapshot in the cluster's region.
+ * `oldest` is the earliest time that meets the RPO target, in milliseconds since the epoch, or null.
+ */
+function orBySnapshot(answer: Answer, snapshot: ClaimSnapshot | undefined, oldest: number | null): Answer {
+  if (answer.outcome !== 'no' || snapshot === undefined) return answer;
+  const { name, takenAt, inRegion } = snapshot;
+  const found = `${answer.detail}; ${name} of ${takenAt ?? 'an unknown time'} has its data`;
+  if (!inRegion) return no(`${found}, but lies in another region`, answer.next);
+  if (oldest !== null && (takenAt === null || Date.parse(takenAt) < oldest)) {
+    return no(`${found}, but is older than the target`, answer.next);
+  }
+  return partly(found, byVolumeRebind);
+}
+
+interface BackupVolumes {
+  readonly backup: BackupPreview;
+  readonly saved: ReadonlyMap<string, SavedVolume>;
+  readonly findings: ReadonlyMap<string, ClaimFinding>;
+}
+
+function indexVolumes(backup: BackupPreview): BackupVolumes {
+  const { volumes, findings } = backup;
+  const known = volumes.kind === 'answer' ? volumes.answer : [];
+  return {
+    backup,
+    saved: new Map(known.map((volume) => [`${volume.namespace}/${volume.claim}`, volume])),
+    findings: new Map(findings.map((finding) => [finding.from ?? finding.claim, finding])),
+  };
+}
+
+function checkCopy(
+  saved: SavedVolume | undefined,
+  { name, volumes }: BackupPreview,
+  snapshots: BackupPreviews['completedSnapshots'],
+  completed: ReadonlySet<string>,
+): Answer {
+  if (volumes.kind === 'silence') {
+    return unknown(`how ${name} saved its volumes could not be read (${volumes.because})`, volumes.next);
+  }
+  const handle = saved?.handle ?? '';
+  if (snapshots.kind === 'silence' && saved?.succeeded === true && handle.startsWith('snap-')) {
+    return unknown(`EC2 could not be asked for its snapshot (${snapshots.because})`, snapshots.next);
+  }
+  const why = explainUnsaved(saved, name, completed.has(handle) ? [handle] : []);
+  return why === null ? yes : no(why, inBackup);
+}

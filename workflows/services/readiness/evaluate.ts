@@ -1,0 +1,151 @@
+import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
+import type { AnsweredTarget } from './answer.ts';
+import { checkFreshness, checkPlan, checkPlanAndPreconditions, checkRecentRestore, no, partly, yes } from './answer.ts';
+import type { ClusterReadiness } from './contract.ts';
+import { evaluateNamespaces } from './evaluate-namespaces.ts';
+import { evaluatePvcs } from './evaluate-pvcs.ts';
+import type { BackupPreviews, EtcdPreview, ReadinessFacts } from './facts.ts';
+import { scoreOf } from './score.ts';
+
+/** Scores a cluster from the collected facts. `now` is in milliseconds since the epoch. */
+export function evaluateReadiness(cluster: string, facts: ReadinessFacts, now: number): ClusterReadiness {
+  const { etcd } = facts;
+  const namespaces = evaluateNamespaces(facts, now);
+  const claims = evaluatePvcs(facts, namespaces, now);
+  const targets: readonly AnsweredTarget[] = [
+    ...(etcd === null ? [] : [evaluateEtcd(etcd, facts, now)]),
+    ...withOtherTools([...namespaces, ...claims], facts, now),
+  ];
+  return {
+    version: 1,
+    cluster,
+    madeAt: new Date(now).toISOString(),
+    ...scoreOf(targets),
+    excluded: [
+      ...(etcd === null ? ['etcd: AWS runs the control plane of EKS'] : []),
+      ...(claims.length === 0 && facts.backups.kind === 'answer' ? ['claims: the critical namespaces have none'] : []),
+    ],
+  };
+}
+
+function evaluateEtcd(etcd: EtcdPreview, facts: ReadinessFacts, now: number): AnsweredTarget {
+  const { controlPlane, recoveryPointTargetSeconds } = facts;
+  const { plan, snapshot } = etcd;
+  const takenAt = snapshot?.takenAt ?? null;
+  const ageSeconds = takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000));
+  const interval = controlPlane.snapshotIntervalSeconds ?? null;
+  const provedAt = { now: new Date(now).toISOString(), 'when it was taken': takenAt, never: null }[
+    snapshot?.tried ?? 'never'
+  ];
+  return {
+    kind: 'etcd',
+    name: '',
+    source: snapshot?.key ?? null,
+    ageSeconds,
+    provedAt,
+    answers: {
+      recoverable: checkPlanAndPreconditions(plan),
+      fresh: checkFreshness(ageSeconds, {
+        scenario: 'etcd-backup',
+        targetSeconds: recoveryPointTargetSeconds,
+        intervalSeconds: interval,
+        overdueSince: null,
+        scheduled: interval !== null,
+      }),
+      proved: checkRecentRestore(provedAt, 'Start etcd-backup, which tries what it saves.', now),
+    },
+  };
+}
+
+/** Adjusts the Velero-based answers for Kasten K10 restore points and for restore tests. */
+function withOtherTools(
+  targets: readonly AnsweredTarget[],
+  facts: ReadinessFacts,
+  now: number,
+): readonly AnsweredTarget[] {
+  if (facts.backups.kind === 'silence') return targets;
+  const seen = facts.backups.answer;
+  return targets.map((one) => withTest(withKasten(one, seen, facts.recoveryPointTargetSeconds, now), seen, now));
+}
+
+function withKasten(
+  target: AnsweredTarget,
+  { kasten = [], standing }: BackupPreviews,
+  targetSeconds: number | null,
+  now: number,
+): AnsweredTarget {
+  const { kind, name, source, answers, provedAt } = target;
+  const seen = kasten.find(({ namespace }) => namespace === name.split('/')[0]);
+  if (seen === undefined) return target;
+  const { point, takenAt, intervalSeconds } = seen;
+  const plan = checkPlan(seen.plan);
+  if (plan.outcome !== 'yes')
+    return source === null ? { ...target, answers: { ...answers, recoverable: plan } } : target;
+  const ageSeconds = takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000));
+  const by = (changed: Partial<typeof answers>) => ({
+    ...target,
+    source: point,
+    ageSeconds,
+    answers: { ...answers, ...changed },
+  });
+  const byVelero = answers.recoverable.outcome === 'yes';
+  if (kind === 'namespace') {
+    const wanted = {
+      scenario: 'cluster-backup',
+      targetSeconds,
+      intervalSeconds,
+      overdueSince: null,
+      scheduled: intervalSeconds !== null,
+    } as const;
+    return by({
+      recoverable:
+        seen.exported || byVelero
+          ? yes
+          : partly(
+              "K10 has no usable export of it, and its snapshots are lost with the cluster's storage",
+              'Give its K10 policy an export action with a valid profile.',
+            ),
+      fresh: byVelero && answers.fresh?.outcome === 'yes' ? yes : checkFreshness(ageSeconds, wanted),
+    });
+  }
+  if (byVelero) return target;
+  const live = claimsWithData(standing.claims).filter(({ namespace }) => namespace === seen.namespace);
+  if (
+    seen.claims < live.length ||
+    live.some(({ createdAt }) => Date.parse(createdAt ?? '') > Date.parse(takenAt ?? ''))
+  )
+    return by({
+      recoverable: no(
+        `K10 restore point ${point} does not hold all claims of its namespace`,
+        'Check the filters of its K10 policy, then run it.',
+      ),
+    });
+  const untried = partly(
+    'K10 does not say whether its restore point holds the data',
+    'Restore the namespace under another name (namespace-restore with `namespaceMapping`).',
+  );
+  return by({ recoverable: provedAt === null ? untried : yes });
+}
+
+function withTest(target: AnsweredTarget, { tests }: BackupPreviews, now: number): AnsweredTarget {
+  const { kind, name, answers, provedAt } = target;
+  if (kind !== 'claim' || tests === undefined) return target;
+  const amended = (recoverable: typeof yes) => ({ ...target, answers: { ...answers, recoverable } });
+  const isGood = answers.recoverable.outcome === 'yes';
+  if (tests.kind === 'silence')
+    return isGood ? amended(partly(`its restore tests could not be read (${tests.because})`, tests.next)) : target;
+  const test = tests.answer
+    .filter((one) => 'claim' in one)
+    .find(({ claim, at }) => claim === name && Date.parse(at) <= now);
+  if (test === undefined) {
+    const problem = tests.answer.find((one) => 'unreadable' in one);
+    if (problem === undefined || !isGood) return target;
+    const retest = 'Start cluster-backup with the PVC as `restoreTest`.';
+    return amended(partly(`a restore test result cannot be read (${problem.unreadable})`, retest));
+  }
+  if (test.outcome === 'proved') return { ...target, provedAt: test.at > (provedAt ?? '') ? test.at : provedAt };
+  const next = 'Fix the cause, then start cluster-backup with the claim as `restoreTest`.';
+  if (test.outcome === 'disproved')
+    return amended(no(`its restore test from ${test.backup} failed (${test.detail})`, next));
+  return isGood ? amended(partly(`its restore test could not be completed (${test.detail})`, next)) : target;
+}

@@ -1,0 +1,202 @@
+import { patched } from '@temporalio/workflow';
+import type { VeleroTarget } from '../../../activities/velero/api/contract.ts';
+import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
+import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
+import { previewPlan } from '../../engine/preview-plan.ts';
+import { tryRead } from '../../engine/retries.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
+import type { CopyFacts, PointFacts } from '../../shared/restore-points/found-point.ts';
+import { newestFirst } from '../../shared/restore-points/found-point.ts';
+import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
+import { listVolumeCopies } from '../../shared/restore-points/list-volume-copies.ts';
+import { snapshotPoints } from '../../shared/restore-points/snapshot-points.ts';
+import { findCoveringBackups } from '../../shared/velero/coverage.ts';
+import { checkPlan } from './answer.ts';
+import { findSnapshots, readBackupStanding, readRestoreTests, readSavedVolumes, readVeleroSettings } from './assess.ts';
+import type { BackupPreview, BackupPreviews, ClaimSnapshot, KastenPreview } from './facts.ts';
+
+/** Each backup is downloaded in full. Beyond this limit, only those of the highest-priority namespaces are checked. */
+const mostBackups = 20;
+
+/** This many snapshots, with their tags, fit into one Temporal payload. */
+const snapshotsAtOnce = 400;
+
+/**
+ * All critical namespaces of a backup are mapped to this unused one. The plan is then that of a cluster that has lost
+ * them, and needs one list call per kind instead of one per kind and namespace.
+ */
+const standIn = 'rekindle-readiness';
+
+/** `critical` must be in priority order. */
+export async function previewBackups(
+  cluster: string,
+  critical: readonly string[],
+  context: ScenarioContext,
+): Promise<BackupPreviews> {
+  const { veleroNamespace } = await readVeleroSettings({ cluster });
+  const place = { cluster, veleroNamespace };
+  const whole = await readBackupStanding(place);
+  const standing = { ...whole, claims: whole.claims.filter(({ namespace }) => critical.includes(namespace)) };
+  const covered = new Map<string, string[]>();
+  for (const [namespace, backup] of findCoveringBackups({ ...standing, namespaces: critical })) {
+    covered.set(backup, [...(covered.get(backup) ?? []), namespace]);
+  }
+  const backups: BackupPreview[] = [];
+  for (const [name, namespaces] of [...covered].slice(0, mostBackups)) {
+    context.report(`backup ${name}`);
+    const { recoveryId, workflowId } = context;
+    const volumes = await tryRead(() => readSavedVolumes({ ...place, recoveryId, workflowId, backup: name }));
+    backups.push({ name, namespaces, volumes, ...(await planRestore(cluster, name, namespaces, context)) });
+  }
+  const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
+  const { settings } = context;
+  // Runs of earlier releases did not query other backup tools.
+  const others = patched('readiness-copies')
+    ? await readOtherTools(place, { standing, backups, critical }, context)
+    : { snapshots: [] };
+  return {
+    ...{ standing, backups, ...others },
+    completedSnapshots: await tryRead(() => listCompletedSnapshots(settings.region, volumes)),
+  };
+}
+
+async function readOtherTools(
+  place: VeleroTarget,
+  {
+    standing,
+    backups,
+    critical,
+  }: Pick<BackupPreviews, 'standing' | 'backups'> & { readonly critical: readonly string[] },
+  context: ScenarioContext,
+): Promise<Pick<BackupPreviews, 'snapshots' | 'kasten' | 'tests'>> {
+  const { settings, report } = context;
+  report('the copies of other tools');
+  const saved = Object.fromEntries(
+    backups.map(({ name, volumes }) => [name, volumes.kind === 'answer' ? volumes.answer : null]),
+  );
+  const { claims } = standing;
+  const copies = await listVolumeCopies({ place, velero: true, settings, claims, saved, namespaces: critical });
+  const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
+  if (!patched('readiness-all-tools')) return { snapshots };
+  const kasten = await previewKastenRestores(copies, { standing, backups }, critical, context);
+  // The test results are stored in Velero's namespace.
+  if (standing.backups.length === 0) return { snapshots, kasten };
+  return { snapshots, kasten, tests: await tryRead(() => readRestoreTests(place)) };
+}
+
+/** The best snapshot of each PVC. The backups' own copies are evaluated separately. */
+function snapshotsOf(facts: PointFacts): ClaimSnapshot[] {
+  const worth = ({ inRegion, takenAt }: ClaimSnapshot) => (inRegion ? 2 : 0) + (takenAt === null ? 0 : 1);
+  const best = new Map<string, ClaimSnapshot>();
+  for (const { claim, name, takenAt, isCopy, domain, usable, certain } of snapshotPoints(facts, []).toSorted(
+    newestFirst,
+  )) {
+    if (claim === null || !usable || !certain) continue;
+    const found = { claim, name, takenAt: isCopy === true ? null : takenAt, inRegion: domain !== 'elsewhere' };
+    const known = best.get(claim);
+    if (known === undefined || worth(found) > worth(known)) best.set(claim, found);
+  }
+  return [...best.values()];
+}
+
+/** The stand-in namespace is a copy, which may not use the original's retained PVs. A real restore may, so that is no obstacle here. */
+const restoreOfStandIn: typeof namespaceRestore = {
+  ...namespaceRestore,
+  decide(admitted, facts, now) {
+    const { velero } = facts;
+    if (!velero?.survey) return namespaceRestore.decide(admitted, facts, now);
+    const { claimData: _ofTheCopy, ...survey } = velero.survey;
+    return namespaceRestore.decide(admitted, { ...facts, velero: { ...velero, survey } }, now);
+  },
+};
+
+async function planRestore(
+  cluster: string,
+  backup: string,
+  namespaces: readonly string[],
+  context: ScenarioContext,
+): Promise<Omit<BackupPreview, 'name' | 'namespaces' | 'volumes'>> {
+  const surveys: Omit<BackupPreview, 'name' | 'namespaces' | 'volumes' | 'plan'>[] = [];
+  const input = {
+    ...{ cluster, backup, namespaces, dryRun: true },
+    namespaceMapping: Object.fromEntries(namespaces.map((name) => [name, standIn])),
+    // This engine exercises the storage location. If that is unavailable, no new backups are being saved either.
+    engine: 'velero' as const,
+  };
+  const plan = await tryRead(() =>
+    previewPlan(restoreOfStandIn, input, context, ({ velero }) => {
+      const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
+      surveys.push({ empty, findings, errors });
+    }),
+  );
+  return { plan, ...(surveys[0] ?? { empty: [], findings: [], errors: [] }) };
+}
+
+/** The EBS snapshots of these volumes that EC2 reports as completed. */
+async function listCompletedSnapshots(region: string, volumes: readonly SavedVolume[]): Promise<string[]> {
+  const handles = ebsSnapshots(volumes.map(({ handle }) => handle));
+  const found: string[] = [];
+  for (let from = 0; from < handles.length; from += snapshotsAtOnce) {
+    const { candidates } = await findSnapshots({
+      region,
+      snapshotHandles: handles.slice(from, from + snapshotsAtOnce),
+    });
+    found.push(...candidates.filter(({ state }) => state === 'completed').map(({ snapshotId }) => snapshotId));
+  }
+  return found;
+}
+
+/** K10 needs a separate plan for each namespace. */
+const mostPlans = 100;
+
+/** Previews a K10 restore into an unused namespace, wherever `latest` might choose K10. */
+async function previewKastenRestores(
+  { cluster, kasten }: CopyFacts,
+  { standing, backups }: Pick<BackupPreviews, 'standing' | 'backups'>,
+  critical: readonly string[],
+  context: ScenarioContext,
+): Promise<KastenPreview[]> {
+  if (kasten.kind === 'silence') return [];
+  const { points, policies = [] } = kasten.answer;
+  const seen: KastenPreview[] = [];
+  for (const namespace of critical) {
+    const own = points.filter((point) => point.namespace === namespace && !point.imported);
+    const [newest] = own;
+    const byVelero = backups.find(
+      ({ namespaces, plan }) => namespaces.includes(namespace) && checkPlan(plan).outcome === 'yes',
+    );
+    const veleroAt = standing.backups.find(({ name }) => name === byVelero?.name)?.startedAt;
+    if (newest === undefined || Date.parse(veleroAt ?? '') >= Date.parse(newest.takenAt ?? '')) continue;
+    context.report(`restore points of ${namespace}`);
+    const input = {
+      cluster,
+      backup: 'latest',
+      tool: 'kasten-k10',
+      namespaces: [namespace],
+      namespaceMapping: { [namespace]: 'rekindle-readiness' },
+      dryRun: true,
+    } as const;
+    let chosen = { point: newest.name, takenAt: newest.takenAt, claims: 0 };
+    const plan = await tryRead(async () => {
+      if (seen.length >= mostPlans) throw new Error(`only ${mostPlans} namespaces are planned with K10`);
+      return previewPlan(namespaceRestore, input, context, ({ kasten: survey }) => {
+        if (survey?.kind !== 'planned') return;
+        for (const { name, takenAt } of survey.points)
+          chosen = { point: name, takenAt, claims: survey.expected.claims };
+      });
+    });
+    const intervals = policies.flatMap(({ name, valid, intervalSeconds }) =>
+      valid && own.some(({ policy }) => policy === name) ? (intervalSeconds ?? []) : [],
+    );
+    const exported = own.some((point) => point.exported && isUsablePoint(point));
+    seen.push({
+      namespace,
+      ...chosen,
+      plan,
+      exported,
+      intervalSeconds: intervals.length === 0 ? null : Math.min(...intervals),
+    });
+  }
+  return seen;
+}

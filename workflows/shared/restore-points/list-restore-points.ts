@@ -1,0 +1,94 @@
+import type { VeleroHealth, VeleroTarget } from '../../../activities/velero/api/contract.ts';
+import { includesNamespace } from '../../../contracts/backup-scope.ts';
+import { ownIdentity } from '../../engine/read-only-workflow.ts';
+import { type ReadResult, tryRead } from '../../engine/retries.ts';
+import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
+import type { PointFacts, VeleroFacts } from './found-point.ts';
+import { listVolumeCopies, readBackupVolumeInfo } from './list-volume-copies.ts';
+import {
+  admitRecovery,
+  healthSeconds,
+  readBackupStanding,
+  readSavedVolumes,
+  readVeleroHealth,
+  readVeleroSettings,
+} from './proxies.ts';
+import { summarizeRestorePoints } from './summarize.ts';
+
+export async function listRestorePoints(input: BackupsInput, report: (what: string) => void): Promise<ClusterBackups> {
+  const { cluster, namespace = null, claim = null } = input;
+  // Admission resolves the cluster's settings.
+  const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
+  const { veleroNamespace } = await readVeleroSettings({ cluster });
+  const place = { cluster, veleroNamespace };
+  report('Velero');
+  const health = await tryRead(() => readVeleroHealth({ ...place, ...ownIdentity(), limitSeconds: healthSeconds }));
+  const velero = await readVeleroFacts(place, health, namespace);
+  report('the copies of volumes');
+  const { claims, namespaces } = velero.standing;
+  const copies = await listVolumeCopies({
+    ...{ place, velero: !isAbsent(health), settings, claims, saved: velero.saved },
+    // The requested namespace may have been deleted.
+    namespaces: namespace === null ? namespaces : [namespace],
+  });
+  const facts: PointFacts = { ...velero, ...copies };
+  // Allows for clock skew between Temporal and the client that listed them.
+  const proofs = parseRestoreProofs(input.proofs, Date.now() + 60_000);
+  return summarizeRestorePoints({ cluster, namespace, claim }, { facts, health, proofs }, Date.now());
+}
+
+/**
+ * Filtered by namespace, unless that is null. Throws if the API server is unreachable, because the PVCs are unknown
+ * then.
+ */
+async function readVeleroFacts(
+  place: VeleroTarget,
+  health: ReadResult<VeleroHealth>,
+  namespace: string | null,
+): Promise<VeleroFacts> {
+  const withoutVelero = isAbsent(health);
+  const whole = await readBackupStanding({ ...place, ...(withoutVelero && { withoutVelero }) });
+  const standing =
+    namespace === null
+      ? whole
+      : {
+          namespaces: [namespace],
+          claims: whole.claims.filter((claim) => claim.namespace === namespace),
+          schedules: whole.schedules,
+          backups: whole.backups.filter(({ namespaces }) => includesNamespace(namespaces, namespace)),
+        };
+  const answers = health.kind === 'answer' && health.answer.server !== null;
+  const read = async (backup: string) => {
+    // Only the Velero server signs download URLs, and each attempt would wait a minute.
+    if (!answers) throw new Error('Velero does not answer');
+    return readSavedVolumes({ ...place, ...ownIdentity(), backup });
+  };
+  return {
+    standing,
+    locations: health.kind === 'answer' ? { kind: 'answer', answer: health.answer.locations } : health,
+    saved: await readBackupVolumeInfo(standing, read),
+  };
+}
+
+function isAbsent(health: ReadResult<VeleroHealth>): boolean {
+  return health.kind === 'answer' && (health.answer.absent ?? null) !== null;
+}
+
+/**
+ * Drops malformed and future entries, because any Temporal client can supply the input. `now` is in milliseconds since
+ * the epoch.
+ */
+export function parseRestoreProofs(given: unknown, now: number): readonly RestoreProof[] {
+  return Array.isArray(given) ? given.filter((one: unknown) => isProof(one) && Date.parse(one.at) <= now) : [];
+}
+
+function isProof(value: unknown): value is RestoreProof {
+  if (typeof value !== 'object' || value === null) return false;
+  const { recoveryId, backup, namespaces, points = [], at } = value as Partial<Record<keyof RestoreProof, unknown>>;
+  return (
+    typeof recoveryId === 'string' &&
+    (backup === null || typeof backup === 'string') &&
+    [namespaces, points].every((names) => Array.isArray(names) && names.every((name) => typeof name === 'string')) &&
+    typeof at === 'string'
+  );
+}

@@ -1,0 +1,87 @@
+import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
+import type { ReadResult } from '../../engine/retries.ts';
+import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
+import { claimsWithData, exposedClaims, listUnreadSources } from './exposed-claims.ts';
+import type { FoundPoint, PointFacts } from './found-point.ts';
+import { withLatePolicies } from './kasten-points.ts';
+import { pointsOf } from './points.ts';
+
+/** Keeps the result below Temporal's 2 MiB payload limit. */
+const mostPoints = 1_500;
+const mostExposed = 1_000;
+
+export interface RestorePointFacts {
+  readonly facts: PointFacts;
+  readonly health: ReadResult<VeleroHealth>;
+  readonly proofs: readonly RestoreProof[];
+}
+
+/** The restore points and exposed PVCs in the requested scope. `now` is in milliseconds since the epoch. */
+export function summarizeRestorePoints(
+  { cluster, namespace, claim }: Omit<BackupsInput, 'proofs'>,
+  { facts, health, proofs }: RestorePointFacts,
+  now: number,
+): ClusterBackups {
+  const path = claim === null ? null : `${namespace}/${claim}`;
+  const inScope = (point: FoundPoint) =>
+    path !== null ? point.claim === path : namespace === null || isOf(namespace, point);
+  // A recovery of one volume names no namespace.
+  const concerns = ({ namespaces }: RestoreProof) =>
+    namespace === null || namespaces.length === 0 || namespaces.includes(namespace);
+  const all = pointsOf(facts, proofs.filter(concerns));
+  const points = all.filter(inScope);
+  const exposed = exposedClaims(facts, all).filter((one) => path === null || one.claim === path);
+  const known = claimsWithData(facts.standing.claims).filter((one) => claim === null || one.name === claim);
+  return {
+    ...{ version: 1, cluster, namespace, claim, madeAt: new Date(now).toISOString() },
+    velero: describeVelero(health),
+    tools: facts.tools.kind === 'answer' ? withLatePolicies(facts.tools.answer.tools, facts) : [],
+    points: points.slice(0, mostPoints).map(({ certain: _judged, ofVolume: _known, isCopy: _copied, ...point }) => ({
+      ...point,
+      ageSeconds: ageOf(point, now),
+    })),
+    pointsOmitted: Math.max(0, points.length - mostPoints) + omittedBefore(facts),
+    claims: known.length,
+    exposed: exposed.slice(0, mostExposed),
+    exposedOmitted: Math.max(0, exposed.length - mostExposed),
+    unread: unreadOf(facts),
+  };
+}
+
+/** Velero backups are already filtered by namespace. */
+function isOf(namespace: string, { kind, claim, namespaces, name }: FoundPoint): boolean {
+  if (kind === 'velero-backup') return true;
+  return namespaces.includes(namespace) || (claim ?? name).startsWith(`${namespace}/`);
+}
+
+function ageOf({ takenAt }: Pick<FoundPoint, 'takenAt'>, now: number): number | null {
+  return takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000));
+}
+
+/** Counts the older copies that the activities omitted. */
+function omittedBefore({ files, held, ebs, copies, kasten }: PointFacts): number {
+  return [files, held, ebs, kasten, ...copies.map(({ survey }) => survey)].reduce(
+    (sum, one) => sum + (one.kind === 'answer' ? one.answer.omitted : 0),
+    0,
+  );
+}
+
+function describeVelero(health: ReadResult<VeleroHealth>): ClusterBackups['velero'] {
+  if (health.kind === 'silence') return { version: null, detail: `it could not be asked (${health.because})` };
+  const { absent = null, server, locations } = health.answer;
+  if (absent !== null) return { version: null, detail: `not installed: ${absent}` };
+  if (server === null) return { version: null, detail: 'its server does not answer' };
+  const ill = locations.filter(({ usable }) => !usable).map(({ name }) => name);
+  const told = ill.length === 0 ? 'all usable' : `not usable: ${ill.join(', ')}`;
+  return { version: server.version, detail: `${locations.length} storage locations, ${told}` };
+}
+
+function unreadOf(facts: PointFacts): string[] {
+  const { held, kasten, tools } = facts;
+  return [
+    ...listUnreadSources(facts).map(({ source, because }) => `${source}: ${because}`),
+    ...(held.kind === 'answer' ? held.answer.skipped : []),
+    ...(kasten.kind === 'answer' ? kasten.answer.skipped : []),
+    ...(tools.kind === 'answer' ? tools.answer.unread : []),
+  ];
+}
