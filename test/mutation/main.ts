@@ -1,4 +1,4 @@
-/** `npm run mutate [-- FILES]`: which changes of our decisions no unit test notices, and the scores into docs/track-record.md. */
+/** `npm run mutate [-- FILES]`: which changes of our decisions no unit test notices, and the scores into docs/testing.md. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { replaceSection } from '../bench/sections.ts';
 import { readOptions } from '../read-options.ts';
@@ -14,9 +14,9 @@ const usage = `npm run mutate [-- FILES] [--survivors] [--every N] [--tests PATH
 
 FILES     modules, or folders of them; by default all decisions (test/mutation/decisions.ts)
 --survivors  skips what an earlier run noticed, while the module and that test file are unchanged
---every N   judges one in N, drawn at random, for an estimate within minutes; leaves docs/track-record.md as it is
+--every N   judges one in N, drawn at random, for an estimate within minutes; leaves docs/testing.md as it is
 --tests PATH  asks only the unit tests below it, which is much faster and gives a lower bound
---no-write  leaves docs/track-record.md as it is`;
+--no-write  leaves docs/testing.md as it is`;
 
 const { values, positionals } = readOptions(
   {
@@ -32,7 +32,7 @@ const { values, positionals } = readOptions(
   usage,
 );
 
-const trackRecord = 'docs/track-record.md';
+const trackRecord = 'docs/testing.md';
 const title = 'Mutation score';
 /** These read the repository as a whole or make their cases by chance, and one tries every state there is. */
 const notAsked = /^test\/(unit\/(architecture|sandbox|ci|bench|deploy)|fuzz)\/|any-state/;

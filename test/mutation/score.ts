@@ -1,4 +1,4 @@
-/** What is known of a module: rows of the table in `docs/track-record.md`, which is the only place where scores are kept. */
+/** What is known of a module: rows of the table in `docs/testing.md`, which is the only place where scores are kept. */
 export interface Score {
   readonly file: string;
   /** Mutants that compile. */

@@ -127,7 +127,7 @@ export function checkLostRuns(
 
 function findingOf(check: string, found: FoundCheckpoint): Finding {
   if (found.kind === 'unreadable') {
-    return fail(check, found.reason, found.code === undefined ? 'See docs/survival.md.' : entryOf(found.code).next);
+    return fail(check, found.reason, found.code === undefined ? 'See docs/temporal-loss.md.' : entryOf(found.code).next);
   }
   const { input }: Basis = JSON.parse(found.basis);
   const {
@@ -141,6 +141,6 @@ function findingOf(check: string, found: FoundCheckpoint): Finding {
   return fail(
     check,
     `${found.workflowId} was under way at ${found.savedAt}, and this Temporal does not know it`,
-    `Start it again to take it over (docs/survival.md), with the input ${JSON.stringify(again)}`,
+    `Start it again to take it over (docs/temporal-loss.md), with the input ${JSON.stringify(again)}`,
   );
 }

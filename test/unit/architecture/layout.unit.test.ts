@@ -45,7 +45,7 @@ describe('the check of scenarios', () => {
     'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
     'test/matrix/volume-rebind.ts',
   ];
-  const readme = '| [volume-rebind](workflows/scenarios/volume-rebind/README.md) | a lost volume |';
+  const readme = '| [volume-rebind](docs/scenarios/volume-rebind.md) | a lost volume |';
   const catalogue = ['volume-rebind'];
 
   it('accepts a scenario that has everything', () => {
@@ -58,7 +58,7 @@ describe('the check of scenarios', () => {
   });
 
   it('finds a missing row of the table, also when the text names the scenario elsewhere', () => {
-    expect(missingOfScenarios(whole, 'See workflows/scenarios/volume-rebind/README.md.', catalogue)).toHaveLength(1);
+    expect(missingOfScenarios(whole, 'See docs/scenarios/volume-rebind.md.', catalogue)).toHaveLength(1);
   });
 
   it('finds a folder that is no known slug', () => {
