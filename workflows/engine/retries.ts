@@ -99,3 +99,9 @@ export function closingActivities(isOutageKnown: boolean) {
     withBucketRetries(changing, isOutageKnown),
   );
 }
+
+/**
+ * Downloading and comparing a backup of many thousand objects. Temporal may hand a retry to each of a frozen worker's ten open polls,
+ * so five attempts remain after those.
+ */
+export const surveying: ActivityOptions = { ...waiting(600), retry: { ...reading.retry, maximumAttempts: 15 } };

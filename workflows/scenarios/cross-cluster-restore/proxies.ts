@@ -3,7 +3,7 @@ import type { InventoryActivities } from '../../../activities/admission/contract
 import type { SnapshotSharingActivities } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
-import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
+import { changing, reading, surveying, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
 export const limits = {
@@ -16,9 +16,6 @@ export const limits = {
 } as const;
 
 const margin = 30;
-
-/** Covers downloading and comparing a backup of many thousand objects. */
-const surveying = { ...waiting(600), retry: { ...reading.retry, maximumAttempts: 5 } };
 
 export const { findEarlierDrills } = proxyActivities<DrillActivities>(waiting(limits.rehearsed));
 export const { readBackupStore } = proxyActivities<InventoryActivities>(reading);

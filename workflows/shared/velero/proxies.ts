@@ -6,7 +6,7 @@ import { proxyActivities, sleep } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
-import { changing, reading, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
+import { changing, reading, surveying, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 
 /** Timeouts, in seconds. */
@@ -35,9 +35,6 @@ export const limits = {
 } as const;
 
 const margin = 30;
-
-/** Covers downloading and comparing a backup of many thousand objects. */
-const surveying = { ...waiting(600), retry: { ...reading.retry, maximumAttempts: 5 } };
 
 export const { readVeleroSettings } = proxyActivities<InventoryActivities>(reading);
 export const { readVeleroHealth } = proxyActivities<VeleroActivities>(waiting(limits.health + margin));
