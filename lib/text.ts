@@ -1,9 +1,11 @@
 /** Formats numbers and times for people. `lib/` holds general helpers that know nothing about recoveries. */
 
-/** `42 s`, `3 min 05 s`, `2 h 07 min`. */
+/** `42 s`, `3 min 05 s`, `2 h 07 min`, `24 h`. */
 export function duration(seconds: number): string {
   const whole = Math.max(0, Math.round(seconds));
   if (whole < 60) return `${whole} s`;
+  if (whole < 3600 && whole % 60 === 0) return `${whole / 60} min`;
+  if (whole % 3600 < 60 && whole >= 3600) return `${Math.floor(whole / 3600)} h`;
   if (whole < 3600) return `${Math.floor(whole / 60)} min ${pad(whole % 60)} s`;
   return `${Math.floor(whole / 3600)} h ${pad(Math.floor((whole % 3600) / 60))} min`;
 }
