@@ -47,7 +47,7 @@ export function newestOfEach<T>(
   if (kept.length < groups.length) {
     throw new RekindleError(
       'answer-too-large',
-      `one copy of each of ${groups.length} volumes is more than fits into an answer`,
+      `the result is too large for Temporal, even with only one snapshot for each of ${groups.length} volumes`,
     );
   }
   return { kept: kept.toSorted(newestFirst), omitted: items.length - kept.length };

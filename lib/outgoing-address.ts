@@ -5,7 +5,7 @@
 
 /** The expected form, for error messages. */
 export const allowedUrlDescription =
-  'an https address (http on this machine) without a password in it, such as https://hooks.example.com/rekindle';
+  'an https URL (http only for localhost) without credentials, such as https://hooks.example.com/rekindle';
 
 const loopback = /^(localhost|127(?:\.\d{1,3}){3}|\[::1\])$/;
 

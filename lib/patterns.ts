@@ -14,7 +14,7 @@ export interface Pattern {
  * worker.
  */
 export function regularExpression(source: string): Pattern {
-  if (source.length > longest) throw new Error(`a regular expression of more than ${longest} characters`);
+  if (source.length > longest) throw new Error(`the regular expression is longer than ${longest} characters`);
   const compiled = RE2JS.compile(source);
   return { test: (text) => compiled.matcher(text).find() };
 }

@@ -44,7 +44,7 @@ export class BatchedReads<Answer> {
     const { answers } = this.#next;
     if (!this.#underWay) this.#begin();
     const found = await untilAborted(answers, signal);
-    if (!found.has(key)) throw new Error(`no answer for ${key}`);
+    if (!found.has(key)) throw new Error(`no result for ${key}`);
     return found.get(key) as Answer;
   }
 

@@ -17,7 +17,7 @@ export function unpack(packed: Uint8Array, longest: number): Buffer {
     return gunzipSync(packed, { maxOutputLength: longest });
   } catch (cause) {
     const tooLong = (cause as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
-    throw new Error(tooLong ? `unpacks to more than ${longest / mebibyte} MiB` : 'no gzip', { cause });
+    throw new Error(tooLong ? `decompresses to more than ${longest / mebibyte} MiB` : 'not in gzip format', { cause });
   }
 }
 

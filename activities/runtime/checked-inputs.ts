@@ -33,7 +33,7 @@ export function withCheckedInputs<System extends object>(system: System, schemas
     return [name, async (...given: unknown[]) => activity(accepted(name, schema, given))];
   });
   const [left] = known.keys();
-  if (left !== undefined) throw new Error(`there is a schema for ${left}, and no such activity`);
+  if (left !== undefined) throw new Error(`the schema for ${left} has no activity`);
   return Object.fromEntries(checked) as System;
 }
 
@@ -69,7 +69,7 @@ function problemIn(value: unknown, path: readonly string[]): Problem | null {
   if (path.length > deepest) return { path: [], message: `is nested deeper than ${deepest} levels` };
   for (const [name, child] of Object.entries(value)) {
     // Copying such an object would pollute the prototype.
-    if (name === '__proto__') return { path: [...path, name], message: 'is no field of anything' };
+    if (name === '__proto__') return { path: [...path, name], message: 'is not an allowed field name' };
     const found = problemIn(child, [...path, name]);
     if (found !== null) return found;
   }

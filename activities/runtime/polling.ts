@@ -1,5 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { duration } from '../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from './activity-runtime.ts';
 
 /** The result of one poll: the final value, or what is still missing. */
@@ -35,7 +36,7 @@ export async function poll<T>(
     const rest = Math.min(maxLoadPauseMs, (pace.now() - asked) * perLook);
     if ('done' in seen) return seen.done;
     if (pace.now() >= deadline)
-      throw new RekindleError(code, `${seen.missing} (waited ${Math.round((pace.now() - began) / 1000)} s)`);
+      throw new RekindleError(code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
     pace.report(seen.missing);
     await pace.sleep(Math.min(Math.max(pause, rest), Math.max(0, deadline - pace.now())));
     pause = Math.min(longestMs, pause * 1.4);

@@ -23,7 +23,7 @@ class ThrottledOnly extends AdaptiveRetryStrategy {
   override async refreshRetryTokenForRetry(
     ...[token, failure]: Parameters<AdaptiveRetryStrategy['refreshRetryTokenForRetry']>
   ) {
-    if (failure.errorType !== 'THROTTLING') throw new Error('not repeated: it may have been carried out');
+    if (failure.errorType !== 'THROTTLING') throw new Error('not retried, because the request may have taken effect');
     return super.refreshRetryTokenForRetry(token, failure);
   }
 }

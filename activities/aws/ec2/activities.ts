@@ -99,7 +99,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
       if (queries.length === 0 && sharedBy.length === 0) {
         throw new RekindleError(
           'invalid-input',
-          'Snapshots are searched by a volume id, a PersistentVolume, a claim, handles or a snapshot id; none was given',
+          'A snapshot search needs a volume ID, a PV, a PVC, snapshot handles or a snapshot ID, but none was given',
         );
       }
       const region = regions.region(input.region);
@@ -165,9 +165,13 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
       const found = tagged.filter((volume) => volume.state !== 'deleting' && volume.state !== 'deleted');
       if (found.length > 1) {
         const ids = found.map((volume) => volume.volumeId).sort();
-        throw new RekindleError('volume-duplicated', `One attempt has ${found.length} volumes: ${ids.join(', ')}`, {
-          details: { volumeIds: ids, pvName: input.pvName, attempt: input.attempt },
-        });
+        throw new RekindleError(
+          'volume-duplicated',
+          `Found ${found.length} EBS volumes for one creation attempt: ${ids.join(', ')}`,
+          {
+            details: { volumeIds: ids, pvName: input.pvName, attempt: input.attempt },
+          },
+        );
       }
       const volume = found[0] ?? (await region.createVolume(volumeRequest(input)));
       return {

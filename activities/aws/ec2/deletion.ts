@@ -54,9 +54,13 @@ async function deleteOne(
   const { volumeId } = volume;
   const owner = volume.tags[recoveryTags.recovery];
   if (owner !== input.recoveryId) {
-    throw new RekindleError('volume-not-ours', `${volumeId} was not made by this recovery and is left alone`, {
-      details: { volumeId, madeBy: owner ?? null, recoveryId: input.recoveryId },
-    });
+    throw new RekindleError(
+      'volume-not-ours',
+      `EBS volume ${volumeId} was not deleted, because this recovery did not create it`,
+      {
+        details: { volumeId, madeBy: owner ?? null, recoveryId: input.recoveryId },
+      },
+    );
   }
   if (volume.state === 'deleting' || volume.state === 'deleted') return { deleted: [], alreadyGone: [volumeId] };
   const holders = volume.attachments.filter(({ state }) => state === 'unknown' || attachmentStates[state] === 'held');

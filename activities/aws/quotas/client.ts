@@ -36,7 +36,8 @@ function awsRegion(access: AwsAccess): QuotaRegion & { close(): void } {
       call('Service Quotas GetServiceQuota', standardVcpus, async () => {
         const command = new GetServiceQuotaCommand({ ServiceCode: 'ec2', QuotaCode: standardVcpus });
         const { Quota } = await quotas.send(command, abortOptions(signal));
-        if (Quota?.Value === undefined) throw new RekindleError('not-found', `no value of quota ${standardVcpus}`);
+        if (Quota?.Value === undefined)
+          throw new RekindleError('not-found', `Service Quotas returned no value for quota ${standardVcpus}`);
         return Quota.Value;
       }),
     machines: (signal) =>

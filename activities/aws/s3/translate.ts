@@ -61,6 +61,6 @@ export async function textOf({ Body, ContentLength = 0 }: ObjectResponse, uri: s
 export function requireReadableSize(body: { destroy?: () => unknown } | undefined, bytes: number, uri: string): void {
   if (bytes <= maxObjectBytes) return;
   body?.destroy?.();
-  const message = `${uri} has ${bytes} bytes; at most ${maxObjectBytes} are read`;
+  const message = `${uri} is too large to read: ${bytes} bytes, and the limit is ${maxObjectBytes}`;
   throw new RekindleError('object-too-large', message, { details: { uri, bytes } });
 }

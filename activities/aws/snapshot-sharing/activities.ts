@@ -91,7 +91,7 @@ export async function shareSnapshots(
   await poll(pace, waitSeconds, 'not-yet', async () => {
     const visible = await findSnapshots(target.ec2, snapshotIds, pace.signal());
     const hidden = snapshotIds.find((id) => !visible.has(id));
-    return hidden === undefined ? { done: null } : { missing: `account ${accountId} does not see ${hidden} yet` };
+    return hidden === undefined ? { done: null } : { missing: `${hidden} is not visible to account ${accountId} yet` };
   });
   return { alreadyShared };
 }

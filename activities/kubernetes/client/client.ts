@@ -83,7 +83,7 @@ export function connectKubernetes(
     const address = Object.hasOwn(addresses, name) ? addresses[name] : undefined;
     if (address === undefined) {
       const names = Object.keys(addresses).join(', ');
-      throw new RekindleError('unknown-cluster', `cluster ${name} is not in the inventory; there is: ${names}`);
+      throw new RekindleError('unknown-cluster', `cluster ${name} is not in the inventory. Known clusters: ${names}`);
     }
     const api: Api = new ApiConnection({
       ...getLoginOptions(name, address),
@@ -410,7 +410,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       const get = (path: string) => call('GET', path, path, { ...(signal && { signal }) });
       // A server that has just started returns an incomplete group list without saying so.
       await get('/apis');
-      await settled.settle('the kinds are not all known', signal);
+      await settled.settle('API discovery is incomplete', signal);
       return discoverKinds(get);
     },
     async create<T extends KubernetesObject>(kind: Kind, object: T) {

@@ -161,7 +161,7 @@ async function callAws<Result>(cluster: string, call: () => Promise<Result>): Pr
   } catch (error) {
     const prefix = `login to cluster ${cluster}`;
     if (error === limit.reason) {
-      throw new CredentialError('unavailable', `${prefix}: AWS did not answer within ${limitMs / 1000} s`);
+      throw new CredentialError('unavailable', `${prefix}: AWS did not respond within ${limitMs / 1000} s`);
     }
     if (!(error instanceof RekindleError)) throw error;
     const fail = (code: RekindleError['code'], advice: string) =>

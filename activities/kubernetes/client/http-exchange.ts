@@ -79,13 +79,13 @@ function attempt(exchange: HttpExchange, leftMs: number): Promise<HttpReply | 's
           request.destroy();
         });
         response.on('error', reject);
-        response.on('aborted', () => reject(connectionError('ECONNRESET', 'the reply broke off')));
+        response.on('aborted', () => reject(connectionError('ECONNRESET', 'the response was interrupted')));
         response.on('end', () => resolve(reply()));
       },
     );
     const limit = setTimeout(
       () => {
-        request.destroy(connectionError('ETIMEDOUT', `no answer within ${limitMs / 1000} s`));
+        request.destroy(connectionError('ETIMEDOUT', `no response within ${limitMs / 1000} s`));
       },
       Math.max(0, leftMs),
     );

@@ -77,7 +77,7 @@ export function createSnapshotActivities({
         const { snapshotHandle } = content.object.spec.source;
         throw new RekindleError(
           'already-exists',
-          `${content.object.metadata.name} stands for ${snapshotHandle} already`,
+          `VolumeSnapshotContent ${content.object.metadata.name} already references snapshot ${snapshotHandle}`,
         );
       }
       const snapshot = await ensure(cluster, kinds.volumeSnapshot, pair.snapshot, input.recoveryId);
@@ -155,7 +155,7 @@ async function findOwnObject<T extends KubernetesObject>(
   if (object === null) return null;
   const owner = getRecoveryId(object);
   if (owner === recoveryId) return object;
-  throw new RekindleError('already-exists', `${kind.kind} ${ref.name} exists and was not made by this recovery`, {
+  throw new RekindleError('already-exists', `${kind.kind} ${ref.name} exists and was not created by this recovery`, {
     details: { name: ref.name, madeBy: owner },
   });
 }
@@ -175,7 +175,7 @@ async function waitForSnapshot(
     'not-yet',
     async () => {
       const snapshot = await cluster.read<VolumeSnapshot>(kinds.volumeSnapshot, ref, pace.signal());
-      if (snapshot === null) return { done: { outcome: 'failed', message: `${label} is gone` } };
+      if (snapshot === null) return { done: { outcome: 'failed', message: `${label} was deleted` } };
       const object = objectOf(snapshot);
       if (object.readyToUse) return { done: { outcome: 'ready', object } };
       const now = pace.now();

@@ -1,7 +1,9 @@
 /** Deletes the NodeClaims of dead nodes. Karpenter then terminates the instances and deletes the Nodes; its finalizers are never removed. */
+
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -69,7 +71,7 @@ export async function deleteNodeClaims(
       if (isImpaired) await expireDrain(port, claim, pace.now());
     },
   );
-  return `${deleted} NodeClaims deleted${deleted === refs.length ? '' : `, ${refs.length - deleted} had been deleted before`}`;
+  return `${plural(deleted, 'NodeClaim')} deleted${deleted === refs.length ? '' : `, ${refs.length - deleted} already deleted`}`;
 }
 
 async function expireDrain(port: KubernetesPort, { metadata }: NodeClaim, now: number): Promise<void> {

@@ -89,14 +89,14 @@ function lossOf(
   states: ReadonlyMap<string, string>,
 ): string | null {
   const { volumeName } = spec;
-  if (status?.phase === 'Lost') return `the claim is Lost${volumeName ? `: ${volumeName} is gone` : ''}`;
+  if (status?.phase === 'Lost') return `the PVC is Lost${volumeName ? `: PV ${volumeName} was deleted` : ''}`;
   if (!volumeName || status?.phase !== 'Bound') return null;
-  if (!there.has(volumeName)) return `PersistentVolume ${volumeName} is gone`;
+  if (!there.has(volumeName)) return `PV ${volumeName} was deleted`;
   const volumeId = behind.get(volumeName);
   if (volumeId === undefined) return null;
   const state = states.get(volumeId);
-  if (state === undefined) return `EC2 does not know ${volumeId}`;
-  return ['deleting', 'deleted', 'error'].includes(state) ? `EC2 says that ${volumeId} is ${state}` : null;
+  if (state === undefined) return `EBS volume ${volumeId} was not found in EC2`;
+  return ['deleting', 'deleted', 'error'].includes(state) ? `EBS volume ${volumeId} is in state ${state}` : null;
 }
 
 /** A PVC that has been in use for longer is taken to be the intended one. */

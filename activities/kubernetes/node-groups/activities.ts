@@ -47,7 +47,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
       const discovered = input.groups === null ? nodeGroups.flatMap(({ autoScalingGroups }) => autoScalingGroups) : [];
       const names = [...new Set([...named, ...discovered])];
       if (names.length === 0 && input.allowNoGroups !== true) {
-        throw new RekindleError('group-unknown', `no Auto Scaling group is named for cluster ${input.cluster}`);
+        throw new RekindleError('group-unknown', `no Auto Scaling group is configured for cluster ${input.cluster}`);
       }
       // Without names, DescribeAutoScalingGroups would return every group of the account.
       const groups = names.length === 0 ? [] : await region.groups(names, pace.signal());

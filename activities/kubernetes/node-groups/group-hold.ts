@@ -74,7 +74,7 @@ export function readGroupHold(group: Group): GroupHold | null {
   if (match === null) {
     throw new RekindleError(
       'group-hold-damaged',
-      `group ${group.name} is held by ${recoveryId}, but its former settings are not recorded`,
+      `Auto Scaling group ${group.name} is paused by recovery ${recoveryId}, but its previous settings are not recorded`,
     );
   }
   const [, min, max, desired, suspended = '', surge, pending] = match;
@@ -106,7 +106,7 @@ export function ownHold(group: Group, recoveryId: string): FormerGroup | null {
   const held = readGroupHold(group);
   if (held === null) return null;
   if (held.recoveryId === recoveryId) return held.former;
-  throw new RekindleError('group-held', `group ${group.name} is held by recovery ${held.recoveryId}`);
+  throw new RekindleError('group-held', `Auto Scaling group ${group.name} is paused by recovery ${held.recoveryId}`);
 }
 
 /** The processes that this recovery suspended and must resume. */

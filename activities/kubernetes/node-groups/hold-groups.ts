@@ -23,7 +23,7 @@ export async function holdGroups(
     if (planned?.min !== group.min || planned.max !== group.max || planned.desired !== group.desired) {
       throw new RekindleError(
         'drifted',
-        `group ${group.name} is now ${formatSize(group)}, the plan saw ${planned && formatSize(planned)}`,
+        `Auto Scaling group ${group.name} is now ${formatSize(group)}, but the plan expects ${planned && formatSize(planned)}`,
       );
     }
     fresh.push(group);
@@ -69,7 +69,7 @@ export async function raiseCapacity(
       raised.push(`${name} to ${held.desired}`);
     }
   }
-  return raised.join(', ') || 'no group needs more';
+  return raised.join(', ') || 'no group needs more capacity';
 }
 
 /** In the order of the input. */
@@ -86,7 +86,7 @@ export async function getGroupsByName(
   return named.map(({ name }) => {
     const group = found.find((one) => one.name === name);
     if (group === undefined)
-      throw new RekindleError('group-unknown', `Auto Scaling knows no group ${name} in ${region.region}`);
+      throw new RekindleError('group-unknown', `Auto Scaling group ${name} does not exist in ${region.region}`);
     return group;
   });
 }

@@ -44,7 +44,7 @@ export async function releaseGroups(
 async function releaseGroup(release: Release): Promise<string> {
   const { region, wanted } = release;
   let state = await readHeld(release);
-  if (state === null) return `${wanted.name} is not held`;
+  if (state === null) return `${wanted.name} is not paused`;
   const keepsSurge = wanted.desired !== null;
   let terminated: readonly string[] = [];
   if (!keepsSurge && state.held.added > 0) {

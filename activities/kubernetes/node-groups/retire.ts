@@ -1,6 +1,7 @@
 import { memberState } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import {
   type AutoScalingRegion,
@@ -40,7 +41,7 @@ export async function retireMachines(
   const taken = groups.flatMap(({ members }) =>
     members.filter((one) => ids.includes(one.instanceId) && isOutOfService(one)),
   );
-  if (taken.length > 0) throw new RekindleError('drifted', `nothing was ended: ${describeMembers(taken)}`);
+  if (taken.length > 0) throw new RekindleError('drifted', `no instance was terminated: ${describeMembers(taken)}`);
   if (input.as === 'dead') await requireDead(port, region, input.nodes, pace);
   else await requireDrained(port, input.nodes, pace);
   let ended = 0;
@@ -75,8 +76,8 @@ export async function retireMachines(
     }
     return { done: left.flatMap(({ instanceId }) => members.get(instanceId) ?? []) };
   });
-  const rest = kept.length === 0 ? '' : `; still there: ${describeMembers(kept)}`;
-  return `${ended} instances ended, ${ids.length - ended} had been before${rest}`;
+  const rest = kept.length === 0 ? '' : `; not terminated: ${describeMembers(kept)}`;
+  return `${plural(ended, 'instance')} terminated, ${ids.length - ended} already terminating or removed${rest}`;
 }
 
 function membersOf(groups: readonly Group[]): ReadonlyMap<string, GroupMember> {
@@ -117,11 +118,14 @@ export async function requireDead(
   const description = alive
     .map(
       ({ instanceId, state, checks }) =>
-        `${instanceId} (${state}, checks ${checks}${ready.has(instanceId) ? ', its node is Ready' : ''})`,
+        `${instanceId} (${state}, status checks ${checks}${ready.has(instanceId) ? ', its node is Ready' : ''})`,
     )
     .join(', ');
   const isUnknown = alive.every(({ state, instanceId }) => state === 'unknown' && !ready.has(instanceId));
-  throw new RekindleError(isUnknown ? 'instance-state-unknown' : 'machine-alive', `nothing was ended: ${description}`);
+  throw new RekindleError(
+    isUnknown ? 'instance-state-unknown' : 'machine-alive',
+    `no instance was terminated: ${description}`,
+  );
 }
 
 async function requireDrained(
@@ -130,7 +134,7 @@ async function requireDrained(
   pace: ActivityRuntime,
 ): Promise<void> {
   const open = await explainUndrained(port, nodes, pace.signal());
-  if (open !== null) throw new RekindleError('node-not-empty', `nothing was ended: ${open}`);
+  if (open !== null) throw new RekindleError('node-not-empty', `no instance was terminated: ${open}`);
 }
 
 function mayBeAlive(machine: Machine): boolean {

@@ -5,6 +5,7 @@
 
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import {
   type AutoScalingRegion,
   type Group,
@@ -44,7 +45,8 @@ export class HeldGroup {
    */
   constructor(region: AutoScalingRegion, group: Group, recoveryId: string, expected: number) {
     const hold = ownHold(group, recoveryId) === null ? null : readGroupHold(group);
-    if (hold === null) throw new RekindleError('drifted', `group ${group.name} is no longer held by this recovery`);
+    if (hold === null)
+      throw new RekindleError('drifted', `Auto Scaling group ${group.name} is no longer paused by this recovery`);
     const { added, max } = resolveSurge(group, hold, expected);
     const isOwnMax = max === group.max;
     this.#region = region;
@@ -170,7 +172,7 @@ export async function waitReplacements(
       const counts: string[] = [];
       for (const { name, ready: planned } of input.groups) {
         const group = groups.find((one) => one.name === name);
-        if (group === undefined) throw new RekindleError('group-unknown', `group ${name} is gone`);
+        if (group === undefined) throw new RekindleError('group-unknown', `Auto Scaling group ${name} was deleted`);
         const living = group.members.filter((member) => !dead.has(member.instanceId) && isCounted(member));
         const joined = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && ready.has(instanceId));
         // After a scale-down by another controller, the group never reaches the planned number.
@@ -191,7 +193,7 @@ export async function waitReplacements(
           continue;
         }
         const code = failureCode(failure.message);
-        const failed = { code, message: `${lack.message}; Auto Scaling says: ${failure.message}` };
+        const failed = { code, message: `${lack.message}; Auto Scaling reports: ${failure.message}` };
         if (pace.now() - began > input.patienceSeconds * 1000) throw new RekindleError(code, failed.message);
         lacks = [...lacks, failed];
       }
@@ -226,11 +228,11 @@ function describeShortfall(
 ): Shortfall {
   const waiting = living.filter(({ lifecycle }) => lifecycle === 'Pending:Wait' || lifecycle === 'Pending:Proceed');
   const idle = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && !ready.has(instanceId));
-  const message = `group ${name} lacks ${count} Ready nodes`;
+  const message = `group ${name} needs ${plural(count, 'more Ready node')}`;
   if (waiting.length > 0) {
-    return { code: 'lifecycle-hook-waiting', message: `${message}: ${idsOf(waiting)} wait for a lifecycle hook` };
+    return { code: 'lifecycle-hook-waiting', message: `${message}: waiting for a lifecycle hook on ${idsOf(waiting)}` };
   }
-  if (idle.length > 0) return { code: 'nodes-do-not-join', message: `${message}: no Ready node of ${idsOf(idle)}` };
+  if (idle.length > 0) return { code: 'nodes-do-not-join', message: `${message}: no Ready node for ${idsOf(idle)}` };
   return { code: 'launch-failed', message: `${message}: not launched yet` };
 }
 

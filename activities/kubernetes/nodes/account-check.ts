@@ -114,7 +114,7 @@ export async function checkAccount(systems: AccountSystems, name: string, cluste
   if (found.some(({ state }) => state !== 'missing' && state !== 'unknown')) return 'verified';
   if (found.length === 0 || found.some(({ state }) => state === 'unknown')) return 'inconclusive';
   // EC2 lists a terminated instance for about an hour, long after its node has become NotReady.
-  throw await mismatch(`EC2 does not know the instance of any Ready node there, such as ${instanceIds[0]}`);
+  throw await mismatch(`EC2 in that account has none of the Ready nodes' instances, such as ${instanceIds[0]}`);
 }
 
 /** Samples the oldest nodes, because EC2 may not list a new instance yet. Empty if the nodes cannot be listed. */

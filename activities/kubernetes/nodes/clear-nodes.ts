@@ -1,4 +1,5 @@
 import { forEachLimited } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -50,13 +51,15 @@ export async function clearNodes(
     const attachments = attachmentsOf(contents).filter(({ spec }) => !kept.has(spec.nodeName));
     if (pods.length === 0 && attachments.length === 0) {
       const by =
-        forced.pods + forced.nodes === 0 ? '' : `; by force: ${forced.pods} pods, ${forced.nodes} node objects`;
-      return { done: `nothing is left on ${contents.theirs.length} dead nodes${by}` };
+        forced.pods + forced.nodes === 0
+          ? ''
+          : `; force-deleted ${plural(forced.pods, 'pod')} and ${plural(forced.nodes, 'Node object')}`;
+      return { done: `cleared ${plural(contents.theirs.length, 'dead node')}${by}` };
     }
     if (pace.now() >= patience) await forceDelete(port, region, contents, input.which, forced, pace);
     const description = pods.length === 0 ? '' : ` (${describePods(pods)})`;
     return {
-      missing: `${pods.length} pods${description} and ${attachments.length} attachments are left on dead nodes`,
+      missing: `${plural(pods.length, 'pod')}${description} and ${plural(attachments.length, 'VolumeAttachment')} remain on dead nodes`,
     };
   };
   return poll(pace, input.limitSeconds, 'node-not-empty', check, began);

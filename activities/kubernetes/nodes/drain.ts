@@ -1,5 +1,6 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { recoveryAnnotations } from '../api/annotations.ts';
@@ -32,13 +33,17 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
   const first = await listEvictablePods(port, input.nodes, pace.signal());
   const bare = first.filter((pod) => controllerOf(pod) === undefined);
   if (bare.length > 0) {
-    throw new RekindleError('pod-unmanaged', `no controller would make these pods again: ${describePods(bare)}`);
+    throw new RekindleError(
+      'pod-unmanaged',
+      `these pods have no controller and would not be recreated: ${describePods(bare)}`,
+    );
   }
   let evicted = 0;
   const refusals = new Map<string, { readonly until: number; readonly message: string }>();
   const check = async () => {
     const pods = await listEvictablePods(port, input.nodes, pace.signal());
-    if (pods.length === 0) return { done: `${input.nodes.length} nodes drained, ${evicted} pods evicted` };
+    if (pods.length === 0)
+      return { done: `${plural(input.nodes.length, 'node')} drained, ${plural(evicted, 'pod')} evicted` };
     const waiting = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     const due = waiting.filter(({ metadata }) => (refusals.get(metadata.uid ?? '')?.until ?? 0) <= pace.now());
     await forEachLimited(due, concurrency, async ({ metadata: { name, namespace, uid = '' } }) => {
@@ -49,7 +54,7 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
     });
     const why = waiting.flatMap(({ metadata }) => refusals.get(metadata.uid ?? '')?.message ?? [])[0];
     const going = pods.length - waiting.length;
-    const description = `${going} pods end, ${waiting.length} wait for their eviction`;
+    const description = `${plural(going, 'pod')} terminating, ${waiting.length} waiting for eviction`;
     return {
       missing: waiting.length === 0 ? description : `${description} (${describePods(waiting)})${why ? `; ${why}` : ''}`,
     };
@@ -71,7 +76,7 @@ export async function explainUndrained(
   });
   if (open.length > 0) return `no longer cordoned: ${open.map(({ node }) => node).join(', ')}`;
   const left = podsOf(contents).filter(isEvictable);
-  return left.length === 0 ? null : `pods are still there: ${describePods(left)}`;
+  return left.length === 0 ? null : `pods remain: ${describePods(left)}`;
 }
 
 /** Uncordons only nodes that this recovery cordoned. */
@@ -85,7 +90,7 @@ export async function uncordonNodes(port: KubernetesPort, recoveryId: string, si
   });
   if (ours.length === 0) return 'no node is cordoned by this run';
   const kept = ours.filter(isInShiftedZone).length;
-  return `${ours.length - kept} nodes take pods again${kept === 0 ? '' : `; ${kept} stay cordoned for a zonal shift`}`;
+  return `${plural(ours.length - kept, 'node')} uncordoned${kept === 0 ? '' : `; ${kept} left cordoned for a zonal shift`}`;
 }
 
 async function cordon(port: KubernetesPort, input: DrainInput, signal: AbortSignal): Promise<void> {

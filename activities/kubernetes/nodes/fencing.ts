@@ -1,5 +1,6 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { recoveryAnnotations } from '../api/annotations.ts';
@@ -44,7 +45,7 @@ export async function fenceNodes(
       return found !== undefined && isReady(found);
     });
     if (back !== undefined) {
-      const description = `EC2 says ${back.instanceId} is ${state.get(back.instanceId)?.state}`;
+      const description = `EC2 reports ${back.instanceId} as ${state.get(back.instanceId)?.state}`;
       throw new RekindleError('machine-alive', `node ${back.node} is Ready, although ${description}`);
     }
     await forEachLimited(proved, concurrency, async ({ node: name }) => {
@@ -57,9 +58,9 @@ export async function fenceNodes(
       });
     });
     fenced += proved.length;
-    pace.report(`${fenced} of ${nodes.length} nodes fenced`);
+    pace.report(`${fenced} of ${plural(nodes.length, 'node')} fenced`);
   }
-  return `${fenced} fenced${unproved === 0 ? '' : `, ${unproved} not yet proved dead`}`;
+  return `${fenced} fenced${unproved === 0 ? '' : `, ${unproved} not yet confirmed dead`}`;
 }
 
 /** Removes only the taints that this recovery set. */
@@ -70,5 +71,7 @@ export async function unfenceNodes(port: KubernetesPort, recoveryId: string, sig
     const taints = (node.spec.taints ?? []).filter(({ key }) => key !== outOfService.key);
     await patchNode(port, node, { metadata: { annotations: { [fencedByAnnotation]: null } }, spec: { taints } });
   });
-  return ours.length === 0 ? 'no node carries the taint' : `taken off ${ours.length} nodes`;
+  return ours.length === 0
+    ? 'no node has the out-of-service taint of this recovery'
+    : `removed the out-of-service taint from ${plural(ours.length, 'node')}`;
 }

@@ -84,7 +84,7 @@ export function attachmentsOf({ theirs, attachments }: NodeContents): readonly V
 export function describePods(pods: readonly Pod[]): string {
   const names = pods.slice(0, 3).map(({ metadata }) => {
     const { finalizers = [] } = metadata;
-    const held = finalizers.length === 0 ? '' : ` held by finalizer ${finalizers.join(', ')}`;
+    const held = finalizers.length === 0 ? '' : ` blocked by finalizer ${finalizers.join(', ')}`;
     return `${metadata.namespace}/${metadata.name}${held}`;
   });
   return pods.length > names.length ? `${names.join(', ')} and ${pods.length - names.length} more` : names.join(', ');

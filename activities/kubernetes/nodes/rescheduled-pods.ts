@@ -1,5 +1,6 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -60,7 +61,7 @@ export async function waitPodsRescheduled(
     const waiting = result.flatMap(({ workloads }) => workloads).filter(({ state }) => state === 'unavailable');
     if (waiting[0] === undefined) return { done: result };
     return {
-      missing: `${waiting[0].detail}${waiting.length > 1 ? ` (and ${waiting.length - 1} more workloads)` : ''}`,
+      missing: `${waiting[0].detail}${waiting.length > 1 ? ` (and ${plural(waiting.length - 1, 'more workload')})` : ''}`,
     };
   };
   try {
@@ -184,8 +185,8 @@ export async function waitPodsStarted(
     ]);
     const living = new Set(nodes.filter(isReady).map(({ metadata }) => metadata.name));
     const starting = pods.filter((pod) => living.has(pod.spec.nodeName ?? '') && isStarting(pod)).length;
-    if (starting <= input.atMost) return { done: `${starting} pods are still starting` };
-    return { missing: `${starting} pods are starting, the next wave waits for ${input.atMost}` };
+    if (starting <= input.atMost) return { done: `${plural(starting, 'pod')} still starting` };
+    return { missing: `${plural(starting, 'pod')} still starting; the next wave begins at ${input.atMost} or fewer` };
   };
   try {
     return await poll(pace, input.limitSeconds, 'not-yet', check, pace.began());

@@ -33,7 +33,7 @@ export function explainUnschedulable(
   const terms = pod.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   if (terms !== undefined && !terms.some((term) => matches(node, term))) return 'required node affinity';
   for (const place of volumePlaces) {
-    if (!place.some((term) => matches(node, term))) return 'another volume of the pod lies elsewhere';
+    if (!place.some((term) => matches(node, term))) return 'node affinity of another volume of the pod';
   }
   return null;
 }

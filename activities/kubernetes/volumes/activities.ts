@@ -99,7 +99,7 @@ export async function readVolumeUsers(
     const volumeId = getEbsVolumeId(volume);
     return volumeId !== null && volumeIds.includes(volumeId) ? [userOf(volume, volumeId)] : [];
   };
-  const { values, skipped } = readableMembers(volumes, read, ({ metadata }) => `PersistentVolume ${metadata.name}`);
+  const { values, skipped } = readableMembers(volumes, read, ({ metadata }) => `PV ${metadata.name}`);
   return {
     objects: values.flat(),
     skipped,

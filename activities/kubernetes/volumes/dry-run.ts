@@ -28,7 +28,7 @@ export async function dryRunChanges(
   const refused: DryRunOutcome['refused'][number][] = [];
   const unanswered: string[] = [];
   for (const { change, undo } of changes) {
-    const detail = `${change.verb} ${targetOf(change)}${undo ? ', to undo it' : ''}`;
+    const detail = `${change.verb} ${targetOf(change)}${undo ? ' (for the rollback)' : ''}`;
     const problem = await dryRunChange(port, change, signal);
     if (problem === null) continue;
     // Strip the request prefix, which repeats the change.

@@ -18,7 +18,7 @@ export async function retainVolume(port: KubernetesPort, input: RetainVolumeInpu
   const volume = await port.read<PersistentVolume>(kinds.volume, input);
   const ours = volume !== null && getRecoveryId(volume) === input.recoveryId;
   if (volume === null || (volume.metadata.uid !== input.uid && !ours)) {
-    throw new RekindleError('drifted', `PersistentVolume ${input.name} is not the one that the plan was made for`);
+    throw new RekindleError('drifted', `PV ${input.name} was deleted or recreated after planning`);
   }
   const policy = volume.spec.persistentVolumeReclaimPolicy ?? 'Retain';
   const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
@@ -40,10 +40,11 @@ export function retainPatch(holder: RecoveryIdentity, former: string): MergePatc
 /** Reverts `retainVolume`, only on a PV with this recovery's annotations. Returns a summary. */
 export async function restoreReclaimPolicy(port: KubernetesPort, input: RestoreReclaimPolicyInput): Promise<string> {
   const volume = await port.read<PersistentVolume>(kinds.volume, input);
-  if (volume === null) return `PersistentVolume ${input.name} is gone`;
+  if (volume === null) return `PV ${input.name} was deleted`;
   const former = volume.metadata.annotations?.[formerPolicyAnnotation];
-  if (volume.metadata.annotations?.[swappedAnnotation] === input.recoveryId) return 'the new object stays Retain';
-  if (getRecoveryId(volume) !== input.recoveryId || former === undefined) return 'the policy was never changed';
+  if (volume.metadata.annotations?.[swappedAnnotation] === input.recoveryId)
+    return 'the new PV keeps the reclaim policy Retain';
+  if (getRecoveryId(volume) !== input.recoveryId || former === undefined) return 'the reclaim policy was not changed';
   await port.patch(
     kinds.volume,
     input,
@@ -55,5 +56,5 @@ export async function restoreReclaimPolicy(port: KubernetesPort, input: RestoreR
     },
     { uid: volume.metadata.uid ?? '', resourceVersion: volume.metadata.resourceVersion ?? '' },
   );
-  return `reclaim policy ${former} again`;
+  return `restored the reclaim policy ${former}`;
 }

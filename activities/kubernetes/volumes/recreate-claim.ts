@@ -27,23 +27,23 @@ export async function recreateClaim(
     if (there === null) {
       const created = await createOnce(port, marked);
       return created === null
-        ? { missing: 'the claim appeared meanwhile' }
+        ? { missing: 'the PVC was created concurrently' }
         : { done: { uid: created, alreadyThere: false } };
     }
     const { uid = '', deletionTimestamp, finalizers = [] } = there.metadata;
-    const target = `claim ${ref.namespace}/${ref.name}`;
+    const target = `PVC ${ref.namespace}/${ref.name}`;
     const guards = listBlockingPvcFinalizers(finalizers);
-    const guarded = guards.length === 0 ? '' : `, guarded by finalizer ${guards.join(', ')}`;
+    const guarded = guards.length === 0 ? '' : `, blocked by finalizer ${guards.join(', ')}`;
     if (deletionTimestamp !== undefined) {
       await liftProtection(port, there, input, pace);
       return { missing: `${target} is being deleted${guarded}` };
     }
     if (getRecoveryId(there) === recoveryId) return { done: { uid, alreadyThere: true } };
     if (uid !== replaceUid) {
-      throw new RekindleError('drifted', `${target} was created by somebody else meanwhile`);
+      throw new RekindleError('drifted', `${target} was created by another client after planning`);
     }
     // With a foreign finalizer, the PVC would be stuck in Terminating.
-    if (guards.length > 0) return { missing: `${target} is still there${guarded}` };
+    if (guards.length > 0) return { missing: `${target} still exists${guarded}` };
     await requireRetained(port, there);
     await port.remove(kinds.claim, ref, { uid });
     return { missing: `${target} is being deleted` };
@@ -65,22 +65,22 @@ export async function restoreClaim(
 ): Promise<string> {
   const { namespace, name, original, recoveryId } = input;
   const ref = { namespace, name };
-  const target = `claim ${namespace}/${name}`;
+  const target = `PVC ${namespace}/${name}`;
   return poll<string>(pace, limitSeconds, 'not-yet', async () => {
     const there = await port.read<PersistentVolumeClaim>(kinds.claim, ref, pace.signal());
     if (there === null) {
-      if (original === null) return { done: `${target} is gone again` };
+      if (original === null) return { done: `${target} is deleted, as before the recovery` };
       await freeVolume(port, original, pace);
       return (await createOnce(port, original)) === null
-        ? { missing: 'the claim appeared meanwhile' }
-        : { done: `${target} is back, with a new uid` };
+        ? { missing: 'the PVC was created concurrently' }
+        : { done: `${target} was restored with a new UID` };
     }
     const { uid = '', deletionTimestamp } = there.metadata;
     if (deletionTimestamp !== undefined) {
       await liftProtection(port, there, input, pace);
       return { missing: `${target} is being deleted` };
     }
-    if (getRecoveryId(there) !== recoveryId) return { done: `${target} was left as it is` };
+    if (getRecoveryId(there) !== recoveryId) return { done: `${target} was left unchanged` };
     await port.remove(kinds.claim, ref, { uid });
     return { missing: `${target} is being deleted` };
   });
@@ -121,7 +121,7 @@ async function requireRetained(port: KubernetesPort, { metadata, spec }: Persist
   if (volume === null || volume.spec.persistentVolumeReclaimPolicy === 'Retain') return;
   throw new RekindleError(
     'drifted',
-    `the volume of claim ${metadata.name} is not Retain: deleting the claim deletes it`,
+    `the reclaim policy of the PV of PVC ${metadata.name} is not Retain, so deleting the PVC would delete the volume`,
   );
 }
 

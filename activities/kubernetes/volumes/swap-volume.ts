@@ -30,7 +30,7 @@ export async function swapPersistentVolume(
   await requireClaim(port, input, pace);
   if (there !== null) {
     if (input.oldUid === null || there.metadata.uid !== input.oldUid) {
-      throw new RekindleError('drifted', `PersistentVolume ${name} is not the one that the plan was made for`);
+      throw new RekindleError('drifted', `PV ${name} was created or recreated after planning`);
     }
     await requireUnattached(port, name, pace);
     await removeVolumeObject(port, there, pace);
@@ -54,15 +54,15 @@ export async function restorePersistentVolume(
   if (there !== null) {
     if (!isSwapped(there, recoveryId)) {
       await annotatePvc(port, input.claim, null);
-      return `PersistentVolume ${name} is the original`;
+      return `PV ${name} is still the original`;
     }
     await requireUnattached(port, name, pace);
     await removeVolumeObject(port, there, pace);
   }
-  if (original === null) return `PersistentVolume ${name} is gone again`;
+  if (original === null) return `PV ${name} is deleted, as before the recovery`;
   await port.create(kinds.volume, originalOf(input, original));
   await annotatePvc(port, input.claim, null);
-  return `PersistentVolume ${name} is back as it was`;
+  return `restored the original PV ${name}`;
 }
 
 /** The original PV as the rollback creates it. */
@@ -118,7 +118,7 @@ async function createVolumeObject(port: KubernetesPort, input: SwapVolumeInput):
     // Created by an earlier attempt whose reply was lost, or by another client.
     const there = await port.read<PersistentVolume>(kinds.volume, desired.metadata);
     if (there !== null && isSwapped(there, recoveryId)) return there;
-    throw new RekindleError('drifted', `PersistentVolume ${desired.metadata.name} was created by somebody else`);
+    throw new RekindleError('drifted', `PV ${desired.metadata.name} was created by another client`);
   }
 }
 
@@ -126,17 +126,14 @@ async function requireClaim(port: KubernetesPort, { claim }: SwapVolumeInput, pa
   if (claim === null) return;
   const there = await port.read<PersistentVolumeClaim>(kinds.claim, claim, pace.signal());
   if (there?.metadata.uid === claim.uid && there.metadata.deletionTimestamp === undefined) return;
-  throw new RekindleError(
-    'drifted',
-    `claim ${claim.namespace}/${claim.name} is not the one that the plan was made for`,
-  );
+  throw new RekindleError('drifted', `PVC ${claim.namespace}/${claim.name} was deleted or recreated after planning`);
 }
 
 async function requireUnattached(port: KubernetesPort, name: string, pace: ActivityRuntime): Promise<void> {
   const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
   const attached = attachments.find(({ spec }) => spec.source.persistentVolumeName === name);
   if (attached === undefined) return;
-  throw new RekindleError('workload-not-quiet', `volume ${name} is attached to ${attached.spec.nodeName}`);
+  throw new RekindleError('workload-not-quiet', `PV ${name} is attached to ${attached.spec.nodeName}`);
 }
 
 const limitSeconds = 30;
@@ -150,12 +147,12 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
   if (seen.spec.persistentVolumeReclaimPolicy !== 'Retain') {
     throw new RekindleError(
       'drifted',
-      `PersistentVolume ${name} is not Retain any more: deleting it could delete data`,
+      `the reclaim policy of PV ${name} is no longer Retain, so deleting the PV could delete data`,
     );
   }
   const foreign = listBlockingPvFinalizers(seen.metadata.finalizers ?? [])[0];
   if (foreign !== undefined) {
-    throw new RekindleError('volume-object-guarded', `PersistentVolume ${name} carries the finalizer ${foreign}`);
+    throw new RekindleError('volume-object-guarded', `PV ${name} has the finalizer ${foreign}`);
   }
   await poll(pace, limitSeconds, 'not-yet', async () => {
     const volume = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
@@ -165,7 +162,7 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
     } else if ((volume.metadata.finalizers ?? []).length > 0) {
       await removeFinalizers(port, volume);
     }
-    return { missing: `PersistentVolume ${name} is being deleted` };
+    return { missing: `PV ${name} is being deleted` };
   });
 }
 

@@ -1,6 +1,7 @@
 import { isStillLost } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { holdAnnotation } from '../api/annotations.ts';
@@ -55,7 +56,7 @@ export async function waitWorkloadQuiet(
       (pod) => pod !== member && podUsesClaim(pod.spec, claim) && (completedPodsCount || !isCompleted(pod)),
     );
     if (pods.length > 0) {
-      return { missing: `${pods.length} pods still use the claim: ${names(pods)}` };
+      return { missing: `the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}` };
     }
     const attachments = (await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal())).filter(
       ({ spec }) => volumeName !== null && spec.source.persistentVolumeName === volumeName,
@@ -64,7 +65,7 @@ export async function waitWorkloadQuiet(
       const nodes = attachments.map(({ spec }) => spec.nodeName).join(', ');
       return { missing: `the volume is still attached to ${nodes}` };
     }
-    return { done: 'no pod uses the claim, no attachment of its volume' };
+    return { done: 'no pod uses the PVC, and its volume is detached' };
   });
 }
 
@@ -76,16 +77,16 @@ export async function waitClaimBound(
   const { namespace, claim, volumeName, limitSeconds } = input;
   return poll<ClaimBinding>(pace, limitSeconds, 'not-yet', async () => {
     const binding = await readBinding(port, input, pace.signal());
-    if (binding === null) return { missing: `claim ${namespace}/${claim} is not there` };
+    if (binding === null) return { missing: `PVC ${namespace}/${claim} does not exist` };
     const { phase, volumePhase } = binding;
     if (volumeName !== null && binding.volumeName !== '' && binding.volumeName !== volumeName) {
       throw new RekindleError(
         'drifted',
-        `claim ${namespace}/${claim} is bound to ${binding.volumeName}, not ${volumeName}`,
+        `PVC ${namespace}/${claim} is bound to ${binding.volumeName}, not ${volumeName}`,
       );
     }
     if (phase === 'Bound' && volumePhase === 'Bound') return { done: binding };
-    return { missing: `claim is ${phase}, its PersistentVolume ${volumePhase}` };
+    return { missing: `the PVC is ${phase}, and its PV is ${volumePhase}` };
   });
 }
 
@@ -169,12 +170,12 @@ export async function readReadiness(
   for (const awaited of workloads) {
     const workload = await port.read<Workload>(holdMethodOf(awaited.kind).kind, awaited, signal);
     const target = `${awaited.kind} ${awaited.namespace}/${awaited.name}`;
-    if (workload === null) return { missing: `${target} is gone`, pods, detail: '', heldBy: [] };
+    if (workload === null) return { missing: `${target} was deleted`, pods, detail: '', heldBy: [] };
     const held = [workload, ...all.filter((pod) => podUsesClaim(pod.spec, claim))];
     const heldBy = held.flatMap((object) => holdRecordOf(object)?.holders ?? []);
     if (heldBy.length > 0) {
       const by = heldBy.map(({ workflowId }) => workflowId).join(', ');
-      const missing = `${target} waits for ${by}, which still holds it (annotation ${holdAnnotation})`;
+      const missing = `${target} is still stopped by ${by} (annotation ${holdAnnotation})`;
       return { missing, pods, detail: '', heldBy };
     }
     wanted += Math.min(awaited.minimumReady, podsWanted(workload, claim));
@@ -193,7 +194,9 @@ export async function readReadiness(
   const others = { unreadyReplicas: unready.join('; '), ...(isReplicaHeld && { isReplicaHeld }) };
   if (ready.length >= wanted) {
     const detail =
-      wanted === 0 ? 'no pod is wanted now' : `${ready.length} of ${users.length} pods ready: ${names(ready)}`;
+      wanted === 0
+        ? 'the workload currently needs no pod'
+        : `${ready.length} of ${users.length} pods ready: ${names(ready)}`;
     const readiness = { missing: null, pods, detail, heldBy: [] };
     if (unready.length === 0) return { ...readiness, detail: [detail, ...complete].join('; ') };
     return { ...readiness, ...others };

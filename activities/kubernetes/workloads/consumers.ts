@@ -107,7 +107,7 @@ function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null
   if (kind === 'Pod') return selectPodStopMethod(object as Pod, foreign);
   if (foreign !== null && object.metadata.annotations?.[holdAllowedAnnotation] !== 'true') {
     return impossible(
-      `it is run by ${foreign.kind} ${foreign.name}, whose operator would bring it back; pause that operator, ` +
+      `it is managed by ${foreign.kind} ${foreign.name}, whose operator would restart it; pause that operator, ` +
         `then annotate the ${kind} with ${holdAllowedAnnotation}=true`,
     );
   }
@@ -121,10 +121,10 @@ function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null
       return { kind: 'suspend' };
     case 'Job':
       return isActive(object as Workload)
-        ? impossible('a running Job cannot be stopped and taken up again; let it end or delete it')
+        ? impossible('a running Job cannot be stopped and resumed; wait for it to finish, or delete it')
         : { kind: 'none' };
     case 'DaemonSet':
-      return impossible('a DaemonSet cannot be scaled to zero; take it away from the claim by hand');
+      return impossible('a DaemonSet cannot be scaled to zero; remove the PVC from it, or delete it');
     default:
       return impossible(`a ${kind} cannot be stopped by this recovery`);
   }
@@ -134,8 +134,8 @@ function selectPodStopMethod(pod: Pod, foreign: OwnerReference | null): StopMeth
   const { phase } = pod.status ?? {};
   if (phase === 'Succeeded' || phase === 'Failed') return { kind: 'none' };
   if (foreign !== null)
-    return impossible(`it is run by ${foreign.kind} ${foreign.name}, which cannot be paused from here`);
-  return impossible('no controller would bring a bare pod back; delete it by hand');
+    return impossible(`it is managed by ${foreign.kind} ${foreign.name}, which Rekindle cannot pause`);
+  return impossible('the pod has no controller and would not be recreated; delete it manually');
 }
 
 function impossible(why: string): StopMethod {

@@ -225,7 +225,7 @@ const methods: Readonly<Record<string, HoldMethod>> = {
 /** Throws for an unsupported kind, which a plan never contains. */
 export function holdMethodOf(kind: string): HoldMethod {
   const method = Object.hasOwn(methods, kind) ? methods[kind] : undefined;
-  if (method === undefined) throw new Error(`a ${kind} cannot be held`);
+  if (method === undefined) throw new Error(`a ${kind} cannot be paused`);
   return method;
 }
 

@@ -91,19 +91,19 @@ export async function releaseObject(
     const object = await port.read(method.kind, ref, pace.signal());
     // An object with another uid was recreated and never held.
     if (object === null || (ref.uid !== undefined && object.metadata.uid !== ref.uid)) {
-      return { restored: false, stillHeldBy: [], state: 'gone' };
+      return { restored: false, stillHeldBy: [], state: 'no longer exists' };
     }
     const record = holdRecordOf(object);
     if (record === null || !isHeldBy(record, recoveryId)) {
       const others = record?.holders ?? [];
-      return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'was not held' };
+      return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'was not paused' };
     }
     const rest = withoutHolder(record, recoveryId);
     const patch = rest === null ? mergePatches(method.restore(record.before, object), noRecord) : recordPatch(rest);
     try {
       await write(port, ref, object, patch);
       const others = rest?.holders ?? [];
-      return { restored: rest === null, stillHeldBy: others, state: describeHolders(others) ?? 'put back' };
+      return { restored: rest === null, stillHeldBy: others, state: describeHolders(others) ?? 'restored' };
     } catch (error) {
       await backOffOnConflict(error, round, pace);
     }
@@ -121,7 +121,7 @@ function recordPatch(record: HoldRecord): MergePatch {
 }
 
 function describeHolders(others: readonly RecoveryIdentity[]): string | null {
-  return others.length === 0 ? null : `still held by ${others.map(({ workflowId }) => workflowId).join(', ')}`;
+  return others.length === 0 ? null : `still paused by ${others.map(({ workflowId }) => workflowId).join(', ')}`;
 }
 
 function write(port: KubernetesPort, ref: HeldObjectRef, seen: KubernetesObject, patch: MergePatch) {
@@ -134,7 +134,7 @@ function write(port: KubernetesPort, ref: HeldObjectRef, seen: KubernetesObject,
 
 function requireSame(ref: HeldObjectRef, object: KubernetesObject): void {
   if (ref.uid === undefined || object.metadata.uid === ref.uid) return;
-  throw new RekindleError('drifted', `${describeRef(holdMethodOf(ref.kind).kind, ref)} was recreated since the plan`);
+  throw new RekindleError('drifted', `${describeRef(holdMethodOf(ref.kind).kind, ref)} was recreated after planning`);
 }
 
 async function backOffOnConflict(error: unknown, round: number, pace: ActivityRuntime): Promise<void> {
@@ -155,6 +155,6 @@ async function waitUntilObserved(
     const seen = object === null || (object.status?.observedGeneration ?? 0) >= (written.metadata.generation ?? 0);
     return seen
       ? { done: null }
-      : { missing: `${describeRef(method.kind, ref)}: its controller has not taken the change up` };
+      : { missing: `${describeRef(method.kind, ref)}: its controller has not observed the change` };
   });
 }

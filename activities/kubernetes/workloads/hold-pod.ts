@@ -92,7 +92,7 @@ export async function holdWorkload(
       : await holdPod(port, workload.namespace, pod, holder, pace);
   if (record === null && pod !== undefined)
     return { isPodAbsent: true, replicas: null, paused, alsoHeldBy: [], otherHolders: [] };
-  if (record === null) throw new RekindleError('drifted', `${describeObject(workload)} is gone since the plan`);
+  if (record === null) throw new RekindleError('drifted', `${describeObject(workload)} was deleted after planning`);
   const { replicas } = record.before;
   const otherHolders = record.holders.filter((other) => other.recoveryId !== recoveryId);
   return {

@@ -39,7 +39,7 @@ function checkReplicas(found: KubernetesObject | undefined): RunStatus {
   const workload = found as Workload;
   const wanted = workload.spec.replicas ?? 1;
   const { readyReplicas = 0 } = workload.status ?? {};
-  if (!isObserved(workload)) return missing('its controller has not seen it yet');
+  if (!isObserved(workload)) return missing('its controller has not observed it yet');
   if (wanted === 0) return idle('it has no replicas');
   if (readyReplicas >= wanted) return ready;
   const failure = describeReplicaFailure(found);
@@ -60,7 +60,7 @@ function checkDaemonSet(found: KubernetesObject | undefined): RunStatus {
     desiredNumberScheduled?: number;
     numberReady?: number;
   };
-  if (!isObserved(found as Workload)) return missing('its controller has not seen it yet');
+  if (!isObserved(found as Workload)) return missing('its controller has not observed it yet');
   if (wanted === 0) return idle('it runs on no node');
   return numberReady >= wanted ? ready : missing(`it is ready on ${numberReady} of ${wanted} nodes`);
 }
@@ -69,9 +69,9 @@ function checkJob(found: KubernetesObject | undefined): RunStatus {
   if (found === undefined) return missing('absent');
   const { spec, status = {} } = found as Workload & { readonly status?: { active?: number; succeeded?: number } };
   const failed = status.conditions?.find(({ type, status: value }) => type === 'Failed' && value === 'True');
-  if (failed !== undefined) return missing(`it has failed: ${failed.reason ?? 'no reason is given'}`);
+  if (failed !== undefined) return missing(`it has failed: ${failed.reason ?? 'no reason reported'}`);
   if ((status.succeeded ?? 0) + (status.active ?? 0) > 0) return ready;
-  return spec.suspend === true ? idle('it is suspended') : missing('it has not begun');
+  return spec.suspend === true ? idle('it is suspended') : missing('it has not started');
 }
 
 /** A missing pod is already reported as a missing object, and a controller may have replaced it. */
@@ -102,7 +102,7 @@ export async function explainNotStopped(
   if (reverted !== null) throw new RekindleError('hold-reverted', reverted);
   if (kind === 'CronJob') return null;
   if (!isObserved(workload))
-    return `the controller of ${kind} ${namespace}/${name} has not seen yet that it was stopped`;
+    return `the controller of ${kind} ${namespace}/${name} has not observed the scale-down yet`;
   if (kind !== 'Deployment') return null;
   const sets = await port.list<Workload>(kinds.replicaSet, { namespace }, signal);
   const late = sets.find(
