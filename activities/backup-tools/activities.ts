@@ -51,7 +51,7 @@ async function findKastenProblem(cluster: KubernetesPort, signal: AbortSignal): 
     return (await cluster.serves(kastenKinds.restorePoint, signal)) ? null : 'its API is not registered';
   } catch (error) {
     if (!(error instanceof RekindleError) || error.code === 'forbidden' || isLoginFailure(error)) throw error;
-    return `its API does not answer (${error.code})`;
+    return `its API is unavailable (${error.code})`;
   }
 }
 
@@ -74,7 +74,9 @@ export function createBackupToolActivities({
           tools.push(...(await detectors[tool](cluster, pace.signal())));
         } catch (error) {
           if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
-          unread.push(`${backupTools[tool]}: this worker may not look for it (${error.message.slice(0, 200)})`);
+          unread.push(
+            `${backupTools[tool]}: the worker lacks permission to detect it (${error.message.slice(0, 200)})`,
+          );
         }
       }
       return { tools, unread };
@@ -90,14 +92,14 @@ function describeVolumeSnapshots(classes: readonly SnapshotClass[]): InstalledTo
   const drivers = [...new Set(classes.flatMap(({ driver }) => driver ?? []))].sort();
   const detail =
     drivers.length === 0
-      ? 'there is no VolumeSnapshotClass, so no driver takes any'
-      : `classes for ${drivers.slice(0, maxNamed).join(', ')}`;
+      ? 'no VolumeSnapshotClass exists, so no driver can take snapshots'
+      : `VolumeSnapshotClasses for ${drivers.slice(0, maxNamed).join(', ')}`;
   return { tool: 'volume-snapshots', version: null, healthy: drivers.length === 0 ? false : null, detail };
 }
 
 function describeSnapscheduler(schedules: readonly SnapshotSchedule[]): InstalledTool {
   const active = schedules.filter(({ spec }) => spec?.disabled !== true);
-  const detail = `${active.length} of ${schedules.length} schedules take snapshots`;
+  const detail = `active schedules: ${active.length} of ${schedules.length}`;
   return { tool: 'snapscheduler', version: null, healthy: null, detail };
 }
 
@@ -108,7 +110,7 @@ function describeRookCeph({ metadata, status = {} }: CephCluster): InstalledTool
     tool: 'rook-ceph',
     version: status.version?.version ?? null,
     healthy: health === null ? null : health === 'HEALTH_OK',
-    detail: `${metadata.namespace}/${metadata.name} is ${vendorMessage(health ?? 'without a word on its health', 100)}${said}`,
+    detail: `${metadata.namespace}/${metadata.name} is ${vendorMessage(health ?? 'not reporting its health', 100)}${said}`,
   };
 }
 
@@ -129,6 +131,6 @@ export function describeMirroredPool({ metadata, spec, status }: KubernetesObjec
 /** `trouble` is the error of K10's API server, or null if it responded. */
 function describeKastenK10(policies: readonly KastenPolicy[], trouble: string | null): InstalledTool {
   const active = policies.filter(({ spec }) => spec?.paused !== true);
-  const detail = trouble ?? `${active.length} of ${policies.length} policies are active`;
+  const detail = trouble ?? `active policies: ${active.length} of ${policies.length}`;
   return { tool: 'kasten-k10', version: null, healthy: trouble === null, detail };
 }

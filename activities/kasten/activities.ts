@@ -156,7 +156,10 @@ async function startRun(cluster: KubernetesPort, input: KastenRunInput, pace: Ac
     (await cluster.read(actionKinds.run, { namespace, name }, pace.signal())) ??
     (await createRun(cluster, input, pace));
   if (fieldsOf(fieldsOf(run.spec).subject).name !== policy)
-    throw new RekindleError('drifted', `RunAction ${namespace}/${name} exists, and does not run policy ${policy}`);
+    throw new RekindleError(
+      'drifted',
+      `RunAction ${namespace}/${name} already exists and does not run policy ${policy}`,
+    );
   return run.metadata.creationTimestamp ?? new Date(pace.now()).toISOString();
 }
 
@@ -170,7 +173,7 @@ async function createRun(
   const subject = { apiVersion, kind, namespace, name: policy };
   const found = await cluster.read(toolKinds.kastenPolicy, subject, pace.signal());
   if (found === null || digestOf(found) !== digest)
-    throw new RekindleError('drifted', `K10 policy ${namespace}/${policy} has changed since the plan was made`);
+    throw new RekindleError('drifted', `K10 policy ${namespace}/${policy} changed after planning`);
   return cluster.create<KubernetesObject>(actionKinds.run, {
     metadata: { namespace, name, annotations: recoveryAnnotations(input) },
     // The policy's retention does not apply to an on-demand run.

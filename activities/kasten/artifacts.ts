@@ -62,13 +62,13 @@ export async function readRestorePointContents(
   signal: AbortSignal,
 ): Promise<RestorePointContents> {
   const answer = await cluster.read(withDetails(kastenKinds.restorePointContent), { name }, signal);
-  if (answer === null) throw new RekindleError('backup-unreadable', `K10 no longer has the content ${name}`);
+  if (answer === null) throw new RekindleError('backup-unreadable', `RestorePointContent ${name} no longer exists`);
   const { data, error } = details.safeParse(answer);
   if (data === undefined) {
     const [issue] = error.issues;
     throw new RekindleError(
       'backup-unreadable',
-      `the details of ${name}, at ${issue?.path.join('.')}: ${issue?.message}`,
+      `the details of ${name} are invalid at ${issue?.path.join('.')}: ${issue?.message}`,
     );
   }
   const found = data.status.restorePointDetails.artifacts.flatMap(({ meta }) =>

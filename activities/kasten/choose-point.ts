@@ -55,7 +55,7 @@ export async function choosePoint(
       const named = marks[labels.importProfile] ?? marks[labels.exportProfile];
       const isLocal = !point.exported && named === undefined;
       if (isLocal && input.profile !== null)
-        throw new RekindleError('nothing-selected', 'it is no export, and `profile` asks for one');
+        throw new RekindleError('nothing-selected', 'it is a local snapshot, but `profile` requires an export');
       const profile = isLocal ? null : resolveProfile(input.profile ?? named, profiles);
       return { chosen: await openRestorePoint(search, point, profile), passedOver };
     } catch (error) {
@@ -77,7 +77,7 @@ function assertEligibleAsLatest(marks: Readonly<Record<string, string>>): void {
   if (labels.importProfile in marks)
     throw new RekindleError('nothing-selected', 'it was imported from another cluster');
   if ((marks[labels.appType] ?? 'namespace') !== 'namespace')
-    throw new RekindleError('nothing-selected', 'it is not of the whole namespace');
+    throw new RekindleError('nothing-selected', 'it does not cover the whole namespace');
 }
 
 async function openRestorePoint(
@@ -85,8 +85,9 @@ async function openRestorePoint(
   { namespace: from, name, content, takenAt }: KastenPoint,
   profile: ChosenPoint['profile'],
 ): Promise<RestorePointChoice> {
-  if (content === null) throw new RekindleError('backup-not-usable', `K10 has no content of ${from} behind it`);
-  if (takenAt === null) throw new RekindleError('backup-not-usable', 'it does not say when it was taken');
+  if (content === null)
+    throw new RekindleError('backup-not-usable', `it has no RestorePointContent for namespace ${from}`);
+  if (takenAt === null) throw new RekindleError('backup-not-usable', 'it has no timestamp');
   const { artifacts, digest } = await readRestorePointContents(cluster, content, signal);
   const target = ownValue(input.namespaceMapping, from) ?? from;
   return { point: { from, target, name, content, digest, takenAt, profile }, artifacts: select(artifacts) };

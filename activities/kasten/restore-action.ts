@@ -37,14 +37,11 @@ export async function startRestore(deps: PlanDependencies, input: StartKastenInp
       return;
     throw new RekindleError(
       'drifted',
-      `RestoreAction ${namespace}/${name} exists, and does not restore ${point.content}`,
+      `RestoreAction ${namespace}/${name} already exists and does not restore ${point.content}`,
     );
   }
   if ((await readRestorePointContents(cluster, point.content, signal)).digest !== point.digest) {
-    throw new RekindleError(
-      'drifted',
-      `RestorePointContent ${point.content} is not the one that the plan was made from`,
-    );
+    throw new RekindleError('drifted', `RestorePointContent ${point.content} changed after planning`);
   }
   const filters = await filtersOf(deps, input);
   await ensureNamespace(cluster, { name: namespace, labels: {}, annotations: {} }, input);
@@ -69,11 +66,11 @@ async function filtersOf(deps: PlanDependencies, input: StartKastenInput) {
   if (inTheWay !== undefined) {
     throw new RekindleError(
       'kasten-claim-exists',
-      `${nameOf(inTheWay)} was to be restored and exists by now: K10 would replace its data`,
+      `${nameOf(inTheWay)} was created after planning, and K10 would overwrite its data`,
     );
   }
   if (missing.length === 0)
-    throw new RekindleError('drifted', `everything that was to be restored in ${namespace} exists by now`);
+    throw new RekindleError('drifted', `all objects to restore in namespace ${namespace} already exist`);
   return {
     includeResources: missing.map(({ resource: full, name }) => {
       const [resource, ...group] = full.split('.');
@@ -151,7 +148,8 @@ const terminalStates: readonly unknown[] = ['Complete', 'Failed', 'Cancelled', '
 const maxProblems = 8;
 
 export function actionState(action: KubernetesObject | null): ActionState {
-  if (action === null) return { state: 'Gone', ended: true, percent: null, problems: ['K10 has no such action'] };
+  if (action === null)
+    return { state: 'Gone', ended: true, percent: null, problems: ['the K10 action does not exist'] };
   const { state, progress, error, exceptions, actionDetails } = fieldsOf(action.status);
   // A completed action also lists the phases of earlier, failed attempts.
   const phases = state === 'Complete' ? [] : listOf(fieldsOf(actionDetails).phases).map(fieldsOf);

@@ -42,10 +42,7 @@ export async function surveyRestore(deps: PlanDependencies, input: KastenSurveyI
       return installed ? buildRefusal('kasten-not-allowed', error.message) : notInstalled(input);
     }
     if (explainGroupFailure(kastenKinds.restorePoint.apiVersion, error) === null) throw error;
-    return buildRefusal(
-      'kasten-down',
-      `the API of K10 in ${input.cluster} does not answer (HTTP ${error.details.status})`,
-    );
+    return buildRefusal('kasten-down', `the K10 API in ${input.cluster} is unavailable (HTTP ${error.details.status})`);
   }
 }
 
@@ -66,7 +63,8 @@ async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise
   }
   const points = chosen.map(({ point }) => point);
   if (refusal !== undefined) {
-    const why = 'K10 cannot restore all of the namespaces: restore this one by itself to use it';
+    const why =
+      'K10 cannot restore all requested namespaces. To use this restore point, restore its namespace separately';
     const unused = points.map(({ name, takenAt }): SkippedPoint => ({ name, takenAt, code: 'no-backup', why }));
     return buildRefusal(...refusal, [...passed, ...unused]);
   }
@@ -86,7 +84,7 @@ async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise
 }
 
 function notInstalled({ cluster }: KastenSurveyInput): KastenSurvey {
-  return buildRefusal('kasten-not-installed', `${cluster} does not serve the API of Kasten K10`);
+  return buildRefusal('kasten-not-installed', `${cluster} does not serve the Kasten K10 API`);
 }
 
 function explainNoRestorePoint(
@@ -96,9 +94,12 @@ function explainNoRestorePoint(
 ): readonly [RefusalCode, string] {
   const [first] = passed;
   if (first === undefined)
-    return ['no-backup', `K10 has no restore point ${backup === 'latest' ? '' : `${backup} `}of ${namespace}`];
+    return [
+      'no-backup',
+      `K10 has no restore point ${backup === 'latest' ? '' : `${backup} `}for namespace ${namespace}`,
+    ];
   const reasons = passed.slice(0, 3).map(({ name, why }) => `${name}: ${why}`);
-  return [first.code, `K10 has no usable restore point of ${namespace}: ${reasons.join('; ')}`];
+  return [first.code, `K10 has no usable restore point for namespace ${namespace}: ${reasons.join('; ')}`];
 }
 
 function buildRefusal(code: RefusalCode, message: string, passed: readonly SkippedPoint[] = []): KastenSurvey {
@@ -110,7 +111,10 @@ function selectArtifacts(all: readonly Artifact[], { resources, selector }: Kast
   const kinds = resources?.flatMap((word) => [word, ...live.namesOf(word)]);
   const labelSelector = selector === null ? null : parseSelector(selector);
   if (selector !== null && labelSelector === null) {
-    throw new RekindleError('invalid-input', `selector: "${selector}" is no label selector such as tier=frontend`);
+    throw new RekindleError(
+      'invalid-input',
+      `selector: expected a label selector such as tier=frontend, got "${selector}"`,
+    );
   }
   const wanted = all.filter(({ resource, name, labels }) => {
     if (live.kind(resource)?.namespaced === false || kinds?.includes(resource) === false) return false;
@@ -118,11 +122,10 @@ function selectArtifacts(all: readonly Artifact[], { resources, selector }: Kast
     if (labels !== null) return selects(labelSelector, labels);
     throw new RekindleError(
       'option-not-supported',
-      `\`selector\`: K10 does not show the labels of ${resource} ${name}`,
+      `\`selector\` cannot be used: K10 does not return the labels of ${resource} ${name}`,
     );
   });
-  if (wanted.every(isOfEveryNamespace))
-    throw new RekindleError('nothing-selected', 'it holds no object that is wanted');
+  if (wanted.every(isOfEveryNamespace)) throw new RekindleError('nothing-selected', 'it contains no selected object');
   return wanted;
 }
 
@@ -138,7 +141,7 @@ async function planArtifact(
   const { resource, name } = artifact;
   const kind = live.kind(resource);
   const object = { resource, kind: kind?.kind ?? resource, from, namespace: target, name };
-  if (isOfEveryNamespace(artifact)) return { ...object, action: 'leave', why: 'the cluster makes its own' };
+  if (isOfEveryNamespace(artifact)) return { ...object, action: 'leave', why: 'Kubernetes creates it automatically' };
   const exists = (await live.find(resource, target, name)) !== null;
   if (kind === null || live.silence(resource) !== null) return { ...object, action: 'unserved' };
   return { ...object, action: exists ? 'keep' : 'create' };

@@ -114,10 +114,11 @@ export function resolveProfile(
   const fullName = ({ metadata }: KubernetesObject) => `${metadata.namespace}/${metadata.name}`;
   const [found, another] = profiles.filter((one) => [one.metadata.name, fullName(one)].includes(wanted));
   if (found === undefined)
-    throw unusable(`profile ${wanted} does not exist; there is: ${profiles.map(fullName).join(', ') || 'none'}`);
-  if (another !== undefined) throw unusable(`profile ${wanted} may be ${fullName(found)} or ${fullName(another)}`);
-  const { validation = 'not done' } = fieldsOf(found.status);
-  if (validation !== 'Success') throw unusable(`the validation of profile ${fullName(found)} is ${validation}`);
+    throw unusable(`profile ${wanted} does not exist (available: ${profiles.map(fullName).join(', ') || 'none'})`);
+  if (another !== undefined)
+    throw unusable(`profile ${wanted} is ambiguous: use ${fullName(found)} or ${fullName(another)}`);
+  const { validation = 'unknown' } = fieldsOf(found.status);
+  if (validation !== 'Success') throw unusable(`profile ${fullName(found)} has validation status ${validation}`);
   return { namespace: found.metadata.namespace ?? '', name: found.metadata.name };
 }
 

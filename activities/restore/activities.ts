@@ -3,6 +3,7 @@
  * (`archive/`), plans (`plan/`, `volumes/`), rewrites objects (`transform/`), creates them (`apply/`) and checks the
  * result (`verify/`).
  */
+import { plural } from '../../lib/text.ts';
 import { activityRuntime } from '../runtime/activity-runtime.ts';
 import { applyObjects } from './apply/apply-objects.ts';
 import { linkOwners } from './apply/link-owners.ts';
@@ -102,14 +103,15 @@ export async function putModifiers(
 ): Promise<string> {
   const ref = { namespace: veleroNamespace, name };
   const there = await cluster.read(kinds.configMap, ref);
-  if (there !== null && getRecoveryId(there) === holder.recoveryId) return `ConfigMap ${name} is there`;
-  if (there !== null) throw new RekindleError('already-exists', `ConfigMap ${name} is there and not of this recovery`);
+  if (there !== null && getRecoveryId(there) === holder.recoveryId) return `ConfigMap ${name} already exists`;
+  if (there !== null)
+    throw new RekindleError('already-exists', `ConfigMap ${name} already exists and was not created by this recovery`);
   const data = { 'rules.yaml': stringify({ version: 'v1', resourceModifierRules: rules }) };
   await cluster.create<KubernetesObject>(kinds.configMap, {
     metadata: { ...ref, annotations: recoveryAnnotations(holder) },
     data,
   });
-  return `${rules.length} rules in ConfigMap ${name}`;
+  return `stored ${plural(rules.length, 'rule')} in ConfigMap ${name}`;
 }
 
 export async function removeModifiers(
@@ -118,7 +120,7 @@ export async function removeModifiers(
 ): Promise<string> {
   const ref = { namespace: veleroNamespace, name };
   const there = await cluster.read(kinds.configMap, ref);
-  if (there === null || getRecoveryId(there) !== recoveryId) return `no ConfigMap ${name} of this recovery`;
+  if (there === null || getRecoveryId(there) !== recoveryId) return `this recovery has no ConfigMap ${name} to delete`;
   await cluster.remove(kinds.configMap, ref, { uid: there.metadata.uid ?? '' });
-  return `ConfigMap ${name} is taken away`;
+  return `deleted ConfigMap ${name}`;
 }

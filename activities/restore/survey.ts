@@ -69,7 +69,7 @@ export async function planSaved(
   if (input.selector !== null && labelSelector === null) {
     throw new RekindleError(
       'invalid-input',
-      `selector: got ${JSON.stringify(input.selector)}, allowed is a label selector such as tier=frontend`,
+      `selector: expected a label selector such as tier=frontend, got ${JSON.stringify(input.selector)}`,
     );
   }
   const live = await LiveKinds.of(cluster, signal);
@@ -168,7 +168,7 @@ export async function planSaved(
     backup: backupSummary(backup),
     content,
     backupErrors: [
-      ...damaged.map((file) => `${file} of the backup is damaged`),
+      ...damaged.map((file) => `${file} in the backup is damaged`),
       ...errors.map(({ namespace, text }) => (namespace === null ? text : `${namespace}: ${text}`)),
     ].slice(0, maxErrors),
     ...summarize(objects),
@@ -280,7 +280,7 @@ function resolveResourceNames(
       if (known.length > 0) return known;
       throw new RekindleError(
         'invalid-input',
-        `${field}: got ${JSON.stringify(word)}, which is no kind of the cluster or the backup; allowed are names such as deployments or statefulsets.apps`,
+        `${field}: ${JSON.stringify(word)} is not a resource type in the cluster or the backup; expected a name such as deployments or statefulsets.apps`,
       );
     }),
   );

@@ -37,7 +37,9 @@ export async function findCopies(site: StagingContext, input: FindCopiesInput): 
       const down =
         find === findKastenCopies && explainGroupFailure(kastenKinds.restorePoint.apiVersion, error) !== null;
       if (!down && error.code !== 'forbidden') throw error;
-      unread.push(`${tool} (${down ? 'its API does not answer' : 'not installed, or this worker may not read it'})`);
+      unread.push(
+        `${tool} (${down ? 'its API is unavailable' : 'not installed, or the worker lacks read permission'})`,
+      );
     }
   }
   return { copies: found.filter((one) => 'from' in one), unusable: found.filter((one) => 'why' in one), unread };
@@ -51,7 +53,7 @@ async function findKastenCopies(
   if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) return [];
   const select = (all: readonly Artifact[]) => {
     if (all.some(({ resource, name }) => resource === claims && name === claim)) return [];
-    throw new RekindleError('nothing-selected', 'it does not hold the claim');
+    throw new RekindleError('nothing-selected', 'it does not contain the PVC');
   };
   const input = { backup: backup ?? 'latest', profile: null, namespaceMapping: {} };
   const { chosen, passedOver } = await choosePoint({ cluster, signal, input, select }, namespace);
@@ -121,7 +123,7 @@ async function checkUpload(
     { namespace, name: location },
     pace.signal(),
   );
-  const { phase = 'gone', startedAt = null } = backup === null ? {} : backupSummary(backup);
+  const { phase = 'missing', startedAt = null } = backup === null ? {} : backupSummary(backup);
   const uploader = spec.uploaderType || spec.datamover || 'kopia';
   const [why] = [
     // A partially failed backup is usable, because this volume completed.

@@ -22,7 +22,7 @@ export async function moveVolume({ port, pace }: StagingContext, input: MoveVolu
   const { claim: name, volumeName, to } = input;
   const pod = stagingRef(input);
   const [from, namespace] = to === 'claim' ? [pod.namespace, input.namespace] : [input.namespace, pod.namespace];
-  const target = `claim ${namespace}/${name}`;
+  const target = `PVC ${namespace}/${name}`;
   if (to === 'claim') {
     await port.remove(kinds.pod, pod);
     await waitWorkloadQuiet(
@@ -33,13 +33,13 @@ export async function moveVolume({ port, pace }: StagingContext, input: MoveVolu
   }
   const claim = await port.read(kinds.claim, { namespace, name }, pace.signal());
   if (claim === null || (to === 'claim' && getRecoveryId(claim) !== input.recoveryId))
-    throw new RekindleError('drifted', `${target} is not the one that this recovery created`);
+    throw new RekindleError('drifted', `${target} is missing or was not created by this recovery`);
   const { uid = '' } = claim.metadata;
   const volume = await port.read<PersistentVolume>(kinds.volume, { name: volumeName }, pace.signal());
   const { claimRef, persistentVolumeReclaimPolicy: policy = 'Retain' } = volume?.spec ?? {};
   if (claimRef?.uid !== uid) {
     if (volume === null || claimRef?.namespace !== from || claimRef.name !== name)
-      throw new RekindleError('drifted', `PersistentVolume ${volumeName} no longer belongs to claim ${from}/${name}`);
+      throw new RekindleError('drifted', `PV ${volumeName} no longer belongs to PVC ${from}/${name}`);
     const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
     await change(port, volume, {
       ...retainPatch(input, former),
@@ -56,7 +56,7 @@ export async function moveVolume({ port, pace }: StagingContext, input: MoveVolu
       : await port.read<PersistentVolume>(kinds.volume, { name: input.lostVolume }, pace.signal());
   if (lost !== null)
     await change(port, lost, { metadata: { labels: { [excludeFromBackupLabel]: to === 'claim' ? 'true' : null } } });
-  return `${volumeName} belongs to ${target}`;
+  return `assigned PV ${volumeName} to ${target}`;
 }
 
 export async function removeStaging({ port, pace }: StagingContext, input: StagingTarget): Promise<readonly string[]> {
@@ -65,7 +65,7 @@ export async function removeStaging({ port, pace }: StagingContext, input: Stagi
     const found = await port.read(kinds.namespace, { name }, pace.signal());
     if (found === null) return { done: true };
     if (getRecoveryId(found) !== input.recoveryId)
-      throw new RekindleError('drifted', `namespace ${name} was created by somebody else`);
+      throw new RekindleError('drifted', `namespace ${name} was not created by this recovery`);
     const { uid = '', deletionTimestamp } = found.metadata;
     if (deletionTimestamp === undefined) await port.remove(kinds.namespace, { name }, { uid });
     return { missing: `namespace ${name} is being deleted` };

@@ -32,7 +32,7 @@ export async function startStaging(site: StagingContext, input: StagingInput): P
   const labels = { [excludeFromBackupLabel]: 'true' };
   const uid = await ensure({ ...site, input }, kinds.namespace, { metadata: { name, labels } });
   if ((await site.port.read(serviceAccount, { namespace: name, name: 'default' }, site.pace.signal())) === null)
-    throw new RekindleError('not-yet', `namespace ${name} has no ServiceAccount for its pod yet`);
+    throw new RekindleError('not-yet', `namespace ${name} has no default ServiceAccount yet`);
   const scratch: Scratch = { ...site, input, owner: { apiVersion: 'v1', kind: 'Namespace', name, uid } };
   if (from.kind === 'kasten') return stageFromKasten(scratch, from);
   return from.kind === 'snapshot' ? stageFromSnapshot(scratch, from) : stageFromVelero(scratch, from);
@@ -66,7 +66,7 @@ async function stageFromVelero(scratch: Scratch, from: KopiaCopy): Promise<void>
 async function stageFromKasten(scratch: Scratch, { content, digest, profile }: KastenCopy): Promise<void> {
   const { port, pace, input } = scratch;
   if ((await readRestorePointContents(port, content, pace.signal())).digest !== digest)
-    throw new RekindleError('drifted', `RestorePointContent ${content} is not the one that the plan was made from`);
+    throw new RekindleError('drifted', `RestorePointContent ${content} changed after planning`);
   const metadata = stagingRef(input);
   const { restorePoint } = kastenKinds;
   await ensure(scratch, restorePoint, { metadata, spec: { restorePointContentRef: { name: content } } });
@@ -122,7 +122,7 @@ export async function ensurePod(
 async function podSpecOf({ port, pace }: StagingContext, of: Kind, ref: ObjectRef): Promise<PodSpec> {
   const found = await port.read<Workload>(of, ref, pace.signal());
   const template = found === null ? null : templateOf(found);
-  if (template === null) throw new RekindleError('drifted', `${of.kind} ${ref.namespace}/${ref.name} is gone`);
+  if (template === null) throw new RekindleError('drifted', `${of.kind} ${ref.namespace}/${ref.name} no longer exists`);
   return template.spec;
 }
 
@@ -136,7 +136,7 @@ async function ensure(
   const found = (await port.read(of, metadata, pace.signal())) ?? (await port.create(of, { ...object, metadata }));
   // K10 stores its objects itself, and may drop annotations.
   if (getRecoveryId(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
-    throw new RekindleError('drifted', `${of.kind} ${metadata.name} was created by somebody else`);
+    throw new RekindleError('drifted', `${of.kind} ${metadata.name} was not created by this recovery`);
   if (found.metadata.deletionTimestamp !== undefined)
     throw new RekindleError('not-yet', `${of.kind} ${metadata.name} is being deleted`);
   return found.metadata.uid ?? '';

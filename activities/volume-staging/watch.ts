@@ -17,7 +17,7 @@ export async function watchStaging(
   site: StagingContext,
   input: StagingInput & { readonly limitSeconds: number },
 ): Promise<StagingState> {
-  let last: StagingState = { outcome: 'running', detail: 'the API does not answer', volumeName: null };
+  let last: StagingState = { outcome: 'running', detail: 'the API server is unreachable', volumeName: null };
   try {
     return await poll(site.pace, input.limitSeconds, 'not-yet', async () => {
       last = await readStagingState(site, input);
@@ -48,7 +48,7 @@ async function readStagingState(site: StagingContext, input: StagingInput): Prom
   if (tool.outcome === 'filled' && mounted && (volumeName !== null || input.volume === null)) {
     // A PVC binds to a free PV of its class before its data source is considered.
     if (kind !== 'snapshot' || volumeName?.includes(claim?.metadata.uid ?? '?')) return { ...tool, volumeName };
-    throw new RekindleError('drifted', `the claim was bound to ${volumeName}, which was not made from the snapshot`);
+    throw new RekindleError('drifted', `the PVC was bound to ${volumeName}, which was not created from the snapshot`);
   }
   const unplaced = pod?.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   const state =

@@ -42,7 +42,7 @@ function prepareAndApply(
   saved: SavedObject | undefined,
   sources: ApplySources,
 ): ApplyResult | Promise<ApplyResult> {
-  if (saved === undefined) return buildFailure('definitions-damaged', 'the backup does not hold it any more');
+  if (saved === undefined) return buildFailure('definitions-damaged', 'it is no longer in the backup');
   const prepared = sources.prepare(saved);
   if (prepared.kind === 'skip') return { outcome: 'left', why: prepared.why };
   if (prepared.kind === 'refuse') return buildFailure('rejected-by-api', prepared.why);
@@ -77,7 +77,7 @@ async function createWithRetries(
         if (found === null) break;
         if (found.metadata.deletionTimestamp === undefined) return handleExisting(planned, kind, ready, found, sources);
         if (answer.late)
-          return buildFailure('already-exists', 'one of its name is being deleted, and a finalizer holds it');
+          return buildFailure('already-exists', 'an object of that name is terminating and blocked by a finalizer');
         await pace.sleep(pauseMs);
         break;
       }
@@ -141,7 +141,7 @@ async function handleExisting(
   const isProtected = neverChanged.has(resource) || isSharedWithOriginal(planned, sources.mapping ?? {});
   if (changes && !isProtected) return updateObject(kind, resource, object, found, sources);
   if (differs.length === 0) return { outcome: 'there' };
-  const why = `it was created meanwhile by somebody else, and differs in ${differs.slice(0, 5).join(', ')}`;
+  const why = `another client created it during the restore, and it differs in ${differs.slice(0, 5).join(', ')}`;
   return { outcome: 'left', code: 'already-exists', why };
 }
 
@@ -190,7 +190,8 @@ async function updateObject(
       if (attempt >= maxConflicts) throw error;
     }
     const now = await lanes.call(() => findObject(port, kind, live.metadata));
-    if (now === null) return { outcome: 'failed', code: 'not-found', why: 'somebody has deleted it meanwhile' };
+    if (now === null)
+      return { outcome: 'failed', code: 'not-found', why: 'another client deleted it during the restore' };
     live = now;
   }
 }

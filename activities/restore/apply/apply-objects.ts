@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/text.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { AppliedChunk, AppliedObject, ApplyInput } from '../core/contract.ts';
 import { storeList } from '../core/stored-list.ts';
@@ -47,7 +48,7 @@ export async function applyObjects(deps: RestoreDependencies, input: ApplyInput)
       done.push(await applyObject(planned, savedOf(planned), sources));
       if (pace.now() - reportedAt < reportEveryMs) return;
       reportedAt = pace.now();
-      pace.report(`${input.from + done.length} objects done, the last one ${planned.kind} ${planned.name}`);
+      pace.report(`${plural(input.from + done.length, 'object')} processed, last: ${planned.kind} ${planned.name}`);
     });
     if (!whole) break;
     if (objects.some(({ resource }) => resource === crdResource)) await sources.kinds.established(objects);

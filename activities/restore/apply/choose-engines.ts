@@ -46,12 +46,15 @@ export function chooseEngines(
   facts: EngineFacts,
 ): { readonly objects: readonly PlannedObject[]; readonly share: EngineSplit } {
   const changed = planned.filter(({ action }) => changingActions.has(action));
-  const whole = facts.engine === 'velero' ? 'asked for' : (facts.onlyVelero ?? explainVeleroOnly(changed, facts));
+  const whole =
+    facts.engine === 'velero'
+      ? '`engine: velero` was requested'
+      : (facts.onlyVelero ?? explainVeleroOnly(changed, facts));
   const kinds = whole === null ? findVeleroKinds(changed, facts) : new Map<string, string>();
   // A Restore creates namespaces itself, so they alone do not justify a second engine.
   if (kinds.size > 0 && changed.every(({ resource }) => resource === namespaces || kinds.has(resource)))
     for (const { resource } of changed)
-      if (!kinds.has(resource)) kinds.set(resource, 'Velero restores what is in them');
+      if (!kinds.has(resource)) kinds.set(resource, 'Velero restores all of their contents');
   const becauseOf = ({ resource }: PlannedObject) => whole ?? kinds.get(resource) ?? null;
   const needsDirect = (one: PlannedObject) =>
     one.apiVersion !== undefined && changingActions.has(one.action) && becauseOf(one) !== null;
@@ -111,9 +114,8 @@ function explainVeleroOnly(
       return volumes.get(volumeName) ?? [];
     }),
   );
-  if (data.has('file-system'))
-    return 'only Velero fills volumes from a file-system backup, through the pods that it restores';
-  return data.has('csi-snapshot') ? 'only Velero makes volumes from its CSI snapshots' : null;
+  if (data.has('file-system')) return 'only Velero can restore volumes from a file-system backup';
+  return data.has('csi-snapshot') ? 'only Velero can restore volumes from its CSI snapshots' : null;
 }
 
 /** The kinds that only Velero can restore correctly, each with the reason. */
@@ -144,7 +146,7 @@ function explainVeleroObject(
   const volume = volumeOf(saved);
   // In a namespace copy the PV is in use, and Velero creates a second one.
   if (volume !== null && volumes.get(volume) === 'native-snapshot' && !(ownVolumes && created.has(volume))) {
-    return 'Velero makes volumes from their snapshots';
+    return 'Velero creates the volumes from their snapshots';
   }
   return hasRestoreHooks(object) ? onlyHooks : null;
 }
@@ -248,7 +250,7 @@ async function findPluginConfig(
     Object.values(metadata.labels ?? {}).includes('RestoreItemAction'),
   );
   const names = rules.map(({ metadata }) => metadata.name).join(', ');
-  return names === '' ? null : `Velero changes what it restores by ${names}`;
+  return names === '' ? null : `Velero has restore plugins configured by ${names}`;
 }
 
 /** RBAC escalation prevention: creating these needs either the permissions that they grant, or this verb. */
@@ -286,7 +288,7 @@ export async function findKindsWithoutPermission(
   );
   return new Map(
     answers.flatMap(([resource, missing]) =>
-      missing.length === 0 ? [] : [[resource, `the worker may not ${missing.join(' or ')}`] as const],
+      missing.length === 0 ? [] : [[resource, `the worker lacks permission to ${missing.join(' or ')}`] as const],
     ),
   );
 }

@@ -72,22 +72,22 @@ export async function completeFound(
   const standing = getStatusState(ready, found);
   const lacks: Omission[] = [
     ...(standing === 'another' ? [anotherStatus] : []),
-    ...(standing === 'missing' ? [describeConcurrentChange('it had its status back')] : []),
-    ...(lacksManagers(ready, found) ? [describeConcurrentChange('its fields had their managers back')] : []),
+    ...(standing === 'missing' ? [describeConcurrentChange('its status was restored')] : []),
+    ...(lacksManagers(ready, found) ? [describeConcurrentChange('its field managers were restored')] : []),
   ];
   return { outcome: 'created', uid: found.metadata.uid ?? '', ...describeOmissions(lacks) };
 }
 
-const anotherStatus: Omission = { code: 'conflict', why: 'its controller has written another status' };
+const anotherStatus: Omission = { code: 'conflict', why: 'its controller has already written a different status' };
 
 function describeConcurrentChange(what: string): Omission {
-  return { code: 'conflict', why: `somebody has changed it before ${what}` };
+  return { code: 'conflict', why: `another client changed it before ${what}` };
 }
 
 function describeOmissions(lacks: readonly Omission[]): Pick<ApplyResult, 'code' | 'why'> {
   const [first] = lacks;
   if (first === undefined) return {};
-  return { code: first.code, why: `created, and then: ${lacks.map(({ why }) => why).join('; ')}` };
+  return { code: first.code, why: `created, but ${lacks.map(({ why }) => why).join('; ')}` };
 }
 
 /** A status that we restored counts as fine even if the controller has updated it since. */

@@ -58,8 +58,8 @@ export async function dryRunCreations(
 }
 
 function explainUntried({ engine, namespace }: PlannedObject, absent: ReadonlySet<string>): string | null {
-  if (engine !== 'direct') return 'that Velero restores';
-  return namespace !== null && absent.has(namespace) ? 'whose namespace does not exist yet' : null;
+  if (engine !== 'direct') return 'restored by Velero';
+  return namespace !== null && absent.has(namespace) ? 'in a namespace that does not exist yet' : null;
 }
 
 async function tryCreation(
@@ -67,13 +67,14 @@ async function tryCreation(
   lanes: AdaptiveWritePool,
   { cluster, live, context }: DryRunSources,
 ): Promise<DryRunResult> {
-  if (saved === undefined) return { refused: 'the backup does not hold it' };
+  if (saved === undefined) return { refused: 'it is not in the backup' };
   const served = live.kind(saved.resource);
-  if (served === null) return { untried: 'whose kind is not defined yet' };
-  if (saved.resource === 'persistentvolumes') return { untried: 'PersistentVolumes, whose volumes may not exist yet' };
+  if (served === null) return { untried: 'whose CRD does not exist yet' };
+  if (saved.resource === 'persistentvolumes')
+    return { untried: 'of kind PersistentVolume, whose volume may not exist yet' };
   const prepared = prepareObject(saved, context);
   if (prepared.kind === 'refuse') return { refused: prepared.why };
-  if (prepared.kind === 'skip') return { untried: 'that are passed over' };
+  if (prepared.kind === 'skip') return { untried: 'skipped by the restore' };
   // A Service gets new node ports if its own are taken.
   const object = saved.resource === 'services' ? withoutNodePorts(prepared.object) : prepared.object;
   const kind = { ...served, apiVersion: object.apiVersion ?? served.apiVersion };
@@ -91,7 +92,7 @@ function classifyDryRunError(error: RekindleError, resource: string): DryRunResu
   // The API server checks for a name conflict last, after admission and validation.
   if (next === 'look') return 'accepted';
   if (next === 'repeat' || /no PriorityClass with name|RuntimeClass \S+ not found/.test(error.message))
-    return { untried: 'that need a webhook, a ServiceAccount or a class that is missing now' };
+    return { untried: 'depending on a missing webhook, ServiceAccount or class' };
   // The error message may quote the Secret.
   return { refused: resource === 'secrets' ? error.code : error.message };
 }

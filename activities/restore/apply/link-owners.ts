@@ -1,5 +1,6 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
 import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import { groupOf } from '../../kubernetes/api/discovery.ts';
 import type { OwnerReference } from '../../kubernetes/api/port.ts';
@@ -55,7 +56,7 @@ export async function linkOwners(deps: RestoreDependencies, input: DirectInput):
       counts.without += 1;
     }
   });
-  return `${counts.linked} objects have their owners back${counts.without === 0 ? '' : `, ${counts.without} have none`}`;
+  return `restored the ownerReferences of ${plural(counts.linked, 'object')}${counts.without === 0 ? '' : `; ${counts.without} left without an owner`}`;
 }
 
 async function resolveOwner(

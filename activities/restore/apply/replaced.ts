@@ -3,6 +3,7 @@ import { seal, unsealed } from '../../../config/keys/sealed-document.ts';
 import { checkFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { maxUnpackedBytes, unpack } from '../../../lib/streams.ts';
+import { plural } from '../../../lib/text.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import { cleanDefinition } from '../../kubernetes/api/definitions.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
@@ -27,9 +28,13 @@ export async function saveReplaced(deps: RestoreDependencies, input: ListedObjec
   const { regions, pace } = deps;
   const sealing = deps.sealing();
   if (sealing === null) {
-    throw new RekindleError('precondition-unmet', 'nothing is deleted without a codec key that seals what was there', {
-      advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
-    });
+    throw new RekindleError(
+      'precondition-unmet',
+      'objects cannot be deleted and recreated without a codec key, which encrypts their saved copies',
+      {
+        advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
+      },
+    );
   }
   const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), pace.signal());
   const replaced: ReplacedObject[] = [];
@@ -58,7 +63,7 @@ export async function removeReplaced(
     removed.push(`${kind.kind} ${object.metadata.name}`);
   }
   await waitUntilDeleted(deps, input, live);
-  return `${removed.length} deleted${removed.length === 0 ? '' : `: ${removed.slice(0, 10).join(', ')}`}`;
+  return `deleted ${plural(removed.length, 'object')}${removed.length === 0 ? '' : `: ${removed.slice(0, 10).join(', ')}`}`;
 }
 
 /** Recreates the saved objects that are missing. A failure is reported and does not stop the others. */
@@ -73,29 +78,32 @@ export async function putBackReplaced(
   const left: string[] = [];
   for (const { resource, object } of await readReplaced(deps, input, input.saved)) {
     const kind = live.kind(resource);
-    const told = nameOf({
+    const label = nameOf({
       ...object.metadata,
       kind: object.kind ?? resource,
       namespace: object.metadata.namespace ?? null,
     });
     if (kind === null) {
-      left.push(`${told}: ${live.silence(resource) ?? 'its kind is not served'}`);
+      left.push(`${label}: ${live.silence(resource) ?? 'its kind is not served'}`);
       continue;
     }
     const there = await findObject(cluster, kind, object.metadata, deps.pace.signal());
     if (there?.metadata.deletionTimestamp !== undefined)
-      left.push(`${told}: it is being deleted, and a finalizer holds it`);
+      left.push(`${label}: it is terminating and blocked by a finalizer`);
     if (there !== null) continue;
     try {
       await cluster.create(kind, cleanDefinition(object));
-      back.push(told);
+      back.push(label);
     } catch (error) {
       // The error message may quote values of the object.
       if (!(error instanceof RekindleError) || error.retryable || isLoginFailure(error)) throw error;
-      left.push(`${told}: the API refuses it (${error.code})`);
+      left.push(`${label}: the API server rejected it (${error.code})`);
     }
   }
-  return { detail: `${back.length} made again${back.length === 0 ? '' : `: ${back.slice(0, 10).join(', ')}`}`, left };
+  return {
+    detail: `recreated ${plural(back.length, 'object')}${back.length === 0 ? '' : `: ${back.slice(0, 10).join(', ')}`}`,
+    left,
+  };
 }
 
 function readObjectsToRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
@@ -120,7 +128,9 @@ async function waitUntilDeleted(
     const look = async () => {
       const there = await findObject(cluster, kind, object.metadata, pace.signal());
       if (there?.metadata.uid !== uid) return { done: null };
-      return { missing: `${nameOf({ kind: kind.kind, namespace, name })} is still there: a finalizer holds it` };
+      return {
+        missing: `${nameOf({ kind: kind.kind, namespace, name })} still exists: a finalizer blocks its deletion`,
+      };
     };
     await poll(pace, goneSeconds, 'not-yet', look, began);
   }
@@ -135,7 +145,7 @@ export async function readReplaced(
   const uri = s3Uri(saved.bucket, saved.key);
   const [document] = await readList<unknown>(regions, input.lists.region, saved, pace.signal());
   if (sealing === null || document === undefined) {
-    throw new RekindleError('precondition-unmet', `${uri} cannot be opened without the codec key`, {
+    throw new RekindleError('precondition-unmet', `${uri} cannot be decrypted without the codec key`, {
       advice:
         'Set REKINDLE_CODEC_KEYS on the worker to the key file that this recovery started with, then decide `retry`.',
     });

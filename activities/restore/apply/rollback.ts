@@ -4,8 +4,10 @@
  * 2. Objects that were modified since, or that may contain data or other objects, are kept.
  * 3. An object counts as deleted only once it is confirmed absent. All others are listed.
  */
+
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
@@ -45,9 +47,9 @@ const maxSamples = 10;
 
 /** Deleting these could destroy more than the restore created. */
 const neverDeleted: Readonly<Record<string, string>> = {
-  persistentvolumeclaims: 'it may hold data by now',
-  persistentvolumes: 'it may hold data by now',
-  'customresourcedefinitions.apiextensions.k8s.io': 'with it all objects of its kind would go',
+  persistentvolumeclaims: 'it may already contain data',
+  persistentvolumes: 'it may already contain data',
+  'customresourcedefinitions.apiextensions.k8s.io': 'deleting it would delete all of its custom resources',
 };
 
 export async function takeBackCreated(deps: RestoreDependencies, input: RollbackInput): Promise<RollbackResult> {
@@ -60,7 +62,7 @@ export async function takeBackCreated(deps: RestoreDependencies, input: Rollback
   const gone: DeletedObject[] = [...unmet];
   if (input.way === 'leave') {
     const there = created.filter((one) => !isTerminating(one));
-    left.push(...there.map((one) => toRemainingObject(one, 'left as it is, as was asked for')));
+    left.push(...there.map((one) => toRemainingObject(one, 'kept, as requested')));
   } else {
     const lanes = new AdaptiveWritePool(pace);
     const takeBack = async (one: CreatedObject) => {
@@ -148,7 +150,7 @@ async function remove(removing: RemovalContext, one: CreatedObject): Promise<str
   const { port, live, lanes, marks } = removing;
   const { resource, served, object } = one;
   const { uid = '', resourceVersion = '', name } = object.metadata;
-  if (isModifiedSinceCreation(resource, object, marks.get(uid))) return 'somebody has changed it since';
+  if (isModifiedSinceCreation(resource, object, marks.get(uid))) return 'it was modified after the restore created it';
   if (resource === 'namespaces') {
     const others = await findOtherObjects(port, live, name);
     if (others !== null) return others;
@@ -166,7 +168,7 @@ async function remove(removing: RemovalContext, one: CreatedObject): Promise<str
   // The conflict is either a status update or a user's change.
   const again = await lanes.call(() => findObject(port, served, object.metadata));
   if (again === null || again.metadata.uid !== uid) return null;
-  if (again.metadata.resourceVersion === resourceVersion) return 'the API refuses its deletion';
+  if (again.metadata.resourceVersion === resourceVersion) return 'the API server rejected its deletion';
   return remove(removing, { ...one, object: again });
 }
 
@@ -182,18 +184,18 @@ export async function findOtherObjects(
 ): Promise<string | null> {
   for (const kind of live.all().filter(({ namespaced }) => namespaced)) {
     const silence = live.silence(resourceOf(kind));
-    if (silence !== null) return `it may hold ${kind.plural}, which cannot be listed`;
+    if (silence !== null) return `it may contain ${kind.plural}, which cannot be listed`;
     const found = (await port.list(kind, { namespace })).find(
       ({ metadata }) =>
         metadata.deletionTimestamp === undefined &&
         (metadata.ownerReferences ?? []).length === 0 &&
         !clusterManaged.test(`${resourceOf(kind)} ${metadata.name}`),
     );
-    if (found !== undefined) return `it holds ${kind.kind} ${found.metadata.name}`;
+    if (found !== undefined) return `it contains ${kind.kind} ${found.metadata.name}`;
   }
   // The loop above misses the kinds of unavailable API groups.
   const [unknown] = live.silences();
-  return unknown === undefined ? null : `it may hold more: ${unknown}`;
+  return unknown === undefined ? null : `it may contain other objects: ${unknown}`;
 }
 
 interface Named {
@@ -234,7 +236,7 @@ async function findRemainingObjects(
   const asked = expected.filter(({ resource }) => served(resource) !== null);
   const kinds = [...groupBy(asked, ({ resource }) => resource).keys()].flatMap((resource) => served(resource) ?? []);
   const uids = new Set(asked.map(({ uid }) => uid));
-  let still = asked.map((one) => toRemainingObject(one, 'deleted, and nobody could say whether it is gone'));
+  let still = asked.map((one) => toRemainingObject(one, 'its deletion was requested but could not be confirmed'));
   await poll(pace, goneSeconds, 'not-yet', async () => {
     /** Whether each object is terminating, by uid. */
     const there = new Map<string, boolean>();
@@ -249,13 +251,15 @@ async function findRemainingObjects(
       if (isTerminating === undefined) return [];
       return toRemainingObject(
         one,
-        isTerminating ? 'deleted, and held by a finalizer' : 'somebody has taken our mark off it',
+        isTerminating
+          ? 'it is terminating and blocked by a finalizer'
+          : "another client removed this recovery's label or annotation",
       );
     });
     const leaving = [...there.values()].filter((isTerminating) => isTerminating).length;
-    return leaving === 0 ? { done: true } : { missing: `${leaving} deleted objects are still there` };
+    return leaving === 0 ? { done: true } : { missing: `waiting for ${plural(leaving, 'object')} to terminate` };
   }).catch((error: unknown) => {
     if (!(error instanceof RekindleError && error.code === 'not-yet')) throw error;
   });
-  return [...unknown.map((one) => toRemainingObject(one, 'it may be there: its kind cannot be listed')), ...still];
+  return [...unknown.map((one) => toRemainingObject(one, 'it may still exist: its kind cannot be listed')), ...still];
 }

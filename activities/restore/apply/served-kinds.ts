@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/text.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -52,7 +53,7 @@ export class ServedKinds {
       const over = waiting === 0 || this.#pace.now() - best.at >= stalledMs;
       return over
         ? { done: true }
-        : { missing: `${waiting} of ${names.size} definitions do not serve their kinds yet` };
+        : { missing: `waiting for ${waiting} of ${plural(names.size, 'CRD')} to be established` };
     });
   }
 

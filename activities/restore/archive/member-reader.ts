@@ -89,18 +89,19 @@ export class MemberReader {
     if (type === 'directory') return null;
     const read = readPath(path);
     if (type !== 'file' || read.kind === 'hostile')
-      throw new Error(`it holds ${JSON.stringify(path.slice(0, 200))} as a ${type}, which Velero never writes`);
+      throw new Error(`it contains the ${type} ${JSON.stringify(path.slice(0, 200))}, which Velero never writes`);
     if (read.kind === 'passed-over') return null;
     if (path.length > maxPathLength)
-      throw new Error(`it holds a path of ${path.length} characters, more than any name of Kubernetes`);
-    if (bytes > maxObjectBytes) throw new Error(`${path} has ${bytes} bytes, more than any object of Kubernetes`);
+      throw new Error(`it contains a path of ${path.length} characters, which is too long for a Kubernetes object`);
+    if (bytes > maxObjectBytes)
+      throw new Error(`${path} has ${bytes} bytes, which is too large for a Kubernetes object`);
     if (read.kind === 'format') return (content) => this.#takeFormat(content.toString('utf8'));
     if (read.kind === 'version') return (content) => this.#takeVersion(read, content);
     return (content) => this.#take(path, read, content);
   }
 
   end(): SavedFiles {
-    if (this.#format === null) throw new Error('it does not say of which format it is');
+    if (this.#format === null) throw new Error('it has no format version');
     this.#spool.flush();
     for (const version of this.#otherVersions) {
       const preferred = this.#objects.get(keyOf(version));
@@ -112,7 +113,7 @@ export class MemberReader {
   #takeFormat(version: string): void {
     if (!isKnownFormat(version))
       throw new Error(
-        `it is of format ${JSON.stringify(version.trim().slice(0, 20))}, which this version of Rekindle does not know`,
+        `its format version ${JSON.stringify(version.trim().slice(0, 20))} is not supported by this release of Rekindle`,
       );
     this.#format = version;
   }
@@ -129,7 +130,7 @@ export class MemberReader {
     const inPlace = metadata.name === name && (metadata.namespace ?? null) === namespace;
     if (!inPlace || kind !== as || groupOf(apiVersion) !== groupOfResource(resource)) {
       const what = `${kind} ${metadata.namespace ?? ''}/${metadata.name} of ${apiVersion}`;
-      throw new Error(`${path} holds another object: ${what.slice(0, 300)}`);
+      throw new Error(`${path} contains a different object: ${what.slice(0, 300)}`);
     }
     this.#kinds.set(resource, kind);
     const key = keyOf({ resource, namespace, name });
@@ -137,7 +138,7 @@ export class MemberReader {
     if (before !== undefined) {
       this.#spool.flush();
       if (this.#spool.read(before.place).equals(content)) return;
-      throw new Error(`it holds ${path} twice, with different content`);
+      throw new Error(`it contains ${path} twice, with different content`);
     }
     this.#demandRoom();
     const place = this.#spool.append(content);
@@ -158,7 +159,7 @@ export class MemberReader {
 
   #demandRoom(): void {
     if (this.#objects.size + this.#damaged.length >= this.#most)
-      throw new Error(`it holds more than ${this.#most} objects`);
+      throw new Error(`it contains more than ${this.#most} objects`);
   }
 
   /** Interns kind and namespace strings. */

@@ -70,7 +70,9 @@ async function textOf(files: BackupFiles, name: string, kind: BackupFileKind): P
 
 function buildMissingFileError({ place }: BackupFiles, name: string, kind: BackupFileKind): RekindleError {
   const details = { kind, name };
-  return new RekindleError('backup-unreadable', `${place} holds no ${kind} of ${name}: it never ended`, { details });
+  return new RekindleError('backup-unreadable', `${place} has no ${kind} of ${name}: the backup did not finish`, {
+    details,
+  });
 }
 
 export interface WantedBackup extends VeleroTarget, RecoveryIdentity {
@@ -102,8 +104,8 @@ async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promis
     return { backup: known ?? stored, files: bucketFiles(deps, store, name) };
   if (known !== null)
     return { backup: known, files: signedFiles(deps, { cluster, veleroNamespace, name, holder: input }) };
-  const also = store === null ? '' : `, nor in ${describeStore(store)}`;
-  throw new RekindleError('not-found', `Backup ${name} is not in cluster ${cluster}${also}`);
+  const also = store === null ? '' : ` or in ${describeStore(store)}`;
+  throw new RekindleError('not-found', `Backup ${name} was not found in cluster ${cluster}${also}`);
 }
 
 /** Null if the Backup or Velero itself is missing. */

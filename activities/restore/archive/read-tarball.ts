@@ -79,7 +79,7 @@ export async function readTarball(
         advice: `Free up space in ${directory} on the worker, or give it a larger volume, then start again.`,
       });
     }
-    const why = `${file} is not read: ${vendorMessage(message)}`;
+    const why = `${file} cannot be read: ${vendorMessage(message)}`;
     throw new RekindleError('backup-unreadable', why, { cause: error, details: { file } });
   }
 }
@@ -110,15 +110,13 @@ class TarEnd {
   pass(part: Buffer): void {
     this.#bytes += part.length;
     if (this.#bytes > this.#most) {
-      throw new Error(
-        `it unpacks to more than ${Math.floor(this.#most / 1024 ** 2)} MiB, which no backup that is read here does`,
-      );
+      throw new Error(`its uncompressed size exceeds the limit of ${Math.floor(this.#most / 1024 ** 2)} MiB`);
     }
     this.#last = part.length >= 1024 ? part.subarray(-1024) : Buffer.concat([this.#last, part]).subarray(-1024);
   }
 
   demand(): void {
-    if (this.#last.length < 1024 || this.#last.some((byte) => byte !== 0)) throw new Error('its end is missing');
+    if (this.#last.length < 1024 || this.#last.some((byte) => byte !== 0)) throw new Error('it is truncated');
   }
 }
 
@@ -185,5 +183,5 @@ export class BackupContentCache {
 
 /** The activity that started the shared read failed or was cancelled. The retry reads the tarball itself. */
 function buildSharedReadError(file: string): RekindleError {
-  return new RekindleError('unavailable', `${file}: the activity that read it for this one, too, gave up`);
+  return new RekindleError('unavailable', `${file}: a download shared with another activity failed or was cancelled`);
 }

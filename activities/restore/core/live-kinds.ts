@@ -72,7 +72,7 @@ export class LiveKinds {
   /** The API groups and kinds that could not be read so far, each with the reason. */
   silences(): readonly string[] {
     return [
-      ...this.#silent.map(({ group, why }) => `API group ${group} does not answer: ${why}`),
+      ...this.#silent.map(({ group, why }) => `API group ${group} is unavailable: ${why}`),
       ...[...this.#unread].map(([resource, why]) => `${resource} cannot be listed: ${why}`),
     ];
   }

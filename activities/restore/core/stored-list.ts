@@ -101,7 +101,7 @@ export async function readList<T>(
   const { bucket, key, sha256, objects, inline } = list;
   const uri = s3Uri(bucket, key);
   const damaged = () =>
-    new RekindleError('definitions-damaged', `${uri} is not the list that the plan was made with`, {
+    new RekindleError('definitions-damaged', `${uri} is missing or was modified after planning`, {
       details: { uri },
     });
   const body = inline === undefined ? await download(regions, region, list, signal) : unpackInline(inline.gzipBase64);

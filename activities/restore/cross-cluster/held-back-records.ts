@@ -1,7 +1,9 @@
 /** A ConfigMap in the target's Velero namespace records what a restore held back, so that a later promotion can name the command that restores it. */
+
 import { z } from 'zod';
 import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
@@ -47,7 +49,7 @@ export async function recordHeldBack(
   } catch (error) {
     if (!(error instanceof RekindleError && error.code === 'already-exists')) throw error;
   }
-  return `${held.length} objects recorded in ConfigMap ${veleroNamespace}/${name}`;
+  return `recorded ${plural(held.length, 'object')} in ConfigMap ${veleroNamespace}/${name}`;
 }
 
 /** Records with objects that the cluster still lacks. Objects of a namespace that was deleted since do not count. */

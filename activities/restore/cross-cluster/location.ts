@@ -1,4 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -34,11 +35,15 @@ export async function ensureReadOnlyLocation(
       }
       return 'as it was';
     }
-    const message = `BackupStorageLocation ${name} is there as ${accessMode ?? 'ReadWrite'} of bucket ${[objectStorage?.bucket, objectStorage?.prefix].filter(Boolean).join('/')}`;
+    const message = `BackupStorageLocation ${name} already exists with access mode ${accessMode ?? 'ReadWrite'} and bucket ${[objectStorage?.bucket, objectStorage?.prefix].filter(Boolean).join('/')}`;
     throw new RekindleError('already-exists', message);
   }
   const own = all.find(({ spec }) => spec.default === true) ?? all[0];
-  if (own === undefined) throw new RekindleError('not-found', `${cluster.cluster} has no storage location of its own`);
+  if (own === undefined)
+    throw new RekindleError(
+      'not-found',
+      `${cluster.cluster} has no BackupStorageLocation to copy the provider settings from`,
+    );
   await cluster.create<StorageLocationObject>(veleroKinds.storageLocation, {
     metadata: { namespace, name, annotations: recoveryAnnotations(input) },
     spec: readOnlySpec(own.spec, input),
@@ -89,13 +94,14 @@ export async function removeReadOnlyLocation(
   signal: AbortSignal,
 ): Promise<string> {
   const location = await cluster.read<StorageLocationObject>(veleroKinds.storageLocation, { namespace, name }, signal);
-  if (location === null || getRecoveryId(location) !== recoveryId) return `location ${name} is not of this recovery`;
+  if (location === null || getRecoveryId(location) !== recoveryId)
+    return `this recovery has no BackupStorageLocation ${name} to delete`;
   await cluster.remove(veleroKinds.storageLocation, { namespace, name }, { uid: location.metadata.uid ?? '' });
   const synced = (await cluster.list<BackupObject>(veleroKinds.backup, { namespace }, signal)).filter(
     ({ spec }) => spec.storageLocation === name,
   );
   for (const { metadata } of synced) await cluster.remove(veleroKinds.backup, { namespace, name: metadata.name });
-  return `location ${name} and ${synced.length} Backups known from it are gone; the bucket is as it was`;
+  return `deleted BackupStorageLocation ${name} and ${plural(synced.length, 'Backup object')} synced from it; the bucket is unchanged`;
 }
 
 /** @throws RekindleError `not-yet` on timeout */
@@ -113,8 +119,10 @@ export function waitSynced(
       { namespace, name },
       pace.signal(),
     );
-    const { phase = 'not looked at', lastSyncedTime = 'never', message = '' } = location?.status ?? {};
+    const { phase = 'not validated', lastSyncedTime = 'never', message = '' } = location?.status ?? {};
     const why = message === '' ? '' : `: ${message.slice(0, 200)}`;
-    return { missing: `Backup ${backup} of ${name} (${phase}, synchronised ${lastSyncedTime}) is not known yet${why}` };
+    return {
+      missing: `Backup ${backup} has not synced from ${name} yet (${phase}, last sync: ${formatTime(lastSyncedTime)})${why}`,
+    };
   });
 }

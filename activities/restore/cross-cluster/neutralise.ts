@@ -165,7 +165,7 @@ function withoutDns(saved: SavedObject, prefixes: readonly string[]): Change | n
 function withoutReplicas(saved: SavedObject): Change | null {
   const { replicas = 1 } = specOf(saved);
   if (replicas === 0) return null;
-  return { what: 'with no replica', patch: { spec: { replicas: 0 } }, back: { spec: { replicas } } };
+  return { what: 'scaled to 0 replicas', patch: { spec: { replicas: 0 } }, back: { spec: { replicas } } };
 }
 
 /** Maps the StorageClass of PVCs and PVs. */

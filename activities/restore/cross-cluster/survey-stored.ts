@@ -138,7 +138,7 @@ async function findUnschedulableWorkloads(
       const asked = listRequiredZones(saved).map((zone) => ownValue(zones, zone) ?? zone);
       return asked.length === 0 || asked.some((zone) => there.has(zone))
         ? []
-        : [`${nameOf(saved)} asks for ${asked.join(', ')}`];
+        : [`${nameOf(saved)} requires ${asked.join(', ')}`];
     })
     .slice(0, maxNamed);
 }

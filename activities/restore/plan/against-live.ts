@@ -48,7 +48,7 @@ export async function planAgainstLive(
     return { action: 'unserved', why: explainUnserved(resource, live) };
   if (found === null) return { action: 'create' };
   if (resource === 'persistentvolumes' && Object.keys(mapping).length > 0) {
-    return { action: 'leave', why: 'restored under another name, because this one is in use' };
+    return { action: 'leave', why: 'restored under a new name, because this PV is in use' };
   }
   if (isSharedWithOriginal(saved, mapping)) {
     const differs = differences(comparable(resource, saved.object, mapping), comparable(resource, found));
@@ -62,8 +62,8 @@ export async function planAgainstLive(
   }
   if (matchesModifier(saved, { modifiers })) {
     return options.existing === 'keep'
-      ? { action: 'keep', why: 'it is there; the saved one would be changed by a modifier' }
-      : { action: 'update', why: 'by a modifier' };
+      ? { action: 'keep', why: 'it exists, and modifiers are not applied to existing objects' }
+      : { action: 'update', why: 'a modifier changes it' };
   }
   if (resource === 'namespaces') return planExistingNamespace(saved, found, called);
   const wanted = comparable(resource, saved.object, mapping);
@@ -72,14 +72,14 @@ export async function planAgainstLive(
   if (differs.length === 0) return { action: 'same' };
   if (options.existing === 'keep') return { action: 'keep', differs };
   if (resource === 'persistentvolumeclaims') {
-    return { action: 'keep', why: 'a claim that is there is never changed: it could lose its volume', differs };
+    return { action: 'keep', why: 'an existing PVC is never updated, because it could lose its volume', differs };
   }
   const ref = target === null ? { name: called } : { name: called, namespace: target };
   const refusal = await rehearse('patch', () => cluster.rehearsePatch(kind, ref, patchBody(there, wanted)));
   if (refusal === null) return { action: 'update', differs };
   const why = /immutable|forbidden|may not change/i.test(refusal)
-    ? 'the API refuses the change: a field is immutable'
-    : 'the API refuses the change';
+    ? 'the API server rejects the update because a field is immutable'
+    : 'the API server rejects the update';
   if (options.existing === 'update') return { action: 'conflict', why, differs };
   const kept =
     explainNeverRecreated(resource, found) ??
@@ -126,14 +126,14 @@ function planExistingNamespace(
   const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };
   const differs = called === saved.name ? findLostFields(saved, found, context) : [];
   if (differs.length === 0) return { action: 'same' };
-  return { action: 'keep', why: 'Velero never changes a namespace that is there', differs };
+  return { action: 'keep', why: 'an existing namespace is never updated', differs };
 }
 
 export function explainUnserved(resource: string, live: LiveKinds): string {
   const silence = live.silence(resource);
   return silence === null
-    ? `the cluster serves no ${resource}, and the backup does not hold the definition`
-    : `the cluster does not answer for ${resource}: ${silence.slice(0, 200)}`;
+    ? `the cluster does not serve ${resource}, and the backup has no CRD for it`
+    : `the API for ${resource} is unavailable: ${silence.slice(0, 200)}`;
 }
 
 function patchBody(
@@ -144,12 +144,11 @@ function patchBody(
 }
 
 function explainNeverRecreated(resource: string, { spec }: KubernetesObject): string | null {
-  if (neverRecreated.has(resource)) return `a ${resource} is never deleted to make room`;
+  if (neverRecreated.has(resource)) return `${resource} are never deleted and recreated`;
   const { persistentVolumeClaimRetentionPolicy: policy } = (spec ?? {}) as {
     persistentVolumeClaimRetentionPolicy?: { whenDeleted?: string };
   };
-  if (resource === 'statefulsets.apps' && policy?.whenDeleted === 'Delete')
-    return 'deleting it would delete its claims';
+  if (resource === 'statefulsets.apps' && policy?.whenDeleted === 'Delete') return 'deleting it would delete its PVCs';
   return null;
 }
 
@@ -173,7 +172,7 @@ async function recreationObstacle(
 ): Promise<string | null> {
   const { namespace, finalizers = [] } = found.metadata;
   const guard = finalizers.find((finalizer) => finalizer !== loadBalancerFinalizer);
-  if (guard !== undefined) return `the finalizer ${guard} guards its deletion`;
+  if (guard !== undefined) return `the finalizer ${guard} could block its deletion`;
   const wanted = applyItemActions(saved.resource, cleanDefinition(saved.object), {
     mapping,
     keepNodePorts: false,
@@ -182,12 +181,12 @@ async function recreationObstacle(
   const object = { ...wanted, metadata: { ...wanted.metadata, ...(namespace !== undefined && { namespace }) } };
   const changes: Readonly<Record<string, Change>> = {
     'deleting it': { verb: 'delete', kind, ref: found.metadata },
-    'creating the saved one': {
+    'creating the saved version': {
       verb: 'create',
       kind: { ...kind, apiVersion: object.apiVersion ?? kind.apiVersion },
       object,
     },
-    'putting it back': { verb: 'create', kind, object: cleanDefinition(found) },
+    'rolling it back': { verb: 'create', kind, object: cleanDefinition(found) },
   };
   for (const [what, change] of Object.entries(changes)) {
     try {

@@ -60,14 +60,18 @@ export async function findClaimProblems(
     const data = dataOf(volume, volumes.get(spec.volumeName ?? '') ?? 'none');
     const about = { claim, ...(source !== namespace && { from: `${source}/${name}` }) };
     if (data === null)
-      findings.push({ ...about, code: 'no-data', detail: 'the backup has no data of its volume: it comes back empty' });
+      findings.push({
+        ...about,
+        code: 'no-data',
+        detail: 'the backup has no data for its volume, so it is restored empty',
+      });
     else withData += 1;
     const { storageClassName = '' } = spec;
     if (storageClassName !== '' && !classes.has(storageClassName) && data !== 'native-snapshot') {
       findings.push({
         ...about,
         code: 'no-storage-class',
-        detail: `the cluster has no storage class ${storageClassName}`,
+        detail: `the cluster has no StorageClass ${storageClassName}`,
       });
     }
     const from = volume === undefined ? null : zoneOfVolume(volume);
@@ -76,14 +80,14 @@ export async function findClaimProblems(
       findings.push({
         ...about,
         code: 'zone-without-nodes',
-        detail: `its volume is made in ${zone}, where no node is`,
+        detail: `its volume would be created in ${zone}, which has no nodes`,
       });
     }
     const there = live.get(spec.volumeName ?? '');
     const standing = getPvState(there?.status?.phase);
     const isInTheWay = there !== undefined && (standing === 'released' || standing === 'stuck');
     if (isInTheWay && !remapped && promised?.volumeName === undefined && data === 'native-snapshot') {
-      const detail = `PersistentVolume ${there.metadata.name} is ${there.status?.phase} and in the way. If its data is not needed, run \`kubectl delete pv ${there.metadata.name}\``;
+      const detail = `PV ${there.metadata.name} is ${there.status?.phase} and blocks the restore. If its data is not needed, run \`kubectl delete pv ${there.metadata.name}\``;
       const leaving = standing === 'released' && there.spec.persistentVolumeReclaimPolicy === 'Delete';
       findings.push({ claim, code: 'volume-released', detail, ...(leaving && { leaving }) });
     }

@@ -46,9 +46,9 @@ export function explainNotCompared(
   found: KubernetesObject,
   context: CreatedContext,
 ): string | null {
-  if (byPresence.has(saved.resource)) return 'looked for alone';
+  if (byPresence.has(saved.resource)) return 'checked only for existence';
   if (wantedObject(saved, context) === null) return 'changed by a modifier that only Velero applies';
-  return (found.apiVersion ?? '') === (saved.object.apiVersion ?? '') ? null : 'served in another version';
+  return (found.apiVersion ?? '') === (saved.object.apiVersion ?? '') ? null : 'served in another API version';
 }
 
 /** The saved object after modifiers. Null if only Velero can apply them. */
@@ -149,7 +149,9 @@ function takenNodePorts(
     nodePortsOf(saved).flatMap((port) => {
       const holder = holders.get(port);
       const own = `${namespace}/${name}`;
-      return holder === undefined || holder === own ? [] : [`Service ${own}: ${port} is that of Service ${holder}`];
+      return holder === undefined || holder === own
+        ? []
+        : [`Service ${own}: port ${port} is now used by Service ${holder}`];
     }),
   );
 }

@@ -45,7 +45,8 @@ export async function surveyGitOps(
   const forbidden = await findForbiddenKinds(cluster, chain.reconcilers);
   const inPlan = new Set(existing === 'keep' || !hasGitOps ? [] : planned.filter(isGitOpsObject).map(keyOf));
   const findObstacle = (one: Reconciler) => {
-    if (forbidden.has(one.kind)) return 'the worker may not get and patch it; apply deploy/rbac/namespace-restore.yaml';
+    if (forbidden.has(one.kind))
+      return 'the worker lacks permission to get and patch it; apply deploy/rbac/namespace-restore.yaml';
     const resource = resourceOf(holdMethodOf(one.kind).kind);
     return inPlan.has(keyOf({ ...one, resource })) ? 'the restore may overwrite this object' : null;
   };
@@ -55,7 +56,7 @@ export async function surveyGitOps(
       findObstacle(one) === null ? [] : `${describeObject(one)}: ${findObstacle(one)}`,
     ),
     ...chain.managedApplications.map(
-      ({ application, owner }) => `Application ${application}: ${owner} reverts a pause`,
+      ({ application, owner }) => `Application ${application}: ${owner} would revert the pause`,
     ),
   ].slice(0, maxNamed);
   // A manager that the restore itself brings back was in this cluster.

@@ -48,7 +48,7 @@ const snapshotKinds: ReadonlySet<string> = new Set([
   'volumesnapshotcontents.snapshot.storage.k8s.io',
 ]);
 
-const serviceReason = 'its Service makes it';
+const serviceReason = 'its Service recreates it';
 const heldBackReason = 'held back: it may act outside the cluster';
 
 /** Concurrency limits for listing kinds and for dry runs. */
@@ -111,7 +111,7 @@ async function planKind(
   const saidKind = group[0]?.object.kind ?? '';
   const served = live.kind(resource);
   if (served !== null && saidKind !== served.kind) {
-    const message = `the backup has ${saidKind} as ${resource}, which is ${served.kind} in the cluster`;
+    const message = `${resource} has kind ${saidKind} in the backup, but ${served.kind} in the cluster`;
     throw new RekindleError('backup-unreadable', message);
   }
   // Velero saves all objects of a kind in the same preferred version.
@@ -173,17 +173,17 @@ function planFromBackupAlone(
   // In a kind that Velero restores anyway, finished objects are excluded, and the cluster overwrites what it manages.
   if (
     leftBecause !== null &&
-    (excluded.has(resource) || /finished|kubelet|cluster makes|its Service/.test(leftBecause))
+    (excluded.has(resource) || /finished|kubelet|Kubernetes creates|its Service/.test(leftBecause))
   ) {
     return { action: 'leave', why: leftBecause };
   }
   // These kinds are restored only if the backup has CSI snapshots. Velero renames each object.
   if (snapshotKinds.has(resource)) {
-    return { action: 'leave', why: 'Velero restores it under a name of its own, to fill the claim' };
+    return { action: 'leave', why: 'Velero restores it under a new name to fill the PVC' };
   }
   if (live.kind(resource) === null) {
     return returning.has(resource)
-      ? { action: 'create', why: 'with its definition, which comes back first' }
+      ? { action: 'create', why: 'its CRD is restored first' }
       : { action: 'unserved', why: explainUnserved(resource, live) };
   }
   if (resource !== 'persistentvolumes') return null;

@@ -143,15 +143,15 @@ function intercepts(
 async function findBackendProblem(cluster: KubernetesPort, { clientConfig }: Webhook, signal: AbortSignal) {
   const { service: ref } = clientConfig;
   if (ref === undefined) return null;
-  const told = `service ${ref.namespace}/${ref.name}`;
-  if ((await cluster.read(service, ref, signal)) === null) return `${told} is not there`;
+  const label = `Service ${ref.namespace}/${ref.name}`;
+  if ((await cluster.read(service, ref, signal)) === null) return `${label} does not exist`;
   const slices = await cluster.list<EndpointSlice>(
     endpointSlice,
     { namespace: ref.namespace, labelSelector: `kubernetes.io/service-name=${ref.name}` },
     signal,
   );
   const ready = slices.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false));
-  return ready ? null : `${told} has no ready endpoint`;
+  return ready ? null : `${label} has no ready endpoint`;
 }
 
 const noteSchema = z.object({ recoveryId: z.string(), policies: z.record(z.string(), z.string()) });
@@ -169,7 +169,7 @@ export async function holdWebhooks(
     if (found === null) continue;
     const note = noteOf(found);
     if (note !== null && note.recoveryId !== recoveryId) {
-      held.push(`${name} is held by recovery ${note.recoveryId}`);
+      held.push(`${name} (already changed by recovery ${note.recoveryId})`);
       continue;
     }
     held.push(...names);
@@ -188,7 +188,7 @@ export async function holdWebhooks(
       { resourceVersion: metadata.resourceVersion ?? '' },
     );
   }
-  return `held: ${held.join(', ') || 'none'}`;
+  return `set failurePolicy to Ignore on: ${held.join(', ') || 'none'}`;
 }
 
 /** Restores each webhook's failurePolicy. A webhook that was removed meanwhile is not recreated. */
@@ -216,7 +216,7 @@ export async function releaseWebhooks(
     );
     released.push(...Object.keys(note.policies));
   }
-  return `put back: ${released.join(', ') || 'none'}`;
+  return `restored the failurePolicy of: ${released.join(', ') || 'none'}`;
 }
 
 function noteOf(configuration: KubernetesObject): z.infer<typeof noteSchema> | null {

@@ -72,7 +72,7 @@ function readRule(rule: ModifierRule): Rule {
 
 function readChange({ patches, mergePatches, strategicPatches }: ModifierRule): Rule['change'] {
   const kinds = [patches, mergePatches, strategicPatches].filter((list) => objectsOf(list).length > 0);
-  if (kinds.length !== 1) throw new Error('it needs one of patches, mergePatches and strategicPatches');
+  if (kinds.length !== 1) throw new Error('it needs exactly one of patches, mergePatches and strategicPatches');
   if (kinds[0] === strategicPatches) throw new Error('only Velero applies strategicPatches');
   return kinds[0] === patches ? readJsonPatches(patches) : readMergePatches(mergePatches);
 }
@@ -170,14 +170,14 @@ export function readOperation({ operation, path, from = '', value = '' }: PatchO
   try {
     read = JSON.parse(text) as Operation;
   } catch {
-    throw buildPatchError(`${operation} ${path}: its value is no JSON`);
+    throw buildPatchError(`${operation} ${path}: the value is not valid JSON`);
   }
-  if (!operations.has(read.op)) throw buildPatchError(`${read.op} is no operation of a JSON patch`);
+  if (!operations.has(read.op)) throw buildPatchError(`${read.op} is not a JSON Patch operation`);
   for (const pointer of read.op === 'move' || read.op === 'copy' ? [read.path, read.from] : [read.path]) {
-    if (!/^\//.test(pointer)) throw buildPatchError(`${operation} ${pointer}: a path begins with /`);
+    if (!/^\//.test(pointer)) throw buildPatchError(`${operation} ${pointer}: a path must begin with /`);
     // The library ignores these keys, and treats a negative index as a new field.
     if (/\/(__proto__|constructor|prototype|-\d+)(\/|$)/.test(pointer))
-      throw buildPatchError(`${pointer} cannot be a path here`);
+      throw buildPatchError(`the path ${pointer} is not allowed`);
   }
   return read;
 }

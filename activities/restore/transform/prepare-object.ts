@@ -98,12 +98,12 @@ const serverSetFields = [...instanceMetadataFields, 'generateName', 'ownerRefere
 function findPathMismatch({ resource, namespace, name, object }: SavedObject): string | null {
   const { name: called, namespace: home = null } = object.metadata;
   if (called === name && home === namespace) return null;
-  return `the backup's file ${resource}/${namespace ?? 'cluster'}/${name} holds another object`;
+  return `the backup's file ${resource}/${namespace ?? 'cluster'}/${name} contains a different object`;
 }
 
 function findIdentityChange(made: KubernetesObject, { apiVersion, kind, metadata }: KubernetesObject): string | null {
   const same = made.kind === kind && made.apiVersion === apiVersion && fieldsOf(made.metadata).name === metadata.name;
-  return same ? null : 'a modifier gives it another kind or name';
+  return same ? null : 'a modifier changes its kind or name';
 }
 
 function buildTargetMetadata(
@@ -154,10 +154,10 @@ interface Found {
 function search(value: unknown, depth: number): Found | null {
   if (typeof value === 'number') {
     const exact = !Number.isInteger(value) || Number.isSafeInteger(value);
-    return exact ? null : { path: [], why: 'is a whole number of more than 53 bits' };
+    return exact ? null : { path: [], why: 'is an integer of more than 53 bits' };
   }
   if (typeof value !== 'object' || value === null) return null;
-  if (depth >= maxNestingDepth) return { path: ['...'], why: `is nested more than ${maxNestingDepth} deep` };
+  if (depth >= maxNestingDepth) return { path: ['...'], why: `is nested more than ${maxNestingDepth} levels deep` };
   for (const [field, inner] of Object.entries(value)) {
     const found = search(inner, depth + 1);
     if (found === null) continue;

@@ -20,13 +20,15 @@ export function getVeleroSkipReason({ resource, object }: Pick<SavedObject, 'res
   switch (resource) {
     case 'pods':
       if (phase === 'Succeeded' || phase === 'Failed') return finishedReason;
-      return object.metadata.annotations?.['kubernetes.io/config.mirror'] === undefined ? null : 'its kubelet makes it';
+      return object.metadata.annotations?.['kubernetes.io/config.mirror'] === undefined
+        ? null
+        : 'the kubelet recreates it';
     case 'jobs.batch':
       return completionTime === undefined ? null : finishedReason;
     case 'apiservices.apiregistration.k8s.io':
       return object.metadata.labels?.['kube-aggregator.kubernetes.io/automanaged'] === undefined
         ? null
-        : 'the cluster makes its own';
+        : 'Kubernetes creates it automatically';
     default:
       return null;
   }
@@ -38,7 +40,7 @@ export function getVeleroSkipReason({ resource, object }: Pick<SavedObject, 'res
  */
 export function getSkipReason(saved: SavedObject, { usesCsiSnapshots }: { usesCsiSnapshots: boolean }): string | null {
   // Creating an action starts it: an old RestoreAction would overwrite the restored data.
-  if (/\.(actions|apps)\.kio\.kasten\.io$/.test(saved.resource)) return 'Kasten K10 keeps its own';
+  if (/\.(actions|apps)\.kio\.kasten\.io$/.test(saved.resource)) return 'Kasten K10 manages it';
   switch (saved.resource) {
     case 'pods':
     case 'jobs.batch':
@@ -46,18 +48,18 @@ export function getSkipReason(saved: SavedObject, { usesCsiSnapshots }: { usesCs
     case 'apiservices.apiregistration.k8s.io':
       return getVeleroSkipReason(saved);
     case 'configmaps':
-      return caConfigMaps.has(saved.name) ? 'the cluster makes its own' : null;
+      return caConfigMaps.has(saved.name) ? 'Kubernetes creates it automatically' : null;
     // They hold the old cluster's addresses, and the API server would delete them.
     case 'ipaddresses.networking.k8s.io':
       return saved.object.metadata.labels?.['ipaddress.kubernetes.io/managed-by'] === 'ipallocator.k8s.io'
-        ? 'the cluster makes its own'
+        ? 'Kubernetes creates it automatically'
         : null;
     case 'replicasets.apps':
     case 'controllerrevisions.apps':
       return describeController(ownerOf(saved.object));
     case 'volumesnapshots.snapshot.storage.k8s.io':
     case 'volumesnapshotcontents.snapshot.storage.k8s.io':
-      return usesCsiSnapshots ? null : 'restored, it would take another snapshot';
+      return usesCsiSnapshots ? null : 'restoring it would take a new snapshot';
     default:
       return null;
   }
@@ -68,7 +70,7 @@ function ownerOf({ metadata }: KubernetesObject): string | undefined {
 }
 
 function describeController(kind: string | undefined): string | null {
-  return kind === undefined ? null : `its ${kind} makes it`;
+  return kind === undefined ? null : `its ${kind} recreates it`;
 }
 
 /** The kinds whose selected objects are all skipped. The Restore excludes them. */
@@ -181,7 +183,7 @@ type Skipped = { readonly kind: 'skip' | 'refuse'; readonly why: string };
 
 const skip = (why: string): Skipped => ({ kind: 'skip', why });
 
-export const onlyHooks = 'only Velero runs the hooks that its annotations ask for';
+export const onlyHooks = 'only Velero runs the restore hooks in its annotations';
 
 /** The random suffix of the token Secrets that Kubernetes generated before 1.24. */
 const generatedSuffix = /^[bcdfghjklmnpqrstvwxz2456789]{5}$/;
@@ -197,12 +199,14 @@ export function getCreationSkip(saved: SavedObject, { provisioned, snapshots, ma
     case 'secrets': {
       const account = `${object.metadata.annotations?.['kubernetes.io/service-account.name']}-token-`;
       const own = object.type === 'kubernetes.io/service-account-token' && name.startsWith(account);
-      return own && generatedSuffix.test(name.slice(account.length)) ? skip('the cluster makes its own') : null;
+      return own && generatedSuffix.test(name.slice(account.length))
+        ? skip('Kubernetes creates it automatically')
+        : null;
     }
     case 'persistentvolumes':
-      if (provisioned.has(name)) return skip('its claim gets a new volume');
+      if (provisioned.has(name)) return skip('its PVC gets a new volume');
       return snapshots.has(name) && !Object.hasOwn(made, name)
-        ? { kind: 'refuse', why: 'its volume has not been made from the snapshot' }
+        ? { kind: 'refuse', why: 'its volume has not been created from the snapshot' }
         : null;
     default:
       return null;

@@ -36,8 +36,8 @@ export function classifyVolumes(
 /** Why Velero skips the PV and provisions a new volume for the PVC, or null. */
 export function explainReprovisioning({ spec }: KubernetesObject, data: BackupMethod): string | null {
   const { persistentVolumeReclaimPolicy: policy } = fieldsOf(spec);
-  if (data === 'csi-snapshot' || data === 'file-system') return 'its claim gets a new volume, filled from the backup';
-  return data === 'none' && policy === 'Delete' ? 'its claim gets a new, empty volume' : null;
+  if (data === 'csi-snapshot' || data === 'file-system') return 'its PVC gets a new volume, filled from the backup';
+  return data === 'none' && policy === 'Delete' ? 'its PVC gets a new, empty volume' : null;
 }
 
 /** The volume controller and the scheduler record the old binding in these annotations. */

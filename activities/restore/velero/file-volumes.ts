@@ -94,11 +94,11 @@ export function findSeparatedClaims(volumes: readonly FileVolume[]): string[] {
   return volumes.flatMap(({ namespace, claim, pod, newClaim }) => {
     const name = `${namespace}/${claim}`;
     if (!newClaim) {
-      return `restoring pod ${pod} would write old files over claim ${name}, which is not restored: restore both, or leave pods out of \`resources\``;
+      return `restoring pod ${pod} would overwrite existing PVC ${name} with old files: restore both, or leave pods out of \`resources\``;
     }
     return filled.has(name)
       ? []
-      : `claim ${name} would stay empty, since its files come back through pod ${pod}: select that pod too, and delete its workload if it exists`;
+      : `PVC ${name} would stay empty, because its files are restored through pod ${pod}: select that pod too, and delete its workload if it exists`;
   });
 }
 
@@ -119,7 +119,7 @@ export async function findDataMoverProblems(
   );
   const broken = (await live.list(backupKinds.repository, { namespace })).flatMap(({ metadata, spec, status }) => {
     const { volumeNamespace, backupStorageLocation, repositoryType } = fieldsOf(spec);
-    const { phase, message = 'no reason is given' } = fieldsOf(status);
+    const { phase, message = 'no reason given' } = fieldsOf(status);
     const needed =
       backupStorageLocation === location &&
       volumes.some(({ from, uploader }) => from === volumeNamespace && uploader === repositoryType);
@@ -127,7 +127,7 @@ export async function findDataMoverProblems(
       ? `repository ${metadata.name} is NotReady: ${vendorMessage(String(message), 300)}`
       : [];
   });
-  return [...(runs ? [] : [`no pod of DaemonSet ${namespace}/node-agent is ready to write the files`]), ...broken];
+  return [...(runs ? [] : [`DaemonSet ${namespace}/node-agent has no ready pod to restore the files`]), ...broken];
 }
 
 /** The PVCs for which no PodVolumeRestore of this recovery completed. */
@@ -154,9 +154,9 @@ export async function findUnfilledClaims(
         ({ phase = 'New', message = 'no message' }) => `${phase}: ${vendorMessage(String(message), 800)}`,
       );
       return {
-        object: `files of claim ${namespace}/${claim}`,
-        reason: `they were not restored; ${said.join('; ') || 'Velero made no PodVolumeRestore'}`,
-        next: `Do not restart pod ${pod}: it would run on incomplete data. Delete its workload and the claim, then restore from another backup.`,
+        object: `files of PVC ${namespace}/${claim}`,
+        reason: `they were not restored; ${said.join('; ') || 'Velero created no PodVolumeRestore'}`,
+        next: `Do not restart pod ${pod}: it would run on incomplete data. Delete its workload and the PVC, then restore from another backup.`,
       };
     });
 }
@@ -187,13 +187,13 @@ export function assertUploaderSupported(
     const { uploaderType, podNamespace, podName, volumeName } = fieldsOf(record.pvbInfo);
     if (uploaderType !== 'restic') return [];
     const claim = `${record.pvcNamespace}/${record.pvcName}`;
-    if (created.has(`persistentvolumeclaims ${claim}`)) return `claim ${claim}`;
+    if (created.has(`persistentvolumeclaims ${claim}`)) return `PVC ${claim}`;
     return created.has(`pods ${podNamespace}/${podName}`)
       ? `volume ${volumeName} of pod ${podNamespace}/${podName}`
       : [];
   });
   if (lost.length === 0) return;
   const some = `${lost.slice(0, maxNamed).join(', ')}${lost.length > maxNamed ? ` and ${lost.length - maxNamed} more` : ''}`;
-  const message = `the data of ${some} was saved by restic, which Velero ${version} has no more: restore it with Velero 1.18`;
+  const message = `the data of ${some} was backed up with restic, which Velero ${version} no longer supports: restore it with Velero 1.18`;
   throw new RekindleError('backup-not-usable', message);
 }

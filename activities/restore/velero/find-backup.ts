@@ -67,9 +67,7 @@ export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQue
 function candidateOf(object: BackupObject, wanted: BackupQuery): Candidate {
   const scope = backupScope(object.spec);
   const phase = object.status?.phase ?? 'New';
-  const empty = wanted.empty?.includes(object.metadata.name)
-    ? 'it holds no object of a namespace that is wanted'
-    : null;
+  const empty = wanted.empty?.includes(object.metadata.name) ? 'it has no objects in a requested namespace' : null;
   // If no namespaces are named, a missing one makes the backup partial, not unusable.
   const absent = wanted.namespaces === null ? null : describeMissingNamespaces(scope, wantedScope(wanted));
   const unfit =
@@ -95,7 +93,7 @@ function describeMissingScope(scope: BackupScope, wanted: BackupQuery): string |
 }
 
 function describeSkipped({ object, unfit, lacks }: Candidate): string {
-  return `${object.metadata.name}: ${unfit ?? lacks ?? 'without the data of volumes'}`;
+  return `${object.metadata.name}: ${unfit ?? lacks ?? 'it has no volume data'}`;
 }
 
 function newestFirst(left: BackupObject, right: BackupObject): number {

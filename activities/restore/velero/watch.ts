@@ -1,4 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
@@ -31,11 +32,11 @@ export async function watchRestore(
       const progress = { ...restoreSummary(object), itemsRestored: object.status?.progress?.itemsRestored ?? 0 };
       const further = seen !== progress.itemsRestored && waited >= Math.min(minProgressSeconds, limitSeconds);
       if (progress.standing === 'ended' || further || pace.now() >= until) return progress;
-      pace.report(`Restore ${name}: ${progress.phase || 'not begun'}, ${progress.itemsRestored} items`);
+      pace.report(`Restore ${name}: ${progress.phase || 'not started'}, ${plural(progress.itemsRestored, 'item')}`);
     } else if (pace.now() >= until) {
       throw new RekindleError(
         'unavailable',
-        `the API of ${cluster.cluster} did not answer for ${Math.round(waited)} s`,
+        `the API server of ${cluster.cluster} was unreachable for ${duration(waited)}`,
       );
     } else {
       pace.report(`Restore ${name}: the API server of ${cluster.cluster} is unreachable`);
@@ -53,7 +54,7 @@ async function tryReadRestore(
   try {
     const object = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
     if (object === null)
-      throw new RekindleError('not-found', `Restore ${ref.name} is not in cluster ${cluster.cluster}`);
+      throw new RekindleError('not-found', `Restore ${ref.name} was not found in cluster ${cluster.cluster}`);
     return object;
   } catch (error) {
     if (error instanceof RekindleError && (error.code === 'unavailable' || error.code === 'throttled')) return null;
@@ -92,7 +93,7 @@ export async function settleRestores(deps: RestoreDependencies, input: SettleRes
     const ended = await poll(pace, input.limitSeconds, 'not-yet', async () => {
       const seen = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
       if (seen === null || classifyPhase(seen.status?.phase ?? '') === 'ended') return { done: true };
-      return { missing: `Velero still works on ${name}, and knows no cancel` };
+      return { missing: `waiting for Restore ${name}, which Velero cannot cancel` };
     }).catch((error: unknown) => {
       if (error instanceof RekindleError && error.code === 'not-yet') return false;
       throw error;

@@ -1,6 +1,8 @@
 /** Compares the cluster with what the backup shows under custom controllers and behind Services. */
+
 import { fieldsOf } from '../../../lib/objects.ts';
 import { quoteAll } from '../../../lib/shell-quote.ts';
+import { plural } from '../../../lib/text.ts';
 import { groupOf } from '../../kubernetes/api/discovery.ts';
 import { type Kind, kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { Pod } from '../../kubernetes/api/objects.ts';
@@ -61,7 +63,7 @@ async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap
   const owner = owners.find(({ metadata }) => metadata.name === name && metadata.deletionTimestamp === undefined);
   if (served === undefined || owner === undefined) {
     return {
-      detail: `${nameOf(expected)} does not exist, so its ${expected.pods} pods are not recreated`,
+      detail: `${nameOf(expected)} does not exist, so ${plural(expected.pods, 'pod')} will not be recreated`,
       next: `Create ${nameOf(expected)}, or restore it from a backup and a selection that include it.`,
       isStalled: true,
     };

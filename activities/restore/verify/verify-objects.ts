@@ -67,7 +67,8 @@ function verifyObject(
   // An owner that was held back, or left out as finished, is not lost.
   const differs = paths.filter((path) => !heldOwners.has(`${object.namespace} ${path}`) && !heldOwners.has(` ${path}`));
   const failure = describeFailure(object, found !== null, differs, messages(object), live.silence(object.resource));
-  const why = found === null || kept === undefined ? 'under another name' : explainNotCompared(kept, found, context);
+  const why =
+    found === null || kept === undefined ? 'restored under another name' : explainNotCompared(kept, found, context);
   return {
     failure,
     same: object.action === 'same',
@@ -102,7 +103,7 @@ export function describeFailure(
       ? (namespace === null || namespace === planned.namespace) && mentions(text, planned.name)
       : about === object,
   );
-  const told = said === undefined ? '' : `; ${said.object === undefined ? 'Velero: ' : ''}${vendorMessage(said.text)}`;
+  const cause = said === undefined ? '' : `; ${said.object === undefined ? 'Velero: ' : ''}${vendorMessage(said.text)}`;
   switch (planned.action) {
     case 'keep':
       if (planned.shared) {
@@ -114,58 +115,58 @@ export function describeFailure(
       }
       return {
         object,
-        reason: `kept as it is, by the policy: ${describeDifferences(planned)}`,
+        reason: `not updated, as the \`existing\` policy requires: ${describeDifferences(planned)}`,
         next:
           planned.resource === 'namespaces'
-            ? `Set them by hand, as \`kubectl label namespace ${planned.name}\` does; the backup has the values.`
-            : 'Start again with existing "update" or "recreate" where the saved state is wanted.',
+            ? `Set the values from the backup manually, for example with \`kubectl label namespace ${planned.name}\`.`
+            : 'To restore the saved state, re-run with existing "update" or "recreate".',
       };
     case 'conflict':
       return {
         object,
         reason: `${planned.why ?? 'it cannot be changed'}: ${describeDifferences(planned)}`,
-        next: 'Change it by hand, or start again with existing "recreate" once nothing that the reason names prevents its deletion.',
+        next: 'Update it manually, or remove what prevents its deletion and re-run with existing "recreate".',
       };
     case 'unserved':
       return {
         object,
         reason: planned.why ?? 'its kind is not served',
-        next: 'Install what defines the kind, in the API version that the backup has, then start again. Or run `velero backup download`, convert the manifest and apply it.',
+        next: 'Install the CRD or API server for the kind in the saved API version, then re-run. Or run `velero backup download`, convert the manifest and apply it.',
       };
     default:
       if (silence !== null) {
         return {
           object,
-          reason: `it could not be looked at: ${vendorMessage(silence)}`,
-          next: 'Bring back what serves its kind (`kubectl get apiservices`), then look at it by hand.',
+          reason: `it could not be checked: ${vendorMessage(silence)}`,
+          next: 'Repair the API for its kind (`kubectl get apiservices`), then check the object manually.',
         };
       }
       if (!there) {
         return {
           object,
-          reason: `it is not in the cluster${told}`,
-          next: 'Fix what the reason names, then start again: what is there already is left as it is.',
+          reason: `it does not exist in the cluster${cause}`,
+          next: 'Fix the cause, then re-run. Objects that were already restored are not changed.',
         };
       }
       if (differs.length > 0 && differs.every((path) => path.startsWith(ownerPath))) {
         return {
           object,
-          reason: `it has lost its owner: ${differs.slice(0, 5).join(', ')}`,
-          next: 'Write the reference again with the new uid of the owner, or let its operator make the object again; else it outlives its owner, and the operator may refuse it.',
+          reason: `its owner reference is missing: ${differs.slice(0, 5).join(', ')}`,
+          next: "Add the ownerReference with the owner's new uid, or let its operator recreate the object. Otherwise it is not deleted with its owner, and the operator may reject it.",
         };
       }
       if (differs.length > 0) {
         return {
           object,
-          reason: `it differs from the saved one in ${differs.slice(0, 5).join(', ')}${told}`,
-          next: 'Compare it by hand; something else may write these fields.',
+          reason: `it differs from the backup in ${differs.slice(0, 5).join(', ')}${cause}`,
+          next: 'Compare it with the backup. A controller or webhook may be setting these fields.',
         };
       }
       if (said?.incomplete) {
         return {
           object,
-          reason: `it is not complete${told}`,
-          next: 'Write by hand what the reason names; the backup has it.',
+          reason: `it was only partly restored${cause}`,
+          next: 'Restore the missing fields from the backup manually.',
         };
       }
       return null;

@@ -1,4 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { assertApprovedContent } from '../../velero/api/approved-content.ts';
 import { downloadOptionalFile } from '../../velero/api/download.ts';
@@ -56,7 +57,7 @@ export async function judgeRestored(deps: RestoreDependencies, input: VerifyRest
       );
       return { ...judgement, ...(unfilled.length > 0 && { filesMissing: true }) };
     }
-    pace.report(`${seen.withoutOwner} objects wait for their owners to take them back`);
+    pace.report(`waiting for owners to adopt ${plural(seen.withoutOwner, 'object')}`);
     await pace.sleep(pauseMs);
   }
 }
@@ -137,6 +138,6 @@ function parseMessages(text: string, file: string): readonly RunMessage[] {
     return [...errors, ...warnings];
   } catch (error) {
     if (!(error instanceof RekindleError && error.code === 'velero-file-damaged')) throw error;
-    return [{ scope: 'velero', namespace: null, text: `what Velero said is not known: ${error.message}` }];
+    return [{ scope: 'velero', namespace: null, text: `Velero's messages are unavailable: ${error.message}` }];
   }
 }

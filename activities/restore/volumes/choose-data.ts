@@ -55,7 +55,7 @@ export async function chooseData(wanted: WantedClaim, live: LiveStorage): Promis
     ...(choice.data.source === 'retained' && { doubts: search.doubts }),
     ...(skipped !== null &&
       saved.method === 'none' && {
-        obstacle: `the backup has no data of it; remove \`volumeSource\` to bind retained PV ${skipped} again`,
+        obstacle: `the backup has no data for it; remove \`volumeSource\` to bind retained PV ${skipped} again`,
       }),
   };
 }
@@ -132,7 +132,7 @@ async function chooseForUnbound(
   return {
     data: { source: 'saved-volume', handle },
     description: `is bound to its saved volume ${handle} again; the backup has no copy of the data`,
-    ...(reason !== null && { obstacle: `the backup has no data of it, and ${reason}. ${advice}` }),
+    ...(reason !== null && { obstacle: `the backup has no data for it, and ${reason}. ${advice}` }),
   };
 }
 
@@ -146,7 +146,7 @@ function isStaying(volume: PersistentVolume): boolean {
 function describeOccupant({ metadata, spec, status }: PersistentVolume, { claim, isInPlace }: WantedClaim): string {
   const owner = spec.claimRef === undefined ? claim : `${spec.claimRef.namespace}/${spec.claimRef.name}`;
   if (owner !== claim) return `PV ${metadata.name} belongs to PVC ${owner}`;
-  const why = isInPlace ? 'cannot be bound again' : 'is bound again only in a restore in place';
+  const why = isInPlace ? 'cannot be bound again' : 'can be bound again only by an in-place restore';
   return `PV ${metadata.name} (${status?.phase}) ${why}`;
 }
 
@@ -183,7 +183,7 @@ async function chooseForMismatch(
 }
 
 function describeNoSnapshot({ method }: SavedClaim): string {
-  const advice = method === 'none' ? 'the backup has no data of it' : 'use volume-rebind with `backup` and `force`';
+  const advice = method === 'none' ? 'the backup has no data for it' : 'use volume-rebind with `backup` and `force`';
   return `\`replaceVolumes\` needs an EBS snapshot that Velero's AWS plugin took, or a retained PV; ${advice}`;
 }
 

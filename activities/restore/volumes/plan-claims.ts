@@ -1,8 +1,9 @@
 /** The data of every selected PVC, and what follows from it for the rest of the plan. */
+
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-
 import { groupBy, ownValue } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
@@ -317,7 +318,7 @@ function describeSources(planned: readonly PlannedClaim[]): string[] {
     .sort((left, right) => rank(left) - rank(right));
   const lines = shown.slice(0, maxListed).map(({ claim, description }) => `PVC ${claim} ${description}`);
   const rest = shown.length - lines.length;
-  return rest === 0 ? lines : [...lines, `The stored list of objects has the data source of ${rest} more PVCs`];
+  return rest === 0 ? lines : [...lines, `The stored object list has the data source of ${plural(rest, 'more PVC')}`];
 }
 
 async function listMissingPermissions(
@@ -332,7 +333,7 @@ async function listMissingPermissions(
   ]);
   return missing.length === 0
     ? []
-    : [`the worker may not ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml`];
+    : [`the worker lacks permission to ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml`];
 }
 
 /** Leaves out PVCs that had no volume, those of generic ephemeral volumes, and those that are being deleted. */

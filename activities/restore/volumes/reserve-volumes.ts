@@ -2,6 +2,7 @@
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
@@ -58,7 +59,7 @@ export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVo
     };
     await create(one, savedOf(one), { ...sources, prepare });
   }
-  return `${planned.length} PVs are reserved for their PVCs`;
+  return `reserved ${plural(planned.length, 'PV')}`;
 }
 
 /** A PV whose claimRef has a name and no uid binds only to a PVC of that name. */
@@ -71,16 +72,16 @@ async function reserveVolume(
   const { volumeName = '', handle, replacesUid, source } = data ?? {};
   const target = `PVC ${namespace}/${name}`;
   const volume = (await findObject(port, kinds.volume, { name: volumeName })) as PersistentVolume | null;
-  const drifted = (what: string) => new RekindleError('drifted', `${what} since the plan was made`);
+  const drifted = (what: string) => new RekindleError('drifted', `${what} after planning`);
   if (volume === null || volume.metadata.deletionTimestamp !== undefined) throw drifted(`PV ${volumeName} was deleted`);
-  if (handle !== undefined && getHandle(volume) !== handle) throw drifted(`PV ${volumeName} got another volume`);
+  if (handle !== undefined && getHandle(volume) !== handle) throw drifted(`the volume of PV ${volumeName} changed`);
   const otherVolume = claim?.spec.volumeName && claim.spec.volumeName !== volumeName;
   if (otherVolume && claim.metadata.uid !== replacesUid) throw drifted(`${target} was bound to another PV`);
   const { claimRef } = volume.spec;
   if (claimRef !== undefined && (claimRef.namespace !== namespace || claimRef.name !== name))
-    throw drifted(`PV ${volumeName} was given to PVC ${claimRef.namespace}/${claimRef.name}`);
+    throw drifted(`PV ${volumeName} was assigned to PVC ${claimRef.namespace}/${claimRef.name}`);
   if (claimRef !== undefined && (claimRef.uid === undefined || claimRef.uid === claim?.metadata.uid)) return volume;
-  if (source === 'retained' && !isRetained(volume)) throw drifted(`PV ${volumeName} got another reclaim policy`);
+  if (source === 'retained' && !isRetained(volume)) throw drifted(`the reclaim policy of PV ${volumeName} changed`);
   const { uid = '', resourceVersion = '' } = volume.metadata;
   const reference = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name };
   const patch = {

@@ -30,7 +30,7 @@ export function createVeleroActivities({
     const ref = { namespace: input.veleroNamespace, name: input.name };
     const found = await clusters.cluster(input.cluster).read<T>(kind, ref, pace.signal());
     if (found !== null) return found;
-    throw new RekindleError('not-found', `${kind.kind} ${input.name} is not in cluster ${input.cluster}`);
+    throw new RekindleError('not-found', `${kind.kind} ${input.name} was not found in cluster ${input.cluster}`);
   }
 
   async function create(kind: Kind, input: CreateRunInput, confirm: () => Promise<void> = async () => {}) {
@@ -48,7 +48,10 @@ export function createVeleroActivities({
       return { uid: made.metadata.uid ?? '', alreadyThere: false };
     }
     if (getRecoveryId(before) === input.recoveryId) return { uid: before.metadata.uid ?? '', alreadyThere: true };
-    throw new RekindleError('already-exists', `${kind.kind} ${input.name} is there and not of this recovery`);
+    throw new RekindleError(
+      'already-exists',
+      `${kind.kind} ${input.name} already exists and was not created by this recovery`,
+    );
   }
 
   return {
@@ -109,7 +112,7 @@ export function createVeleroActivities({
         if (seen.standing === 'ended') return { done: seen };
         const { itemsBackedUp = 0, totalItems } = backup.status?.progress ?? {};
         const progress = `${itemsBackedUp} of ${totalItems ?? '?'} items`;
-        return { missing: `Backup ${input.name}: ${seen.phase || 'not begun'}, ${progress}` };
+        return { missing: `Backup ${input.name}: ${seen.phase || 'not started'}, ${progress}` };
       }),
 
     /**
@@ -127,7 +130,9 @@ export function createVeleroActivities({
 /** A 404 for a kind that is not served has no reason. A 404 for a missing namespace has one. */
 function describeMissingInstallation({ details }: RekindleError, namespace: string): string {
   const { kind, apiVersion } = veleroKinds.serverStatusRequest;
-  return details.reason === 'NotFound' ? `it has no namespace ${namespace}` : `it serves no ${kind} of ${apiVersion}`;
+  return details.reason === 'NotFound'
+    ? `namespace ${namespace} does not exist`
+    : `the CRD for ${kind} (${apiVersion}) is not installed`;
 }
 
 interface Named {

@@ -18,7 +18,7 @@ async function digestOf(tarball: Readable): Promise<string> {
 /** @throws RekindleError `artefact-changed` if the tarball differs from the planned one */
 export function assertApprovedContent(content: string, backup: string, approved: string): void {
   if (content === approved) return;
-  throw new RekindleError('artefact-changed', `the content of backup ${backup} is not the one that was approved`, {
+  throw new RekindleError('artefact-changed', `the content of backup ${backup} changed after it was approved`, {
     details: { backup, approved },
   });
 }
@@ -44,7 +44,7 @@ export async function confirmApproved(
   // Velero reads the only entry, whatever its key.
   const [text = '', ...more] = Object.values(data);
   if (more.length === 0 && isDeepStrictEqual(rulesIn(text), modifiers)) return;
-  throw new RekindleError('artefact-changed', `ConfigMap ${name} does not hold the modifiers that were approved`, {
+  throw new RekindleError('artefact-changed', `ConfigMap ${name} does not contain the approved modifiers`, {
     details: { configMap: name },
   });
 }

@@ -16,7 +16,8 @@ export function httpSignedFiles(): SignedFiles {
       const { host, hostname, pathname } = new URL(url);
       const file = `${host}${pathname}`;
       // The URL comes from a cluster object, which other clients can modify.
-      if (isLinkLocal(hostname)) throw new RekindleError('forbidden', `GET ${file}: no store of backups is there`);
+      if (isLinkLocal(hostname))
+        throw new RekindleError('forbidden', `GET ${file}: link-local addresses are not allowed for a backup store`);
       const late = new AbortController();
       const limit = setTimeout(() => late.abort(), limitMs);
       try {
@@ -35,7 +36,7 @@ export function httpSignedFiles(): SignedFiles {
         if (answer.status === 404) return null;
         throw new RekindleError(
           answer.status >= 500 ? 'unavailable' : 'forbidden',
-          `GET ${file}: the store of the backups answered ${answer.status}`,
+          `GET ${file}: the backup store returned HTTP ${answer.status}`,
         );
       } catch (error) {
         if (signal.aborted || error instanceof RekindleError) throw error;
@@ -44,7 +45,7 @@ export function httpSignedFiles(): SignedFiles {
             'Set objectStorage.caCert in the BackupStorageLocation, or caCertRef to a Secret that the worker may get, or NODE_EXTRA_CA_CERTS for the worker';
           throw new RekindleError('forbidden', `GET ${file}: the store's TLS certificate is not trusted. ${advice}`);
         }
-        throw new RekindleError('unavailable', `GET ${file}: the store of the backups does not answer`);
+        throw new RekindleError('unavailable', `GET ${file}: the backup store is unreachable`);
       } finally {
         clearTimeout(limit);
       }
@@ -58,5 +59,5 @@ function isUntrusted(error: unknown): boolean {
 }
 
 function buildInterruptedError(file: string): RekindleError {
-  return new RekindleError('unavailable', `GET ${file}: the store of the backups broke off`);
+  return new RekindleError('unavailable', `GET ${file}: the download from the backup store was interrupted`);
 }

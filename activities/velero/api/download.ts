@@ -68,7 +68,7 @@ export async function openFile(
       const seen = await cluster.read<DownloadRequestObject>(veleroKinds.downloadRequest, ref, pace.signal());
       const { phase, downloadURL } = seen?.status ?? {};
       if (phase === 'Processed' && downloadURL) return { done: downloadURL };
-      return { missing: `Velero has not signed the address of ${kind} of ${name} yet` };
+      return { missing: `waiting for Velero to sign the URL for ${kind} of ${name}` };
     });
     return await files.open(url, pace.signal(), () => listCaBundles(cluster, veleroNamespace, pace.signal()));
   } finally {
@@ -105,7 +105,7 @@ async function readCaBundle(
   const secret = await cluster.read<SecretObject>(secretKind, { namespace, name }, signal).catch((error: unknown) => {
     if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
     const advice = 'Grant the worker `get` on that Secret, or add the CA to NODE_EXTRA_CA_CERTS of the worker.';
-    throw unreadable('forbidden', `the worker may not get Secret ${namespace}/${name}`, advice);
+    throw unreadable('forbidden', `the worker lacks permission to get Secret ${namespace}/${name}`, advice);
   });
   const bundle = ownValue(secret?.data ?? {}, key);
   if (bundle !== undefined) return bundle;
@@ -129,7 +129,7 @@ export async function readGzipText(packed: Readable, file: string): Promise<stri
   const damaged = (what: string, cause?: unknown) =>
     new RekindleError('velero-file-damaged', `${file} cannot be read: ${what}`, { cause, details: { file } });
   const bytes = await readBounded(packed, maxCompressedBytes);
-  if (bytes === null) throw damaged(`it is longer than ${maxCompressedBytes} bytes`);
+  if (bytes === null) throw damaged(`it is larger than ${maxCompressedBytes} bytes`);
   try {
     return unpack(bytes, maxUnpackedBytes.list).toString('utf8');
   } catch (cause) {
@@ -141,7 +141,7 @@ export async function readGzipText(packed: Readable, file: string): Promise<stri
 export async function openRequiredFile(sources: DownloadSources, target: DownloadTarget): Promise<Readable> {
   const file = await openFile(sources, target);
   if (file !== null) return file;
-  throw new RekindleError('velero-file-missing', `the store holds no ${target.kind} of ${target.name}`, {
+  throw new RekindleError('velero-file-missing', `the backup store has no ${target.kind} of ${target.name}`, {
     details: { kind: target.kind, name: target.name },
   });
 }
@@ -171,10 +171,12 @@ export async function explainMissingVelero(
 ): Promise<string | null> {
   if (!isForbidden(error)) return null;
   const found = await findObject(cluster, kinds.namespace, { name }, signal);
-  if (found === null || found.metadata.deletionTimestamp !== undefined) return `it has no namespace ${name}`;
+  if (found === null || found.metadata.deletionTimestamp !== undefined) return `namespace ${name} does not exist`;
   const { backup } = veleroKinds;
   try {
-    return (await cluster.serves(backup, signal)) ? null : `it serves no ${backup.kind} of ${backup.apiVersion}`;
+    return (await cluster.serves(backup, signal))
+      ? null
+      : `the CRD for ${backup.kind} (${backup.apiVersion}) is not installed`;
   } catch (other) {
     if (isForbidden(other)) return null;
     throw other;

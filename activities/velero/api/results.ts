@@ -62,7 +62,7 @@ function parseRecord(text: string, file: string): Record<string, unknown> {
     throw buildDamagedError(file, vendorMessage((cause as Error).message));
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
-    throw buildDamagedError(file, 'no JSON object');
+    throw buildDamagedError(file, 'expected a JSON object');
   return parsed as Record<string, unknown>;
 }
 

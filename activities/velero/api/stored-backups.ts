@@ -65,7 +65,7 @@ function parseBackupRecord(text: string, name: string, key: string): BackupObjec
   } catch {
     // Invalid JSON, or not an object.
   }
-  const status = { phase: 'Unreadable', failureReason: `${key} is no record of a backup` };
+  const status = { phase: 'Unreadable', failureReason: `${key} is not a valid backup record` };
   return { metadata: { name }, spec: {}, status };
 }
 
@@ -95,5 +95,5 @@ export async function getStoredBackup(
 ): Promise<BackupObject> {
   const found = await readStoredBackup(stores, place, name, signal);
   if (found !== null) return found;
-  throw new RekindleError('not-found', `${describeStore(place)} holds no backup ${name}`);
+  throw new RekindleError('not-found', `${describeStore(place)} has no backup ${name}`);
 }

@@ -117,7 +117,7 @@ export function parseVolumeRecords(text: string | null, file: string): readonly 
   }
   // Velero writes `null` for a backup without volumes.
   if (infos !== null && !Array.isArray(infos))
-    throw new RekindleError('velero-file-damaged', `${file} is no list`, { details: { file } });
+    throw new RekindleError('velero-file-damaged', `${file} is not a JSON array`, { details: { file } });
   return objectsOf(infos) as readonly VolumeInfo[];
 }
 

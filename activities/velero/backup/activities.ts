@@ -118,7 +118,7 @@ export function createBackupActivities({
       const backup = await clusters
         .cluster(cluster)
         .read<BackupObject>(veleroKinds.backup, { namespace, name }, pace.signal());
-      if (backup === null) throw new RekindleError('not-found', `Backup ${name} is not in cluster ${cluster}`);
+      if (backup === null) throw new RekindleError('not-found', `Backup ${name} was not found in cluster ${cluster}`);
       const summary = backupSummary(backup);
       if (summary.phase === 'Failed' || summary.phase === 'FailedValidation') {
         return { backup: summary, items: 0, namespaces: [], errors: [], warnings: [], volumes: [] };

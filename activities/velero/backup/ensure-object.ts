@@ -30,7 +30,7 @@ export async function ensureObject(
   const before = await cluster.read<KubernetesObject>(kind, ref, signal);
   if (before !== null && before.metadata.labels?.[policyLabel] !== policy) {
     if (body === null) return 'as it was';
-    const message = `${kind.kind} ${namespace}/${name} is there and not of the backup policy ${policy}`;
+    const message = `${kind.kind} ${namespace}/${name} already exists and does not belong to backup policy ${policy}`;
     throw new RekindleError('already-exists', message);
   }
   if (before === null) {

@@ -38,8 +38,8 @@ function handleOf({ snapshotDataMoved, snapshotDataMovementInfo, ...info }: Volu
 }
 
 function explainNotSaved({ skipped, skippedReason, result }: VolumeInfo): string {
-  if (skipped) return skippedReason || 'Velero left it out and does not say why';
-  return result ? `Velero says: ${result}` : 'Velero does not say how it ended';
+  if (skipped) return skippedReason || 'Velero skipped it without giving a reason';
+  return result ? `Velero reports: ${result}` : 'Velero reports no result';
 }
 
 const maxPerClaim = 5;
