@@ -89,7 +89,8 @@ export async function connect({ inventory, actor }: ConnectOptions = {}): Promis
         finish: (last: Progress | null) => last && onProgress(last),
       };
       const followed = await follow(recoveries, workflowId, painter);
-      if (followed.kind !== 'ended') throw new Error('a recovery that is followed without a limit ends');
+      if (followed.kind !== 'ended')
+        throw new Error('follow() returned before the recovery ended, although it has no limit');
       return followed.result;
     },
     report: (workflowId) =>

@@ -84,16 +84,16 @@ function archiveOf(settings: Settings): ReportArchive {
 function createConnectionError(address: string, cause: NodeJS.ErrnoException): ClientError {
   // The files that the connection needs are read before anything is sent.
   if (cause.syscall === 'open' || cause.syscall === 'read') {
-    const message = `a file that temporal.tls or temporal.apiKeyFile of the inventory names: ${cause.message}. Correct the path.`;
+    const message = `cannot read a file set in temporal.tls or temporal.apiKeyFile: ${cause.message}. Correct the path in the inventory.`;
     return new ClientError('not-allowed', message, { cause });
   }
   const denial = findDenialMessage(cause);
   if (denial !== null)
-    return new ClientError('not-allowed', `Temporal at ${address} does not allow it (${denial}). ${denialAdvice}`, {
+    return new ClientError('not-allowed', `Temporal at ${address} denied access (${denial}). ${denialAdvice}`, {
       cause,
     });
   const message =
-    `Temporal does not answer at ${address}: ${cause.message}. ` +
-    'Start it or set TEMPORAL_ADDRESS; `rekindle doctor` shows more. To recover without Temporal, use `rekindle run`.';
+    `Temporal is unreachable at ${address}: ${cause.message}. ` +
+    'Start it or set TEMPORAL_ADDRESS; run `rekindle doctor` for details. To recover without Temporal, use `rekindle run`.';
   return new ClientError('unreachable', message, { cause });
 }

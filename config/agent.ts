@@ -8,29 +8,33 @@ import type { Inventory } from './schema.ts';
 const path = z.string().min(1, 'a path');
 
 /** `agent.yaml`. The defaults are kubeadm's. It contains no secrets. */
-const agentSchema = z.strictObject({
-  version: z.literal(1).exactOptional(),
-  cluster: z.string().min(1, 'the cluster as the inventory names it'),
-  host: z.string().min(1, 'the host as the inventory names it'),
-  manifests: path.default('/etc/kubernetes/manifests').describe('Folder of the static pods.'),
-  pki: path.default('/etc/kubernetes/pki'),
-  /** Must be outside the static pod directory, on the same file system. */
-  parked: path.default('/etc/kubernetes/rekindle/parked').describe('Where manifests wait while their pod is stopped.'),
+export const agentSchema = z.strictObject({
+  version: z.literal(1).exactOptional().describe('Version of this format.'),
+  cluster: z.string().min(1, 'a cluster name from the inventory').describe('Name of the cluster in the inventory.'),
+  host: z.string().min(1, 'a host name from the inventory').describe('Name of this host in `controlPlane.hosts`.'),
+  manifests: path.default('/etc/kubernetes/manifests').describe('Static pod manifest directory.'),
+  pki: path.default('/etc/kubernetes/pki').describe('Kubernetes PKI directory.'),
+  parked: path
+    .default('/etc/kubernetes/rekindle/parked')
+    .describe('Directory for the manifests of stopped pods. It must be outside `manifests`, on the same file system.'),
   scratch: path
     .default('/var/lib/rekindle/scratch')
-    .describe('Room for a snapshot and a trial restore of it; emptied afterwards.'),
+    .describe('Working directory for a snapshot and its test restore. Emptied after use.'),
   daemonSet: z
     .string()
     .regex(/^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/, 'namespace/name')
     .exactOptional()
-    .describe('The DaemonSet of the agent, if it is a pod of the cluster that it restores. The chart sets it.'),
+    .describe(
+      'The agent’s DaemonSet as `namespace/name`, if it runs in the cluster that it restores. Set by the Helm chart.',
+    ),
   tools: z
     .strictObject({
-      crictl: path.default('crictl'),
-      etcdctl: path.default('etcdctl'),
-      etcdutl: path.default('etcdutl'),
+      crictl: path.default('crictl').describe('Path of crictl, or a name in PATH.'),
+      etcdctl: path.default('etcdctl').describe('Path of etcdctl, or a name in PATH.'),
+      etcdutl: path.default('etcdutl').describe('Path of etcdutl (3.5.10 or later), or a name in PATH.'),
     })
-    .prefault({}),
+    .prefault({})
+    .describe('Programs that the agent runs.'),
 });
 
 export type AgentSettings = z.infer<typeof agentSchema>;
@@ -83,7 +87,7 @@ export interface AgentBuckets {
 export function getAgentBuckets({ clusters }: Pick<Inventory, 'clusters'>, cluster: string): AgentBuckets {
   const known = Object.hasOwn(clusters, cluster) ? clusters[cluster] : undefined;
   if (known === undefined) {
-    throw new ConfigError('the inventory of this host', `has no cluster ${cluster}, which agent.yaml names`, []);
+    throw new ConfigError('the inventory of this host', `has no cluster ${cluster}, which is set in agent.yaml`, []);
   }
   const buckets = [known, ...Object.values(clusters)].flatMap(({ buckets: { etcd } }) => etcd ?? []);
   return {

@@ -38,8 +38,5 @@ export function limitSentences(sentences: readonly string[]): readonly string[] 
     return index > 0 && length > longest;
   });
   if (tooMany === -1) return sentences;
-  return [
-    ...sentences.slice(0, tooMany),
-    `And ${sentences.length - tooMany} more, which show once these are corrected.`,
-  ];
+  return [...sentences.slice(0, tooMany), `And ${sentences.length - tooMany} more. Fix these to see the rest.`];
 }

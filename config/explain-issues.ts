@@ -94,12 +94,12 @@ function adviceFor(issue: Issue, given: unknown): string {
 }
 
 const typeNames: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
-  int: 'a whole number',
+  int: 'an integer',
   boolean: 'true or false',
-  object: 'a mapping of fields',
-  record: 'a mapping of names',
+  object: 'a mapping',
+  record: 'a mapping',
   array: 'a list',
 };
 

@@ -11,5 +11,5 @@ export function inventoryJsonSchema(): string {
 /** The published JSON Schema of `report.json`, as text. It allows unknown fields, which later releases may add. */
 export function reportJsonSchema(): string {
   const schema = z.toJSONSchema(reportSchema, { io: 'input', target: 'draft-2020-12' });
-  return `${JSON.stringify({ title: 'Report of a recovery by Rekindle', ...schema }, null, 2)}\n`;
+  return `${JSON.stringify({ title: 'Rekindle recovery report', ...schema }, null, 2)}\n`;
 }

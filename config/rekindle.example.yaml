@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=./rekindle.schema.json
 #
-# The inventory: which clusters there are, how to reach them, and what the organisation decided about recovering them.
-# Copy it to rekindle.yaml (or name it in REKINDLE_CONFIG), then run `npx rekindle config check`.
-# No secret belongs here: name a file that holds it.
+# The inventory: clusters, their logins and their recovery policies.
+# Copy it to rekindle.yaml (or set REKINDLE_CONFIG), then run `npx rekindle config check`.
+# Never put a secret in this file. Refer to a file that contains it.
 version: 1
 
-# TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE of the environment win over this. Temporal must not run in a cluster named below.
+# TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE override these fields. Temporal must not run in a cluster listed below.
 temporal:
   address: temporal.example.com:7233
   namespace: disaster-recovery
@@ -17,24 +17,24 @@ temporal:
     certFile: /etc/rekindle/tls/tls.crt
     keyFile: /etc/rekindle/tls/tls.key
 
-# Everything that Temporal stores is encrypted with the first key; older ones stay in the file as long as their histories.
+# The first key encrypts all payloads. Keep older keys for as long as the data that they encrypted.
 codec:
   keyFile: /etc/rekindle/codec-keys.json # mode 0600
 
 aws:
-  s3ForcePathStyle: false # true for S3-compatible stores that want the bucket in the path
+  s3ForcePathStyle: false # true for S3-compatible stores that need path-style URLs
 
-# Who must approve. A plan that nobody answers in time is refused, with nothing changed.
+# Approval policy. A plan that is not approved in time is refused, and nothing changes.
 approval:
   default: required
-  # fourEyes: true # whoever asked for a recovery may not approve it
+  # fourEyes: true # the requester may not approve the plan
   timeoutMinutes: 60
   byScenario:
     etcd-backup: automatic
     cluster-backup: automatic
     config-backup: automatic
 
-# Called in this order.
+# In escalation order.
 contacts:
   - name: Platform on-call
     role: first responder
@@ -45,7 +45,7 @@ contacts:
     email: jo.meyer@example.com
     escalateAfterMinutes: 30
 
-# Who is told when a recovery needs a person, and how it ended. Secrets are read from a file or a variable of the worker's environment.
+# Notifications about approvals, blocked steps and results. Secrets come from a file or the worker's environment.
 notifications:
   consoleUrl: https://rekindle.example.com
   channels:
@@ -57,10 +57,10 @@ notifications:
       on: [approval, operator, problem]
       routingKey: { environment: PAGERDUTY_ROUTING_KEY }
 
-# What alerts and AWS events start, once `npx rekindle server` gets them: a plan that waits for a person. The first rule that matches decides.
+# Alerts and AWS events sent to `rekindle server` start a recovery that awaits approval. The first matching rule applies.
 alerts:
   cooldownMinutes: 15 # after a recovery, for the same target
-  # alertmanager: { url: https://alertmanager.example.com } # asked for what `max_alerts` left out
+  # alertmanager: { url: https://alertmanager.example.com } # queried for alerts that `max_alerts` truncated
   rules:
     - name: lost-claim
       match: { alertname: PersistentVolumeClaimLost }
@@ -90,7 +90,7 @@ alerts:
 clusters:
   prod:
     kind: self-managed
-    context: prod # of the kubeconfig
+    context: prod # kubeconfig context
     region: us-east-1
     controlPlane:
       hosts:
@@ -102,9 +102,9 @@ clusters:
       namespace: velero
     buckets:
       artefacts: acme-rekindle-artefacts # saved definitions, reports
-      etcd: acme-rekindle-etcd # must encrypt with a KMS key: snapshots hold every Secret
-      velero: acme-rekindle-velero # veleroPrefix: the folder, where the storage location names one
-    # 1 comes back first.
+      etcd: acme-rekindle-etcd # must encrypt with a KMS key: snapshots contain every Secret
+      velero: acme-rekindle-velero # also set veleroPrefix if the storage location has a prefix
+    # Priority 1 is restored first.
     criticalNamespaces:
       - { name: ingress, priority: 1 }
       - { name: production, priority: 2 }
@@ -117,10 +117,10 @@ clusters:
         namespace: production
         selector: app=db
         database: orders
-        # Compared with the last baseline, as the counts of all tables are.
+        # Compared with the last baseline, like the row counts of all tables.
         figures:
           newest-order: select max(id) from orders
-          # When the newest row was written: a drill measures by it how much data is lost.
+          # Timestamp of the newest row. Drills measure data loss with it.
           newest-row: select extract(epoch from max(placed_at)) from orders
         tolerancePercent: 1
       - name: storefront
@@ -130,35 +130,35 @@ clusters:
         port: 80
         path: /healthz
         expectStatus: 200
-    # For drills that rehearse the loss of this cluster: what they must not reach, beside its API server.
+    # Endpoints that drills of this cluster must not reach, in addition to its API server.
     drills:
       outOfReach: [orders.example.com:5432, payments.example.com:443]
     # Custom resources that drills and unpromoted restores may create in this cluster: an API group, or <plural>.<group>.
     allowedCustomResources: [rollouts.argoproj.io]
-    # Only what differs from the top-level policy.
+    # Overrides the top-level policy.
     approval:
       byScenario:
         volume-rebind: automatic
-    # RBAC, network policies and kube-system, readable for whoever has one of the identities.
+    # Backup of RBAC, network policies and kube-system, encrypted to these age recipients.
     configBackup:
       recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]
       # identityFile: /etc/rekindle/age-identity.txt # mode 0600; lets the worker restore from an archive
-    # Where else copies of EBS snapshots are looked for; what is found there is named in the plan.
+    # Other locations to search for copies of EBS snapshots. The plan lists any that are found.
     snapshotCopies:
       regions: [eu-west-1]
-      # accounts: ["444455556666"] # that share theirs
+      # accounts: ["444455556666"] # accounts that share their snapshots
     policies:
       backups:
         default:
           schedule: 17 2 * * *
           ttlHours: 168
-    # Started by itself; `npx rekindle schedules apply` brings it to Temporal.
+    # Apply with `npx rekindle schedules apply`.
     schedules:
       etcd-backup:
         every: 6h
         input: { keepCount: 30, keepDays: 30 }
 
-  # On EKS etcd is out of reach: an etcd restore goes straight to Velero.
+  # AWS manages etcd on EKS, so etcd-restore can only restore from Velero (`fallback: velero`).
   dr:
     kind: eks
     eks: { name: dr } # Rekindle logs in with AWS credentials and needs no kubeconfig

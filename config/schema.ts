@@ -19,34 +19,33 @@ import { codecSchema, refuseQueuesWithoutCluster, temporalSchema } from './schem
  */
 export const inventorySchema = z
   .strictObject({
-    $schema: z.string().optional().describe('For editors; not read.'),
-    version: z.literal(1).default(1).describe('Version of this format.'),
-    temporal: temporalSchema.prefault({}).describe('How to reach Temporal.'),
-    codec: codecSchema.optional().describe('Encryption of what Temporal stores.'),
+    $schema: z.string().optional().describe('JSON Schema for editors. Ignored by Rekindle.'),
+    version: z.literal(1).default(1).describe('Version of the inventory format.'),
+    temporal: temporalSchema.prefault({}).describe('Connection to Temporal.'),
+    codec: codecSchema.optional().describe('Encryption of payloads in Temporal.'),
     aws: z
       .strictObject({
-        s3ForcePathStyle: z.boolean().default(false).describe('Buckets in the path, for S3-compatible stores.'),
+        s3ForcePathStyle: z.boolean().default(false).describe('Use path-style URLs, for S3-compatible stores.'),
       })
-      .prefault({}),
-    server: serverSchema.optional().describe('What recoveries know of `rekindle server`.'),
-    approval: approvalSchema.optional().describe('Approval policy of every cluster without its own.'),
-    contacts: z.array(contactSchema).default([]).describe('Whom to call, in the order of escalation.'),
+      .prefault({})
+      .describe('AWS client settings.'),
+    server: serverSchema.optional().describe('Trusted instances of `rekindle server`.'),
+    approval: approvalSchema.optional().describe('Default approval policy for all clusters.'),
+    contacts: z.array(contactSchema).default([]).describe('Contacts, in escalation order.'),
     reports: z
       .strictObject({
         signingKeyFile: path.describe(
-          'File with an Ed25519 private key in PEM, mode 0600: every stored report is signed with it, so that an auditor can check it with the public key alone.',
+          'File with an Ed25519 private key (PEM, mode 0600) that signs every stored report. Auditors verify reports with the public key.',
         ),
       })
       .optional()
-      .describe('Reports of recoveries.'),
+      .describe('Report signing.'),
     alerts: alertsSchema.optional().describe('Alerts and AWS events that start recoveries through `rekindle server`.'),
-    notifications: notificationsSchema
-      .optional()
-      .describe('Who is told when a recovery needs a person, and how it ended.'),
+    notifications: notificationsSchema.optional().describe('Notifications about approvals, blocked steps and results.'),
     clusters: z
       .record(label('the name of a cluster'), clusterSchema)
       .refine((clusters) => Object.keys(clusters).length > 0, { message: 'at least one cluster' })
-      .describe('Clusters by the name that inputs, workflow ids and reports use.'),
+      .describe('Clusters, keyed by the name used in inputs, workflow ids and reports.'),
   })
   .superRefine(refuseUnknownChannels)
   .superRefine(refuseQueuesWithoutCluster)

@@ -14,6 +14,6 @@ export interface SecretSource {
 export function readSecret({ file, environment }: SecretSource, variables: NodeJS.ProcessEnv = process.env): string {
   const place = file ?? `the variable ${environment}`;
   const secret = (file === undefined ? (variables[environment ?? ''] ?? '') : readPrivateFile(file)).trim();
-  if (secret === '') throw new PrivateFileError(place, 'holds nothing');
+  if (secret === '') throw new PrivateFileError(place, 'is empty');
   return secret;
 }

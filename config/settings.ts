@@ -39,12 +39,12 @@ export function sandboxHint(variables: NodeJS.ProcessEnv = process.env, folder =
   if (variables.REKINDLE_CONFIG || variables.TEMPORAL_ADDRESS) return null;
   const file = join('.sandbox', 'env');
   if (!existsSync(join(folder, file))) return null;
-  return `There is a sandbox here: add --env-file ${file} to use it.`;
+  return `A sandbox exists in this directory. To use it, add --env-file ${file}.`;
 }
 
 /** The message for a cluster that is not in the inventory. */
 export function unknownCluster(name: string, known: readonly string[], field = 'cluster'): string {
   const meant = closestName(name, known);
-  const advice = meant === null ? 'Name one of them, or add yours to the inventory.' : `Did you mean ${meant}?`;
+  const advice = meant === null ? 'Use one of them, or add the cluster to the inventory.' : `Did you mean ${meant}?`;
   return `${field}: got ${JSON.stringify(name)}, the inventory has ${known.join(', ')}. ${advice}`;
 }

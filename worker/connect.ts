@@ -33,7 +33,7 @@ export async function connect(settings: Settings, logger: Logger, signal?: Abort
     } catch (error) {
       const reason = error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error);
       const denial = findDenialMessage(error);
-      const what = denial === null ? 'Temporal is not ready' : 'Temporal refuses this API key or certificate';
+      const what = denial === null ? 'Temporal is not ready' : 'Temporal rejected the API key or certificate';
       logger.warn({ address, namespace, reason: denial ?? reason }, `${what}; trying again in ${pause / 1000} s`);
       await sleep(pause, undefined, signal === undefined ? {} : { signal });
     }

@@ -66,7 +66,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     throw error;
   });
   if (added.length > 0) logger.info({ added }, 'search attributes added to the namespace');
-  if (settings.codecKeyFile === null) logger.warn('no codec keys: Temporal stores inputs and results readable');
+  if (settings.codecKeyFile === null) logger.warn('no codec keys: Temporal stores inputs and results unencrypted');
   const traces = await openTraces(settings.environment, 'rekindle-worker');
   const ofEachQueue: Omit<WorkerOptions, 'taskQueue'> = {
     connection: native,
@@ -139,6 +139,6 @@ export function polledQueues(temporal: Inventory['temporal'], clusters?: readonl
   if (sharing === undefined) return queuesOf(temporal, clusters);
   throw new RekindleError(
     'precondition-unmet',
-    `--clusters: got ${JSON.stringify(sharing)}, expected clusters that temporal.ownQueues of the inventory names (now: ${ownQueues.join(', ') || 'none'})`,
+    `--clusters: got ${JSON.stringify(sharing)}, expected clusters from temporal.ownQueues in the inventory (currently: ${ownQueues.join(', ') || 'none'})`,
   );
 }

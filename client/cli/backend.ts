@@ -56,6 +56,6 @@ export function actorOf(option: string | undefined): string {
 export function requester(option: string | undefined, otherwise: string): { requestedBy: string; actor?: string } {
   if (option === undefined) return { requestedBy: otherwise };
   const actor = option.trim();
-  if (actor === '') throw new UsageError('--actor: got nothing, expected who acts, such as jo@example.com.');
+  if (actor === '') throw new UsageError('--actor: got an empty string, expected a name such as jo@example.com.');
   return { requestedBy: actor, actor };
 }

@@ -29,7 +29,7 @@ const firstAnswerMs = 5_000;
 const unreadableGraceMs = 10_000;
 
 export type FollowOutcome =
-  | { readonly kind: 'ended'; readonly result: RecoveryResult }
+  | { readonly kind: 'ended'; readonly result: RecoveryResult; readonly last: Progress | null }
   | { readonly kind: 'left'; readonly why: keyof typeof leftRunning; readonly last: Progress | null };
 
 /**
@@ -88,7 +88,7 @@ export async function follow(
   }
   const final = await tryGetProgress(recoveries, workflowId, runId).catch(() => null);
   painter.finish(final instanceof Error ? null : final);
-  return { kind: 'ended', result: await ended };
+  return { kind: 'ended', result: await ended, last: final instanceof Error ? last : (final ?? last) };
 }
 
 function awaitsOperator(progress: Progress | null): boolean {
@@ -153,11 +153,11 @@ export async function watchAll(
       const changed = [...now]
         .filter(([id, state]) => before.get(id) !== state)
         .map(([id, state]) => `${id}: ${state}`);
-      const gone = [...before.keys()].filter((id) => !now.has(id)).map((id) => `${id}: over`);
+      const gone = [...before.keys()].filter((id) => !now.has(id)).map((id) => `${id}: ended`);
       if (changed.length + gone.length > 0) screen.write(`${printable([...changed, ...gone]).join('\n')}\n`);
       before = now;
     } else {
-      const lines = found.length === 0 ? ['nothing is under way'] : renderList(printable(found), Date.now());
+      const lines = found.length === 0 ? ['no running recoveries'] : renderList(printable(found), Date.now());
       const fitting = lines.slice(0, Math.max(2, (screen.size()?.rows ?? 24) - 1));
       screen.write(`${drawn > 0 ? `\u001b[${drawn}A\u001b[0J` : ''}${fitting.join('\n')}\n`);
       drawn = fitting.length;

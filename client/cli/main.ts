@@ -75,11 +75,8 @@ const throughServer = [
 const program = new Command('rekindle')
   .description('Durable disaster recovery for Kubernetes on AWS.')
   .version(packageFile.version)
-  .option('--env-file <file>', 'read environment variables from this file first, such as .sandbox/env')
-  .option(
-    '--server <url>',
-    'go through this `rekindle server`, with the token of REKINDLE_TOKEN_FILE; default REKINDLE_SERVER',
-  )
+  .option('--env-file <file>', 'Load environment variables from this file, such as .sandbox/env')
+  .option('--server <url>', 'URL of `rekindle server`, used with REKINDLE_TOKEN_FILE (default: REKINDLE_SERVER)')
   .hook('preAction', async (command, acting) => {
     refuseInvalidArguments();
     expandPathArguments(acting);
@@ -102,7 +99,7 @@ for (const [name, summary] of Object.entries(commands)) {
 if (completes) {
   const { addCompletion } = await import('./completion.ts');
   await addCompletion(program, given);
-} else program.addCommand(new Command('completion').summary('print the completions for bash, zsh or fish'));
+} else program.addCommand(new Command('completion').summary('Print shell completions for bash, zsh or fish'));
 
 // A closed pipe (`rekindle list | head`) is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -133,12 +130,14 @@ function formatError(error: unknown): string {
 function refuseWithServer(command: Command, chosen: boolean): void {
   const name = (command.parent?.parent ?? null) === null ? command.name() : (command.parent?.name() ?? '');
   if (!throughServer.includes(name)) {
-    if (chosen) throw new UsageError(`--server: \`${name}\` does not go through a server. Leave it out.`);
+    if (chosen) throw new UsageError(`--server is not supported by \`${name}\`. Remove the option.`);
     return;
   }
   const { actor } = command.opts<{ actor?: string }>();
   if (actor === undefined || readRemoteServer() === null) return;
-  throw new UsageError('--actor: the server knows by your token who you are. Leave it out.');
+  throw new UsageError(
+    '--actor cannot be used with a server, because the token identifies the actor. Remove the option.',
+  );
 }
 
 function isUnreachable(error: unknown): boolean {

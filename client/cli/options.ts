@@ -6,6 +6,7 @@ import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { requester } from './backend.ts';
 import { type OutputOptions, outputOption, UsageError } from './output.ts';
 import { checkedInput, findScenario, readInputText } from './read-input.ts';
+import { renderScenarioHelp } from './scenario-help.ts';
 
 /** A parser for an option whose value is a name of the given kind. */
 export function parseName(option: string, rule: NameRule): (value: string) => string {
@@ -21,16 +22,19 @@ const milliseconds: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h:
 /** `--timeout` of the commands that follow a recovery, in milliseconds. */
 export function timeoutOption(): Option {
   const help =
-    'stop following after this time, such as 90s, 15m or 2h; the recovery goes on (exit code 6, or 5 if it waits for a person)';
+    'Stop following after this time, such as 90s, 15m or 2h. The recovery continues (exit code 6, or 5 if it needs an operator)';
   return new Option('--timeout <time>', help).argParser((given: string) => {
     const [, amount, unit] = /^(\d{1,6})([smh])$/.exec(given) ?? [];
     const factor = unit === undefined ? undefined : milliseconds[unit];
     if (factor === undefined || Number(amount) === 0) {
-      throw new InvalidArgumentError('Expected a number with its unit, such as 90s, 15m or 2h.');
+      throw new InvalidArgumentError('Expected a duration such as 90s, 15m or 2h.');
     }
     return Number(amount) * factor;
   });
 }
+
+export const exitCodeHelp =
+  'Exit codes: 0 succeeded, planned or nothing to do; 1 failed; 2 refused; 3 partial; 4 cancelled.';
 
 export function deadlineOf(timeout: number | undefined): number | null {
   return timeout === undefined ? null : Date.now() + timeout;
@@ -49,15 +53,21 @@ export interface RecoveryOptions extends OutputOptions {
 /** The arguments and options that `start` and `run` share. */
 export function recoveryCommand(name: string): Command {
   return new Command(name)
-    .argument('<scenario>', 'what to do')
-    .option('-c, --cluster <name>', 'cluster of the inventory')
-    .option('-i, --input <file|json|->', 'the input: a file, inline JSON or YAML, or - for standard input')
-    .option('--dry-run', 'assess and plan, change nothing')
-    .addOption(new Option('--approval <mode>', 'who agrees to the plan').choices(['automatic', 'required']))
-    .option('--reason <text>', 'why, for the report')
-    .option('--incident <id>', 'incident of your own tooling')
-    .option('--actor <who>', 'who starts it; default REKINDLE_ACTOR or user@host')
-    .addOption(outputOption());
+    .argument('<scenario>', 'Scenario to run')
+    .option('-c, --cluster <name>', 'Cluster name in the inventory')
+    .option('-i, --input <file|json|->', 'Scenario input: a file, inline JSON or YAML, or - for standard input')
+    .option('--dry-run', 'Show the plan and change nothing')
+    .addOption(
+      new Option(
+        '--approval <mode>',
+        '`required` forces an approval; `automatic` follows the inventory’s policy',
+      ).choices(['automatic', 'required']),
+    )
+    .option('--reason <text>', 'Reason, recorded in the report')
+    .option('--incident <id>', 'Incident id in your own tooling')
+    .option('--actor <name>', 'Requester to record (default: REKINDLE_ACTOR or user@host)')
+    .addOption(outputOption())
+    .addHelpText('after', ({ command }) => renderScenarioHelp(name, command.args));
 }
 
 /** Validates the scenario and its input. Cluster names are checked only with an inventory. Throws UsageError. */

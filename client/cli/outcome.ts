@@ -25,7 +25,7 @@ export async function followToEnd(
   const json = output === 'json';
   const stream = json ? process.stderr : process.stdout;
   const leave = () => {
-    printStderr(`\nno longer followed; the recovery goes on. Follow it again: rekindle watch ${workflowId}`);
+    printStderr(`\nstopped watching; the recovery continues. Follow it: rekindle watch ${workflowId}`);
     process.exit(130);
   };
   process.once('SIGINT', leave);
@@ -49,15 +49,17 @@ export async function followToEnd(
       ...(failure !== null && { error: failure.message }),
     });
   } else if (result !== null && screen.size() === null) {
-    printText(renderResult(printable(result), screen.style).join('\n'));
+    const last = ended instanceof ClientError ? null : ended.last;
+    const run = last ?? { slug: workflowId.split('/')[0] ?? '', plan: null };
+    printText(renderResult(printable(result), screen.style, run).join('\n'));
   }
   if (failure !== null) throw failure;
   if (left === null) {
     process.exitCode = exitCode(result?.status ?? null);
     return;
   }
-  const because = left.why === 'person' ? 'it waits for a person' : 'the time that --timeout gives is over';
-  printStderr(`\n${because}; the recovery goes on. Follow it: rekindle watch ${workflowId}`);
+  const because = left.why === 'person' ? 'waiting for an operator' : '--timeout expired';
+  printStderr(`\n${because}; the recovery continues. Follow it: rekindle watch ${workflowId}`);
   process.exitCode = leftRunning[left.why];
 }
 
@@ -74,7 +76,7 @@ async function fetchReport(recoveries: RunReader, workflowId: string, runId?: st
       const attempts = isUnreadable(error) ? 1 : reportAttempts;
       if (!isTransient(error) && !isUnreadable(error)) throw error;
       if (attempt < attempts) continue;
-      printStderr(printable(`rekindle: without a report: ${error.message}`));
+      printStderr(printable(`rekindle: the report is unavailable: ${error.message}`));
       return null;
     }
   }
@@ -115,7 +117,7 @@ export function describeNextStep(
 ): string {
   const again = 'run the same command in a terminal';
   if (standstill === 'paused') return `${again} to resume the recovery`;
-  if (standstill !== 'awaiting-approval') return `${again} to decide about the step`;
+  if (standstill !== 'awaiting-approval') return `${again} to retry, skip or abort the step`;
   if (requireProof) {
     return `\`run\` cannot approve a plan while the inventory sets approval.requireProof. To reject the plan, ${again}`;
   }

@@ -8,7 +8,7 @@ export interface OutputOptions {
 }
 
 export function outputOption(): Option {
-  return new Option('-o, --output <format>', 'what to print').choices(['text', 'json']).default('text');
+  return new Option('-o, --output <format>', 'Output format').choices(['text', 'json']).default('text');
 }
 
 export function printJson(value: unknown): void {
@@ -32,7 +32,7 @@ export function printWarning(message: string): void {
 export function createCheckReporter(cluster: string): (resource: string) => void {
   let last = '';
   return (resource) => {
-    if (resource !== last) printStderr(printable(`${cluster}: looking at ${resource}`));
+    if (resource !== last) printStderr(printable(`${cluster}: checking ${resource}`));
     last = resource;
   };
 }

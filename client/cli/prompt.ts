@@ -48,12 +48,16 @@ function buildQuestion(progress: Progress, steering: Steering, actor: string): Q
     const { stepId, title, code, message, next, allowed } = operatorRequest;
     const decide = (decision: Decision) => () => steering.decide(progress, { actor, decision, stepId });
     const answers = Object.fromEntries(allowed.map((decision) => [decision, decide(decision)]));
-    return { about: printable([`${title}: ${code}: ${message}`, next]), words: 'What to do with this step?', answers };
+    return {
+      about: printable([`${title}: ${code}: ${message}`, next]),
+      words: 'How should this step proceed?',
+      answers,
+    };
   }
   if (standstill !== 'paused') return null;
   return {
     about: ['The recovery is paused.'],
-    words: 'Go on?',
+    words: 'Resume?',
     answers: { yes: () => steering.resume(workflowId, { actor }) },
   };
 }

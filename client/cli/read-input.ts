@@ -28,7 +28,7 @@ export function findScenario(slug: string): StartableScenario {
   const known = scenarios.map((scenario) => scenario.slug);
   const meant = closestName(slug, known);
   throw new UsageError(
-    `unknown scenario ${JSON.stringify(slug)}; there is: ${known.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
+    `unknown scenario ${JSON.stringify(slug)}; available: ${known.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
   );
 }
 
@@ -47,7 +47,7 @@ export function readInputText(given: string | undefined): string {
       throw new UsageError(`--input: ${cause.message} Nothing was started.`, { cause });
     throw new UsageError(
       `--input: got ${JSON.stringify(given)}, which is neither JSON nor a readable file: ${cause.reason} ` +
-        'Give a file, inline JSON or YAML, or - for standard input.',
+        'Pass a file, inline JSON or YAML, or - for standard input.',
       { cause },
     );
   }
@@ -137,7 +137,7 @@ function findConflicts(input: Record<string, unknown>, fields: Record<string, un
     .filter(([name, value]) => input[name] !== undefined && input[name] !== value)
     .map(
       ([name, value]) =>
-        `${name}: the input says ${JSON.stringify(input[name])}, ${optionNames[name] ?? `--${name}`} says ` +
-        `${JSON.stringify(value)}. Say it once.`,
+        `${name}: the input has ${JSON.stringify(input[name])}, but ${optionNames[name] ?? `--${name}`} is ` +
+        `${JSON.stringify(value)}. Set only one of them.`,
     );
 }

@@ -24,8 +24,8 @@ const readiness = (sources: RestoreSources): ReadOnlyWorkflow<string> => ({
     cluster,
     proofs: await findProofs(sources, cluster),
   }),
-  doing: (cluster) => `look at ${cluster}`,
-  summary: (cluster) => `Whether ${cluster} could be recovered now`,
+  doing: (cluster) => `check the readiness of ${cluster}`,
+  summary: (cluster) => `Check the recovery readiness of ${cluster}`,
 });
 
 /** Runs readiness checks by cluster name. */

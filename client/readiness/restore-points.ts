@@ -25,8 +25,8 @@ const backups = (sources: RestoreSources): ReadOnlyWorkflow<BackupsRequest> => (
     ...question,
     proofs: restoreProofs(question.cluster, await listRestores(sources, question.cluster)),
   }),
-  doing: (question) => `look for backups of ${formatScope(question)}`,
-  summary: (question) => `What ${formatScope(question)} could be restored from`,
+  doing: (question) => `list the backups of ${formatScope(question)}`,
+  summary: (question) => `List the restore points of ${formatScope(question)}`,
 });
 
 /** Lists restore points through a worker. */

@@ -12,7 +12,7 @@ export class ActorSigner {
   /** @param pem - a private Ed25519 key from `openssl genpkey -algorithm ed25519` */
   constructor(pem: string) {
     this.#key = createPrivateKey(pem);
-    if (this.#key.asymmetricKeyType !== 'ed25519') throw new Error('no Ed25519 key');
+    if (this.#key.asymmetricKeyType !== 'ed25519') throw new Error('not an Ed25519 key');
     this.publicKey = createPublicKey(this.#key).export({ type: 'spki', format: 'der' }).subarray(-32).toString('hex');
   }
 
@@ -48,11 +48,11 @@ export function readActorSigner(file: string, known: readonly string[]): ActorSi
     signer = new ActorSigner(pem);
   } catch {
     // The parser's message may quote the file.
-    throw unmet(`${file}: no private Ed25519 key; make one: openssl genpkey -algorithm ed25519 -out ${file}`);
+    throw unmet(`${file}: not a private Ed25519 key. Create one: openssl genpkey -algorithm ed25519 -out ${file}`);
   }
   if (known.includes(signer.publicKey)) return signer;
   throw unmet(
-    `no recovery would believe this server: add its key to the inventory of the workers, server: {actorKeys: ["${signer.publicKey}"]}`,
+    `this server’s key is not trusted. Add it to the inventory of the server and the workers: server: {actorKeys: ["${signer.publicKey}"]}`,
   );
 }
 

@@ -109,7 +109,7 @@ export class ReadOnlyWorkflowClient<Question, Found> {
 
   async #start(id: string, question: Question): Promise<string> {
     const input = await this.#look.inputOf(question);
-    return this.#recoveries.asking(`start to ${this.#look.doing(question)}`, id, async () => {
+    return this.#recoveries.asking(this.#look.doing(question), id, async () => {
       const handle = await this.#client.workflow.start(this.#look.workflowType, {
         workflowId: id,
         taskQueue: queueOf(this.#place, input.cluster),
@@ -147,6 +147,6 @@ function createCheckFailedError(id: string, failed: ClientError): ClientError {
   const cause = failed.cause instanceof Error ? failed.cause.cause : undefined;
   const type = cause instanceof ApplicationFailure ? cause.type : undefined;
   const why = cause instanceof Error ? cause.message : 'it timed out or was terminated';
-  const next = isCode(type) ? entryOf(type).next : 'Ask again; `rekindle doctor` shows more.';
-  return new ClientError('failed', `${id} ended without an answer: ${why}. ${next}`, { cause: failed });
+  const next = isCode(type) ? entryOf(type).next : 'Try again, or run `rekindle doctor`.';
+  return new ClientError('failed', `${id} ended without a result: ${why}. ${next}`, { cause: failed });
 }

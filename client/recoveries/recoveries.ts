@@ -141,14 +141,17 @@ export class Recoveries {
 
   async report(workflowId: string, runId?: string): Promise<Report> {
     const recorded = await this.recordedReport(workflowId, runId);
-    return recorded?.report ?? this.#query(`report ${workflowId}`, workflowId, runId, (run) => run.query(reportQuery));
+    return (
+      recorded?.report ??
+      this.#query(`get the report of ${workflowId}`, workflowId, runId, (run) => run.query(reportQuery))
+    );
   }
 
   async reportMarkdown(workflowId: string, runId?: string): Promise<string> {
     const recorded = await this.recordedReport(workflowId, runId);
     return (
       recorded?.markdown ??
-      this.#query(`report ${workflowId}`, workflowId, runId, (run) => run.query(reportMarkdownQuery))
+      this.#query(`get the report of ${workflowId}`, workflowId, runId, (run) => run.query(reportMarkdownQuery))
     );
   }
 
@@ -158,7 +161,7 @@ export class Recoveries {
       const run = await this.describe(workflowId, runId);
       return run.status === 'running' ? null : readRecordedReport(this.#client, workflowId, run.runId);
     };
-    return this.asking(`report ${workflowId}`, workflowId, read, this.#answerLimitMs, runId);
+    return this.asking(`get the report of ${workflowId}`, workflowId, read, this.#answerLimitMs, runId);
   }
 
   /**
@@ -224,7 +227,7 @@ export class Recoveries {
       if (!(error instanceof ClientError && error.code === 'no-worker') || (await this.temporalAnswers())) {
         throw await this.#explain(error, doing, workflowId, runId);
       }
-      throw unreachable({ doing, workflowId, place: this.#place }, 'no answer in time', { cause: error });
+      throw unreachable({ doing, workflowId, place: this.#place }, 'timed out', { cause: error });
     }
   }
 
@@ -321,8 +324,8 @@ export class Recoveries {
       if (because === null) return answer;
       // A rogue worker could show a harmless plan in place of the one being approved.
       const message =
-        `could not ${doing}: the answer cannot be trusted, ${because}. Run every worker with the codec keys of this command, and ` +
-        'find out who else may work for the Temporal namespace.';
+        `could not ${doing}: the response cannot be trusted: ${because}. Give every worker the same codec keys as this command, and ` +
+        'check for unknown workers in the Temporal namespace.';
       throw new ClientError('unreadable', message);
     } catch (error) {
       throw translateClientError(error, { doing, workflowId, place: this.#place });

@@ -104,13 +104,13 @@ export class Steering {
     // Temporal answers a query only after the run has processed all earlier events.
     const check = await this.#recoveries.check(workflowId, options);
     if (check.state === 'ok') {
-      return `cancel asked of Temporal, and the recovery has taken it. Follow it: rekindle watch ${workflowId}`;
+      return `cancellation requested through Temporal, and the recovery has received it. Follow it: rekindle watch ${workflowId}`;
     }
     const listed = toListedRecovery(run);
     const unreadable = check.state === 'unreadable' ? check.unreadable : listed.unreadable;
     if (unreadable === undefined) {
       return (
-        'cancel asked of Temporal, which has recorded it. No worker answers, so nothing has been rolled back yet. ' +
+        'cancellation requested through Temporal. No worker is responding, so nothing has been rolled back yet. ' +
         `Start one: rekindle worker. Then confirm the result: rekindle watch ${workflowId}`
       );
     }
@@ -125,7 +125,7 @@ export class Steering {
     const effects = (await this.#recoveries.hasNeverRun(run))
       ? 'It had changed nothing.'
       : 'A worker had only just started it.';
-    return `terminated: the run is unreadable, so it could not take the cancellation. ${effects}`;
+    return `terminated: the run is unreadable, so it could not be cancelled. ${effects}`;
   }
 
   /**
@@ -139,7 +139,7 @@ export class Steering {
     if (check.state !== 'unreadable' || !check.unreadable.cause.startsWith('codec-')) return check;
     if ((await this.#recoveries.check(workflowId)).state !== 'ok') return check;
     const message = `could not ${verb} ${workflowId}, and nothing was sent: this client encrypts with a key that the workers cannot use: ${check.unreadable.detail}`;
-    const advice = 'Use the codec key file of the workers: REKINDLE_CODEC_KEYS, or codec.keyFile of the inventory.';
+    const advice = 'Use the workers’ codec key file: set REKINDLE_CODEC_KEYS, or codec.keyFile in the inventory.';
     throw new RekindleError('codec-key-missing', message, { advice });
   }
 
@@ -188,7 +188,7 @@ export class Steering {
       // Temporal also reports "not found" for a closed workflow.
       if (error.code === 'unknown-recovery') requireRunning(await this.#recoveries.describe(workflowId), name);
       if (error.code !== 'no-worker') throw error;
-      const late = `${error.message} The ${name} may still be taken when a worker is back: look before you repeat it.`;
+      const late = `${error.message} The ${name} request may still be delivered when a worker returns, so check the state before you repeat it.`;
       throw new ClientError('no-worker', late, { cause: error });
     }
   }

@@ -19,7 +19,7 @@ import type { TerminationRecord } from './termination-record.ts';
 export const terminationWarning = [
   'Termination rolls nothing back and saves no report. Workloads may stay scaled to 0, GitOps reconcilers and Auto Scaling processes may',
   'stay suspended, new volumes may stay unused, and control-plane pods may stay stopped.',
-  'The next recovery of the target plans from the present state; it does not resume from the checkpoint of a terminated run.',
+  'The next recovery of the target plans from the current state; it does not resume from the checkpoint of a terminated run.',
   'To find and restore what is left, see "Terminate a run" in docs/cli.md.',
 ].join('\n');
 
@@ -61,8 +61,8 @@ export async function terminateWorkflow(
 export function requireRunning({ workflowId, status, result }: ListedRecovery, verb: string): void {
   if (status === 'running') return;
   const message =
-    `${verb}: ${workflowId} is over (${result ?? status}); nothing was sent. ` +
-    `\`rekindle report ${workflowId}\` shows how it went.`;
+    `${verb}: ${workflowId} has already ended (${result ?? status}); nothing was sent. ` +
+    `For details, run \`rekindle report ${workflowId}\`.`;
   throw new ClientError('over', message);
 }
 
@@ -71,7 +71,7 @@ async function requireUnusedLease(recoveries: Recoveries, leaseId: string): Prom
   const { state } = await recoveries.check(leaseId);
   if (state === 'ok') {
     const message =
-      `${leaseId} works, so it was not terminated. It releases the scopes of a recovery when that recovery ends: ` +
+      `${leaseId} is healthy, so it was not terminated. It releases the scopes of a recovery when that recovery ends: ` +
       'cancel or terminate the recovery instead.';
     throw new ClientError('rejected', message);
   }

@@ -45,24 +45,28 @@ export function translateClientError(error: unknown, asked: CallContext): unknow
   if (error instanceof ClientError || error instanceof RekindleError) return error;
   if (error instanceof WorkflowExecutionAlreadyStartedError) {
     const message =
-      `${error.workflowId} is running already, and two recoveries never act on the same target; nothing was started. ` +
+      `${error.workflowId} is already running, and only one recovery may act on a target; nothing was started. ` +
       `Follow it: rekindle watch ${error.workflowId}`;
     return new ClientError('already-running', message, options);
   }
   if (error instanceof NamespaceNotFoundError) {
     const message =
       `Temporal at ${place.address} has no namespace ${JSON.stringify(error.namespace)}. ` +
-      'Correct TEMPORAL_NAMESPACE or temporal.namespace of the inventory, or have an administrator create it.';
+      'Correct TEMPORAL_NAMESPACE or temporal.namespace in the inventory, or create the namespace.';
     return new ClientError('unknown-namespace', message, options);
   }
   if (error instanceof WorkflowNotFoundError) {
     const message =
       `no recovery ${JSON.stringify(workflowId)} in the namespace ${place.namespace}; ` +
-      '`rekindle list` shows those that Temporal knows.';
+      'run `rekindle list` to see the available ids.';
     return new ClientError('unknown-recovery', message, options);
   }
   if (error instanceof QueryNotRegisteredError) {
-    return new ClientError('not-a-recovery', `${workflowId} is no recovery; \`rekindle list\` shows those.`, options);
+    return new ClientError(
+      'not-a-recovery',
+      `${workflowId} is not a recovery; run \`rekindle list\` to see the available ids.`,
+      options,
+    );
   }
   if (error instanceof WorkflowUpdateFailedError) {
     const said = error.cause?.message ?? error.message;
@@ -73,14 +77,14 @@ export function translateClientError(error: unknown, asked: CallContext): unknow
     const code = cause instanceof ApplicationFailure && cause.type ? `${cause.type}: ` : '';
     const message =
       `${workflowId} failed: ${code}${cause?.message ?? error.message}. ` +
-      `\`rekindle report ${workflowId}\` shows what happened.`;
+      `For details, run \`rekindle report ${workflowId}\`.`;
     return new ClientError('failed', message, options);
   }
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return noWorker(asked, options);
   if (error instanceof ValueError) {
     const message =
-      `could not ${doing}: what Temporal stores cannot be read here (${error.message}). ` +
-      'Give this command the codec keys of the worker: REKINDLE_CODEC_KEYS, or codec.keyFile of the inventory.';
+      `could not ${doing}: a payload from Temporal cannot be decoded (${error.message}). ` +
+      'Use the workers’ codec keys: set REKINDLE_CODEC_KEYS, or codec.keyFile in the inventory.';
     return new ClientError('unreadable', message, options);
   }
   if (error instanceof ServiceError) return translateServiceError(error, asked);
@@ -96,7 +100,7 @@ function translateServiceError(error: ServiceError, asked: CallContext): Error {
   if (!isGrpcServiceError(cause)) return error;
   const denial = findDenialMessage(cause);
   if (denial !== null) {
-    const message = `could not ${doing}: Temporal at ${place.address} does not allow it in the namespace ${place.namespace} (${denial}). ${denialAdvice}`;
+    const message = `could not ${doing}: Temporal at ${place.address} denied access to the namespace ${place.namespace} (${denial}). ${denialAdvice}`;
     return new ClientError('not-allowed', message, options);
   }
   const { code, details } = cause;
@@ -110,12 +114,12 @@ function translateServiceError(error: ServiceError, asked: CallContext): Error {
     case grpc.invalidArgument:
       if (/search attribute/i.test(details)) {
         const message =
-          `could not ${doing}: the namespace ${place.namespace} lacks the search attributes of recoveries (${details}). ` +
+          `could not ${doing}: the namespace ${place.namespace} lacks Rekindle’s search attributes (${details}). ` +
           'A worker adds them when it starts: rekindle worker';
         return new ClientError('no-search-attributes', message, options);
       }
   }
-  return new ClientError('temporal-refused', `could not ${doing}: Temporal said: ${details}.`, options);
+  return new ClientError('temporal-refused', `could not ${doing}: Temporal rejected the request: ${details}.`, options);
 }
 
 /** Whether Temporal rejected a query because the run has no completed workflow task to answer from, rather than for lack of a worker. */
@@ -127,22 +131,22 @@ export function isQueryImpossible({ cause }: Error): boolean {
 export function unknownRun(workflowId: string, runId: string, cause: unknown): ClientError {
   const message =
     `${workflowId} has no run ${JSON.stringify(runId)}; ` +
-    '`rekindle list -o json` names the runs of each recovery. Without --run it is the last one.';
+    '`rekindle list -o json` shows the run ids. Omit --run for the latest run.';
   return new ClientError('unknown-run', message, { cause });
 }
 
 export function unreachable({ doing, place }: CallContext, details: string, options: ErrorOptions): ClientError {
   const message =
-    `could not ${doing}: Temporal at ${place.address} does not answer (${details}). ` +
-    'Recoveries go on when it is back; `rekindle doctor` shows more.';
+    `could not ${doing}: Temporal at ${place.address} is unreachable (${details}). ` +
+    'Recoveries continue when it is available again; run `rekindle doctor` for details.';
   return new ClientError('unreachable', message, options);
 }
 
 function noWorker({ doing, place, workflowId }: CallContext, options: ErrorOptions): ClientError {
   const [, cluster = ''] = workflowId?.split('/') ?? [];
   const message =
-    `could not ${doing}: no worker of the task queue ${queueOf(place, cluster)} answered in time. The recovery itself is safe in Temporal ` +
-    'and goes on when one is back. Start one: rekindle worker. One that runs must have the same codec keys; ' +
-    '`rekindle doctor` shows more.';
+    `could not ${doing}: no worker on the task queue ${queueOf(place, cluster)} responded in time. The recovery’s state is safe in Temporal, ` +
+    'and it continues when a worker returns. Start one: rekindle worker. If one is running, check that it has the same codec keys; ' +
+    'run `rekindle doctor` for details.';
   return new ClientError('no-worker', message, options);
 }

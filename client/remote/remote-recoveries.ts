@@ -68,7 +68,7 @@ export class RemoteRecoveries implements RecoverySource, HistorySource {
       const page = pageSchema.safeParse(await this.#server.json(`/v1/recoveries?${query}`));
       if (!page.success) {
         const message =
-          'could not list recoveries: the answer of the server is not a list of recoveries. Check --server or REKINDLE_SERVER.';
+          'could not list recoveries: the server’s response is not a list of recoveries. Check --server or REKINDLE_SERVER.';
         throw new ClientError('unreachable', message, { cause: page.error });
       }
       const { recoveries, next = null } = page.data;
@@ -177,7 +177,8 @@ export class RemoteSteering implements Steerer {
   }
 
   async cancelThroughTemporal(): Promise<string> {
-    const message = '--through-temporal: the server does that by itself where no worker answers. Leave it out.';
+    const message =
+      '--through-temporal cannot be used with a server, which falls back to Temporal automatically. Remove the option.';
     throw new ClientError('rejected', message);
   }
 

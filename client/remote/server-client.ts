@@ -66,7 +66,7 @@ export class ServerClient {
         (cause as Error).cause instanceof Error ? ((cause as Error).cause as Error) : (cause as Error);
       throw new ClientError(
         'unreachable',
-        `rekindle server at ${url} does not answer (${message}); the recoveries go on.`,
+        `rekindle server at ${url} is unreachable (${message}); running recoveries are not affected.`,
         { cause },
       );
     }
@@ -79,13 +79,17 @@ export class ServerClient {
 
 async function textOf({ body, url }: Response): Promise<string> {
   const bytes = await readBounded(body, maxBytes);
-  if (bytes === null) throw new ClientError('unreachable', `${url} answered more than ${maxBytes} bytes.`);
+  if (bytes === null) throw new ClientError('unreachable', `${url} returned more than ${maxBytes} bytes.`);
   return bytes.toString('utf8');
 }
 
 function problemOf(url: string, status: number, text: string): Error {
   const problem = problemSchema.safeParse(parseJsonOrNull(text));
-  if (!problem.success) return new ClientError('unreachable', `${url} answered ${status}, and is no rekindle server.`);
+  if (!problem.success)
+    return new ClientError(
+      'unreachable',
+      `${url} returned HTTP ${status} and does not appear to be a Rekindle server.`,
+    );
   const { code, detail } = problem.data;
   const known = clientErrorCodes.find((one) => one === code);
   if (known !== undefined) return new ClientError(known, detail);

@@ -16,7 +16,7 @@ export function renderProcedure(
   return [
     `## ${slug}`,
     `${summary}.`,
-    `**${procedure.repairs ? 'How to recognise it' : 'When'}.** ${procedure.symptom(cluster)}`,
+    `**${procedure.repairs ? 'Symptoms' : 'When to use'}.** ${procedure.symptom(cluster)}`,
     ...(starts.length === 0 ? [] : ['### With Rekindle']),
     ...starts.flatMap((start) => [`${start.when}:`, codeBlock(startCommand(slug, start))]),
     ...procedure

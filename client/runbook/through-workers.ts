@@ -26,7 +26,7 @@ export async function fetchLivePlans(cluster: string, report: (resource: string)
         report,
       }),
     );
-    return found ?? { silence: 'no worker answered' };
+    return found ?? { silence: 'no worker responded' };
   } catch (error) {
     if (error instanceof ClientError) return { silence: error.message };
     throw error;

@@ -9,7 +9,7 @@ export function verification(cluster: NamedCluster): string {
   const { kubectl, velero, facts } = cluster;
   return [
     '## Verification',
-    'Restored, bound, ready and consistent are four different claims. A question that was not answered proves nothing.',
+    'Check separately that resources are restored, bound, ready and consistent. A check without a result is not a pass.',
     codeBlock(`
 ${kubectl} get --raw '/readyz?verbose' | tail -1
 ${kubectl} get nodes
@@ -19,16 +19,16 @@ ${kubectl} get deployments,statefulsets --all-namespaces
 ${velero} backup-location get`),
     [
       '- [ ] the API server is ready, every node is `Ready`',
-      '- [ ] every claim is `Bound`, every Deployment and StatefulSet has its replicas',
-      '- [ ] the newest rows of the data are there: ask for the last business record and its time, not only whether the database is up',
-      '- [ ] people can use it: log in, do the most important thing once',
-      '- [ ] what was paused is back: autoscalers, GitOps, schedules, Auto Scaling processes, CronJobs, alerts',
+      '- [ ] every PVC is `Bound`, and every Deployment and StatefulSet has its replicas',
+      '- [ ] recent data is present: query the newest business record and its timestamp, not only whether the database is up',
+      '- [ ] the application works: log in and complete its most important action',
+      '- [ ] everything that was paused is resumed: autoscalers, GitOps, schedules, Auto Scaling processes, CronJobs, alerts',
       '- [ ] a new backup was taken after the recovery, and is `Completed`',
-      '- [ ] everybody who was notified of the outage knows that it is over',
+      '- [ ] everyone who was notified of the outage knows that it is resolved',
     ].join('\n'),
     ...(facts.consistencyChecks.length === 0
-      ? ['The inventory has no `consistencyChecks`: decide now how you would see that the data is right.']
-      : ['### Checks of the data', ...facts.consistencyChecks.flatMap((check) => consistency(cluster, check))]),
+      ? ['The inventory has no `consistencyChecks`. Decide now how you will verify the data.']
+      : ['### Data checks', ...facts.consistencyChecks.flatMap((check) => consistency(cluster, check))]),
   ].join('\n\n');
 }
 
@@ -37,11 +37,12 @@ function consistency({ kubectl }: NamedCluster, check: ConsistencyCheck): string
   if (check.kind === 'tcp') {
     const forward = `${kubectl} -n ${check.namespace} port-forward service/${check.service} :${check.port}`;
     const reply = check.expectReply.replaceAll('`', "'");
-    return [`${title}: the port that this opens here replies with \`${reply}\``, codeBlock(forward)];
+    return [`${title}: the forwarded port replies with \`${reply}\``, codeBlock(forward)];
   }
   if (check.kind === 'http') {
     const path = `/api/v1/namespaces/${check.namespace}/services/${check.service}:${check.port}/proxy${check.path}`;
-    const body = check.expectBody === undefined ? '' : `, and the text \`${check.expectBody.replaceAll('`', "'")}\``;
+    const body =
+      check.expectBody === undefined ? '' : `, and a body that contains \`${check.expectBody.replaceAll('`', "'")}\``;
     return [`${title}: status ${check.expectStatus}${body}`, codeBlock(`${kubectl} get --raw ${quote(path)}`)];
   }
   const container = check.container === undefined ? '' : ` -c ${check.container}`;
@@ -50,14 +51,14 @@ ${kubectl} -n ${check.namespace} exec "\${POD:?}"${container} -- `;
   switch (check.kind) {
     case 'postgresql':
       return [
-        `${title}: no line, exit 0. \`skipping database\` means that it was not checked: the extension amcheck is missing`,
+        `${title}: no output, exit 0. \`skipping database\` means that the amcheck extension is missing and the database was not checked`,
         codeBlock(
           `${inPod}pg_amcheck --username ${quote(check.user ?? 'postgres')} --heapallindexed ${check.database === undefined ? '--all' : `--database ${quote(check.database)}`}; echo "exit $?"`,
         ),
       ];
     case 'mysql':
       return [
-        `${title}: every table says \`OK\`; the exit code says nothing. Newer images of MariaDB have \`mariadb-check\``,
+        `${title}: every table reports \`OK\`; ignore the exit code. Newer MariaDB images have \`mariadb-check\` instead`,
         codeBlock(`${inPod}${mysqlCheck(check)}`),
       ];
     case 'redis':
@@ -69,7 +70,7 @@ ${kubectl} -n ${check.namespace} exec "\${POD:?}"${container} -- `;
       ];
     case 'mongodb':
       return [
-        `${title}: every database is there with its size`,
+        `${title}: every database is listed with its size`,
         codeBlock(
           `${inPod}${quoteAll(['sh', '-c', 'mongosh --quiet --eval "db.getSiblingDB(\'admin\').auth(process.env.MONGO_INITDB_ROOT_USERNAME, process.env.MONGO_INITDB_ROOT_PASSWORD); show dbs"'])}`,
         ),

@@ -54,7 +54,7 @@ export function listDesiredSchedules(inventory: Inventory, only?: string): Desir
       const scenario = scenarios.find((one) => one.slug === slug);
       if (scenario === undefined) {
         const known = scenarios.map((one) => one.slug).join(', ');
-        problems.push(`${where}: this scenario cannot be started; there is: ${known}. Remove it.`);
+        problems.push(`${where}: unknown scenario; available: ${known}. Remove it.`);
         continue;
       }
       const found = problemsOf(inventory, scenario, cluster, schedule).map((problem) => `${where}.${problem}`);
@@ -66,14 +66,14 @@ export function listDesiredSchedules(inventory: Inventory, only?: string): Desir
   const lines = problems.map((problem) => `  ${problem}`);
   throw new ClientError(
     'schedule-not-valid',
-    ['schedules of the inventory are not valid; nothing was changed:', ...lines].join('\n'),
+    ['the inventory has invalid schedules; nothing was changed:', ...lines].join('\n'),
   );
 }
 
 function problemsOf(inventory: Inventory, scenario: StartableScenario, cluster: string, { input }: Schedule): string[] {
   if (input.cluster !== undefined) {
     return [
-      `input.cluster: got ${JSON.stringify(input.cluster)}, expected nothing: it is ${cluster}. Remove the field.`,
+      `input.cluster: got ${JSON.stringify(input.cluster)}, expected nothing, because the schedule belongs to ${cluster}. Remove the field.`,
     ];
   }
   const checked = checkInput(scenario.schema, { ...input, cluster });
@@ -86,8 +86,8 @@ function problemsOf(inventory: Inventory, scenario: StartableScenario, cluster: 
   const waits = input.approval !== 'required' && approvalFor(inventory, cluster, scenario.slug).mode === 'required';
   if (!waits) return [];
   return [
-    `input.approval: got ${input.approval ?? 'nothing'}, expected required, because the approval policy lets each run wait for a person. Set ` +
-      `approval.byScenario.${scenario.slug} to automatic, or say that this is meant: input.approval: required.`,
+    `input.approval: got ${input.approval ?? 'nothing'}, expected required, because the approval policy makes every run wait for approval. Set ` +
+      `approval.byScenario.${scenario.slug} to automatic, or confirm this with input.approval: required.`,
   ];
 }
 
@@ -120,7 +120,7 @@ function buildReadinessSchedule(inventory: Inventory, cluster: string, schedule:
     workflowId: watchId(input),
     taskQueue: queueOf(inventory.temporal, cluster),
     args: [input],
-    staticSummary: `Whether ${cluster} could be recovered now`,
+    staticSummary: `Check the recovery readiness of ${cluster}`,
   });
 }
 

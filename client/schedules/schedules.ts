@@ -94,7 +94,7 @@ export class Schedules {
     const [running] = info.runningActions;
     if (running !== undefined && overlap === 'skip') {
       const { workflowId } = running.workflow;
-      const message = `${workflowId} is running already; nothing was started. Follow it: rekindle watch ${workflowId}`;
+      const message = `${workflowId} is already running; nothing was started. Follow it: rekindle watch ${workflowId}`;
       throw new ClientError('already-running', message);
     }
     await this.#call(`trigger the schedule ${id}`, () =>
@@ -159,8 +159,8 @@ export class Schedules {
     const found = await this.#describe(id);
     if (found !== null) return found;
     const message =
-      `no schedule ${JSON.stringify(id)} in the namespace ${this.#place.namespace}; \`rekindle schedules list\` shows those that ` +
-      'there are, `rekindle schedules apply` makes those of the inventory.';
+      `no schedule ${JSON.stringify(id)} in the namespace ${this.#place.namespace}. Run \`rekindle schedules list\` to see the schedules, ` +
+      'or `rekindle schedules apply` to create those in the inventory.';
     throw new ClientError('unknown-schedule', message);
   }
 
@@ -180,7 +180,7 @@ export class Schedules {
     if (found.memo?.madeBy === madeBy) checkFormat('schedule', `schedule ${id}`, found.memo);
     if (ours) return;
     const message =
-      `the schedule ${id} was not made by \`${madeBy}\`, so it stays as it is; nothing was changed. Delete or rename it in ` +
+      `the schedule ${id} was not created by \`${madeBy}\`; nothing was changed. Delete or rename it in ` +
       'Temporal, or remove it from the inventory.';
     throw new ClientError('not-our-schedule', message);
   }

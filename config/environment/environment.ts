@@ -99,7 +99,7 @@ function deployment(deploymentName: string | null, buildId: string | null): Work
       ? ['TEMPORAL_DEPLOYMENT_NAME', 'TEMPORAL_WORKER_BUILD_ID']
       : ['TEMPORAL_WORKER_BUILD_ID', 'TEMPORAL_DEPLOYMENT_NAME'];
   throw new EnvironmentError(
-    `${missing}: not set, although ${set} is. Set both, or neither for a worker without a version.`,
+    `${missing}: not set, although ${set} is. Set both, or neither for an unversioned worker.`,
   );
 }
 

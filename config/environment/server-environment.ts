@@ -76,17 +76,17 @@ function identityProvider(
   const clientId = value('REKINDLE_OIDC_CLIENT_ID');
   if (issuer === null && audience === null && keys === null && clientId === null) return null;
   if (issuer === null || audience === null || keys === null) {
-    throw new EnvironmentError(`${Object.values(required).join(', ')}: got some of them, expected all three, or none.`);
+    throw new EnvironmentError(`${Object.values(required).join(', ')}: only some are set. Set all three, or none.`);
   }
   const keysUrl = parseSecureUrl(keys);
   if (keysUrl === null) {
     throw new EnvironmentError(
-      `${required.keys}: got ${JSON.stringify(keys)}, expected an https address of the issuer's keys.`,
+      `${required.keys}: got ${JSON.stringify(keys)}, expected the https URL of the issuer's JWKS.`,
     );
   }
   if (clientId !== null && parseSecureUrl(issuer) === null) {
     throw new EnvironmentError(
-      `${required.issuer}: got ${JSON.stringify(issuer)}, expected an https address, where people can log in.`,
+      `${required.issuer}: got ${JSON.stringify(issuer)}, expected an https URL, which console login requires.`,
     );
   }
   const scopes = parseScopes(value('REKINDLE_OIDC_SCOPES'));

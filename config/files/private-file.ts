@@ -82,7 +82,7 @@ function refuseOpenFolders(file: string, target: string): void {
       if ((mode & 0o002) !== 0 && (mode & 0o1000) === 0)
         throw new PrivateFileError(
           file,
-          `anybody may replace it, the mode of ${folder} is ${octal(mode)}: chmod o-w ${folder}`,
+          `any user can replace it, because the mode of ${folder} is ${octal(mode)}: chmod o-w ${folder}`,
         );
       if (dirname(folder) === folder) break;
     }
@@ -108,7 +108,7 @@ export function readCertificates(file: string): Buffer {
   try {
     new X509Certificate(bytes);
   } catch {
-    throw new ConfigError(file, 'holds no certificate; expected PEM, which begins with -----BEGIN CERTIFICATE-----');
+    throw new ConfigError(file, 'contains no certificate; expected PEM, which begins with -----BEGIN CERTIFICATE-----');
   }
   return bytes;
 }

@@ -30,7 +30,7 @@ export function readKeyFile(file: string): KeyRing {
     const problems = explainIssues(keyFileSchema, null, outcome.error.issues);
     throw unusable(
       file,
-      problems.map(({ path, expected }) => `${path || 'the whole'}: expected ${expected}`).join('; '),
+      problems.map(({ path, expected }) => `${path || 'the document'}: expected ${expected}`).join('; '),
     );
   }
   return new KeyRing(
@@ -39,12 +39,12 @@ export function readKeyFile(file: string): KeyRing {
       if (bytes.length !== keyBytes) {
         throw unusable(
           file,
-          `the key "${id}" has ${bytes.length} bytes, expected ${keyBytes}: make one with \`openssl rand -base64 32\``,
+          `the key "${id}" has ${bytes.length} bytes, expected ${keyBytes}: generate one with \`openssl rand -base64 32\``,
         );
       }
       // Probably copied from an example, or written by a failed script.
       if (new Set(bytes).size < fewestDistinct) {
-        throw unusable(file, `the key "${id}" is not random: make one with \`openssl rand -base64 32\``);
+        throw unusable(file, `the key "${id}" is not random: generate one with \`openssl rand -base64 32\``);
       }
       return { id, bytes };
     }),

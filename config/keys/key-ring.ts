@@ -22,7 +22,7 @@ export class KeyRing {
 
   constructor(keys: readonly MasterKey[]) {
     const [first] = keys;
-    if (first === undefined) throw new RekindleError('codec-keys-unusable', 'the key ring holds no key');
+    if (first === undefined) throw new RekindleError('codec-keys-unusable', 'the key ring is empty');
     this.current = first;
     this.#keys = new Map(keys.map((key) => [key.id, key]));
   }
@@ -40,7 +40,7 @@ export class KeyRing {
     const key = this.#keys.get(id);
     if (key !== undefined) return key;
     const asked = JSON.stringify(id.slice(0, 80));
-    const message = `a payload is encrypted with the key ${asked}, the key file holds ${this.ids.join(', ')}`;
+    const message = `a payload is encrypted with the key ${asked}, but the key file has only ${this.ids.join(', ')}`;
     throw new RekindleError('codec-key-missing', message, {
       details: { missing: id.slice(0, 80), present: this.ids },
     });

@@ -21,25 +21,25 @@ export interface ReportVerdict {
 /** Verifies a report's embedded HMAC. */
 export function verifyReportHmac(ring: KeyRing | null, text: string): ReportVerdict {
   const report = parseJsonObject(text);
-  if (report === null)
-    return unverifiable('it is not the JSON of a report; a page or a Markdown text carries no code of its own');
+  if (report === null) return unverifiable('it is not a JSON report; HTML and Markdown reports have no embedded HMAC');
   const { mac } = report as { readonly mac?: { readonly keyId?: unknown } | null };
   if (mac === undefined) {
     return unverifiable(
-      'it has no code: it was printed and not stored, or stored without codec keys or by an earlier version, or somebody took the code away',
+      'it has no HMAC: it was printed rather than stored, it was stored without codec keys or by an earlier release, or the HMAC was removed',
     );
   }
   const missing = missingKey(ring, mac?.keyId);
   if (missing !== null) return missing;
   if (checkAuthenticity(ring, place, report) !== 'authentic') {
-    return { verdict: 'altered', because: 'its code does not fit its content' };
+    return { verdict: 'altered', because: 'HMAC mismatch' };
   }
   // With a duplicate JSON key, a reader could see one value while the HMAC covers the other.
   return storedForm(report) === text.trimEnd()
     ? { verdict: 'ours', because: `unchanged since it was stored; it is the report of ${subject(report)}` }
     : {
         verdict: 'altered',
-        because: 'its code fits, but the text was rewritten; take the file as it lies in the bucket',
+        because:
+          'the HMAC matches, but the JSON was reformatted or has duplicate keys; use the original file from the bucket',
       };
 }
 
@@ -59,8 +59,8 @@ export function verifyStoredReportHmac(
   if (missing !== null) return missing;
   const sha256 = createHash('sha256').update(body).digest('hex');
   return checkAuthenticity(ring, key, { sha256, mac: { keyId: id, value } }) === 'authentic'
-    ? { verdict: 'ours', because: `the code was made with the key "${id}" for ${key}, and nothing was changed since` }
-    : { verdict: 'altered', because: `the code does not fit this file at ${key}` };
+    ? { verdict: 'ours', because: `the HMAC of ${key} matches, with the key "${id}"` }
+    : { verdict: 'altered', because: `HMAC mismatch for the object key ${key}` };
 }
 
 /** The verdict names the recovery, because an authentic report could belong to a different one. */
@@ -70,11 +70,11 @@ function subject(report: object): string {
 }
 
 function missingKey(ring: KeyRing | null, keyId: unknown): ReportVerdict | null {
-  if (ring === null) return unverifiable('there are no codec keys here: name their file in REKINDLE_CODEC_KEYS');
-  if (typeof keyId !== 'string') return { verdict: 'altered', because: 'its code names no key' };
+  if (ring === null) return unverifiable('no codec keys are configured: set REKINDLE_CODEC_KEYS');
+  if (typeof keyId !== 'string') return { verdict: 'altered', because: 'its HMAC has no key id' };
   if (ring.get(keyId) !== null) return null;
   const asked = JSON.stringify(keyId.slice(0, 80));
-  return unverifiable(`its code names the key ${asked}, and the key file holds ${ring.ids.join(', ')}`);
+  return unverifiable(`its HMAC uses the key ${asked}, but the key file has only ${ring.ids.join(', ')}`);
 }
 
 export function unverifiable(because: string): ReportVerdict {

@@ -24,7 +24,10 @@ export function readSigningKey(file: string): KeyObject {
   } catch {
     // The parser's message may quote the file.
   }
-  throw new ConfigError(file, 'it holds no Ed25519 key in PEM: openssl genpkey -algorithm ed25519 -out FILE');
+  throw new ConfigError(
+    file,
+    'contains no Ed25519 key in PEM. Create one: openssl genpkey -algorithm ed25519 -out FILE',
+  );
 }
 
 /** Returns the JSON unchanged without a key. */
@@ -42,17 +45,17 @@ export function withSignature(key: KeyObject | null, json: string): string {
 /** `publicKey` is PEM. */
 export function verifyReportSignature(publicKey: string, text: string): ReportVerdict {
   const key = publicKeyOf(publicKey);
-  if (key === null) return unverifiable('the file of --public-key holds no Ed25519 key in PEM');
+  if (key === null) return unverifiable('the --public-key file contains no Ed25519 key in PEM');
   const report = parseJsonObject(text);
-  if (report === null) return unverifiable('it is not the JSON of a report');
+  if (report === null) return unverifiable('it is not a JSON report');
   const { signature } = report as { readonly signature?: Partial<ReportSignature> | null };
   if (signature === undefined)
-    return unverifiable('it has no signature: nobody signed it, or somebody took the signature away');
+    return unverifiable('it has no signature: it was never signed, or the signature was removed');
   if (signature?.publicKey !== fingerprint(key)) return unverifiable('it was signed with another key');
   const fits = verify(null, signedBytes(report), key, Buffer.from(String(signature.value), 'base64'));
   // With a duplicate JSON key, a reader could see one value while the signature covers the other.
   const whole = storedForm(report) === text.trimEnd();
-  if (!fits || !whole) return { verdict: 'altered', because: 'its signature does not fit its content' };
+  if (!fits || !whole) return { verdict: 'altered', because: 'signature mismatch' };
   const { workflowId, startedAt } = report as Readonly<Record<string, unknown>>;
   return { verdict: 'ours', because: `signed and unchanged: the report of ${workflowId}, started ${startedAt}` };
 }

@@ -33,18 +33,18 @@ export function seal(ring: KeyRing, place: string, bytes: Uint8Array): SealedDoc
 export function unsealed(ring: KeyRing, place: string, document: unknown, location: string = place): Buffer {
   checkFormat('sealed-document', location, document);
   const parsed = documentSchema.safeParse(document);
-  if (!parsed.success) throw new RekindleError('definitions-damaged', `${place}: not a sealed document`);
+  if (!parsed.success) throw new RekindleError('definitions-damaged', `${place}: not an encrypted document`);
   const { data } = parsed;
   const key = ring.find(data.keyId);
   try {
     if (data.version === 2) return decryptFor(key, 'sealed-document', place, Buffer.from(data.sealed, 'base64'));
     const parts = [data.nonce, data.sealed, data.tag].map((part) => Buffer.from(part, 'base64'));
-    if (parts[0]?.length !== 12 || parts[2]?.length !== 16) throw new Error('not of our making');
+    if (parts[0]?.length !== 12 || parts[2]?.length !== 16) throw new Error('invalid nonce or tag length');
     return openGcm(key.bytes, new Uint8Array(), Buffer.concat(parts));
   } catch {
     throw new RekindleError(
       'definitions-damaged',
-      `${place}: what is stored was not sealed there with the key "${key.id}", or was changed since`,
+      `${place}: decryption with the key "${key.id}" failed: the object was modified, moved or encrypted with another key`,
     );
   }
 }

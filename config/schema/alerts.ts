@@ -15,13 +15,13 @@ const matchSchema = z
   .refine((labels) => Object.keys(labels).length > 0, 'at least one label');
 
 const ruleSchema = z.strictObject({
-  name: label('the name of a rule').describe('Reports, metrics and errors name the rule by it.'),
+  name: label('the name of a rule').describe('Unique rule name, shown in reports, metrics and errors.'),
   from: z
     .enum(['alertmanager', 'aws'])
     .default('alertmanager')
     .describe('`alertmanager`: alerts posted to /v1/alerts/alertmanager. `aws`: events posted to /v1/events/aws.'),
-  match: matchSchema.describe('Labels that the alert must have, each with exactly this value or one of these.'),
-  scenario: z.enum(slugs).describe('What is started.'),
+  match: matchSchema.describe('Labels that must all match exactly. A list matches any of its values.'),
+  scenario: z.enum(slugs).describe('Scenario to start.'),
   input: z
     .record(z.string(), z.unknown())
     .superRefine((input, context) => {
@@ -31,27 +31,27 @@ const ruleSchema = z.strictObject({
       }
     })
     .describe(
-      'Input of the scenario; `{{ namespace }}` stands for the value of that label. `approval` is `required` unless it says `automatic`, which leaves it to the approval policy.',
+      'Scenario input. `{{ namespace }}` is replaced by that label’s value. `approval` defaults to `required`; `automatic` defers to the approval policy.',
     ),
-  cooldownMinutes: minutes.optional().describe('Instead of that of all rules.'),
+  cooldownMinutes: minutes.optional().describe('Overrides `alerts.cooldownMinutes` for this rule.'),
 });
 
 const alertmanagerSchema = z.strictObject({
   url: z
     .url({ protocol: /^https?$/, error: 'an http or https address such as https://alertmanager.example.com' })
     .max(500, 'at most 500 characters')
-    .describe('Address of Alertmanager, with its path prefix if it has one.'),
-  tokenFile: path.optional().describe('File with a bearer token for it, mode 0600.'),
+    .describe('URL of Alertmanager, including any path prefix.'),
+  tokenFile: path.optional().describe('File with a bearer token (mode 0600).'),
 });
 
 /** An alert that matches no rule starts nothing. */
 export const alertsSchema = z.strictObject({
   alertmanager: alertmanagerSchema
     .optional()
-    .describe('Asked for the alerts that a notification left out because of `max_alerts`.'),
+    .describe('Alertmanager API, queried for alerts that `max_alerts` truncated from a notification.'),
   cooldownMinutes: minutes
     .default(15)
-    .describe('After a recovery ended, new alerts and events for the same target are deferred for this long.'),
+    .describe('Minutes after a recovery ends during which alerts and events for the same target are deferred.'),
   rules: z
     .array(ruleSchema)
     .min(1, 'at least one rule')
@@ -60,12 +60,12 @@ export const alertsSchema = z.strictObject({
       const seen = new Set<string>();
       for (const [index, { name: one }] of rules.entries()) {
         if (seen.has(one)) {
-          context.addIssue({ code: 'custom', path: [index, 'name'], message: 'a name that no rule before has' });
+          context.addIssue({ code: 'custom', path: [index, 'name'], message: 'a unique rule name' });
         }
         seen.add(one);
       }
     })
-    .describe('The first rule that matches an alert decides.'),
+    .describe('Alert rules. The first match applies.'),
 });
 
 export type AlertRule = z.infer<typeof ruleSchema>;

@@ -4,59 +4,69 @@ import { veleroCron } from './cron.ts';
 
 const kastenPolicy = z
   .string()
-  .regex(/^[a-z0-9][-a-z0-9]{0,62}\/[a-z0-9][-a-z0-9.]{0,252}$/, 'a policy of K10 as namespace/name');
+  .regex(/^[a-z0-9][-a-z0-9]{0,62}\/[a-z0-9][-a-z0-9.]{0,252}$/, 'a K10 policy as namespace/name');
 
 const backupPolicySchema = z.strictObject({
-  schedule: veleroCron.optional().describe('Cron expression; without one the backup is taken only when asked for.'),
+  schedule: veleroCron
+    .optional()
+    .describe('Cron expression of the Velero Schedule. Without it, backups run only on demand.'),
   ttlHours: z
     .number()
-    .int('a whole number')
+    .int('an integer')
     .min(1, '1 or more')
     .max(876_000, 'at most 100 years')
     .default(168)
-    .describe('How long a backup is kept, hours.'),
+    .describe('Backup retention in hours.'),
   namespaces: z
     .array(label('the name of a namespace'))
     .max(1_000, 'at most 1000 namespaces')
     .optional()
-    .describe('Default: all.'),
+    .describe('Namespaces to back up. Default: all.'),
   excludedComponents: z
     .array(line(63, 'the value of a label'))
     .default(['monitoring', 'logging'])
     .describe('Values of the label app.kubernetes.io/component that are not backed up.'),
-  fileSystemVolumes: z.boolean().default(true).describe('File-system backup for volumes that cannot be snapshotted.'),
+  fileSystemVolumes: z
+    .boolean()
+    .default(true)
+    .describe('Use file-system backup for volumes that do not support snapshots.'),
   moveSnapshotData: z
     .boolean()
     .default(false)
     .describe(
-      "Velero's data mover uploads CSI snapshots to the bucket, so that they survive the loss of their storage.",
+      'Upload CSI snapshots to the bucket with Velero’s data mover, so that they survive the loss of their storage.',
     ),
   keepLastGood: z
     .boolean()
     .default(true)
-    .describe('While newer backups lack a namespace or claim, the last one that holds it does not expire.'),
+    .describe('Keep the last backup that contains a namespace or PVC from expiring while newer backups lack it.'),
   restoreTest: z
     .boolean()
     .default(false)
-    .describe('One claim a day is restored into a scratch namespace, and removed again.'),
+    .describe('Restore one PVC per day into a temporary namespace, then delete it.'),
   require: z
     .array(z.enum(['other-region', 'object-lock']))
     .max(2, 'each at most once')
     .default([])
-    .describe('A run ends as partial unless each claim has a copy in another region, or the bucket has object lock.'),
+    .describe(
+      'Required protection; otherwise the run ends as `partial`. `other-region`: every PVC has a copy in another region. `object-lock`: the bucket has S3 Object Lock.',
+    ),
 });
 
 const kastenPolicySchema = z.strictObject({
-  policy: kastenPolicy.describe('The policy of K10 that is run; it exports where it has an export action.'),
+  policy: kastenPolicy.describe('K10 policy to run, as `namespace/name`. It exports if it has an export action.'),
   namespaces: backupPolicySchema.shape.namespaces
     .unwrap()
     .min(1, 'at least one namespace')
-    .describe('Each must get a restore point.'),
+    .describe('Namespaces that must each get a restore point.'),
   ttlHours: backupPolicySchema.shape.ttlHours,
   importInto: z
-    .strictObject({ cluster: label('the name of a cluster'), policy: kastenPolicy })
+    .strictObject({
+      cluster: label('the name of a cluster').describe('Destination cluster.'),
+      policy: kastenPolicy.describe('K10 import policy, as `namespace/name`.'),
+    })
     .optional()
-    .describe('An import policy of another cluster, run after the export.'),
+    .describe('K10 import policy to run in another cluster after the export.'),
 });
 
 export const policiesSchema = z
@@ -64,11 +74,11 @@ export const policiesSchema = z
     backups: z
       .record(label('the name of a policy'), backupPolicySchema)
       .optional()
-      .describe('Backup policies by name; `default` is taken when none is named.'),
+      .describe('Velero backup policies by name. `default` is used if the input names none.'),
     kasten: z
       .record(label('the name of a policy'), kastenPolicySchema)
       .optional()
-      .describe('Backup policies that Kasten K10 carries out, by name.'),
+      .describe('Kasten K10 backup policies by name.'),
   })
   .refine(
     ({ backups = {}, kasten = {} }) => Object.keys(kasten).every((name) => !Object.hasOwn(backups, name)),

@@ -29,12 +29,12 @@ const drillsSchema = z.strictObject({
     .max(50, 'at most 50 addresses')
     .default([])
     .describe(
-      'What no drill of this cluster’s loss may reach, such as a production database or a payment service, as host:port. Its API server is always among it.',
+      'Endpoints (`host:port`) that drills of this cluster must not reach, such as a production database. Its API server is always included.',
     ),
   probeImage: text
     .optional()
     .describe(
-      'Image with a shell and `nc`, for drills in this cluster and for pods that mount a restored copy; default: busybox of Docker Hub.',
+      'Image with a shell and `nc`, for drill probes and for pods that mount a restored copy. Default: busybox from Docker Hub.',
     ),
 });
 
@@ -45,7 +45,7 @@ const keyBytes: Readonly<Record<string, number>> = { age: 32, age1pq: 1216 };
 const ageRecipient = z
   .string()
   .max(4_096, 'at most 4096 characters')
-  .refine(isRecipient, 'an age recipient, age1..., whose checksum holds (one character may be mistyped)')
+  .refine(isRecipient, 'an age recipient (age1...) with a valid checksum; check for a typo')
   .meta({ pattern: '^age1[0-9a-z]+$' });
 
 function isRecipient(text: string): boolean {
@@ -55,47 +55,52 @@ function isRecipient(text: string): boolean {
 }
 
 const hostSchema = z.strictObject({
-  name: hostName.describe('Name of the host; its agent listens on the task queue host/<cluster>/<name>.'),
-  address: line(253).optional().describe('Address of the host for people and for etcd peers.'),
-  instanceId: instanceId
-    .optional()
-    .describe('EC2 instance of the host: a host that does not answer can only be fenced by it.'),
+  name: hostName.describe('Host name. Its agent polls the task queue `host/<cluster>/<name>`.'),
+  address: line(253).optional().describe('IP address or DNS name, for operators and etcd peers.'),
+  instanceId: instanceId.optional().describe('EC2 instance id. Required to fence the host when it is unreachable.'),
 });
 
 const bucketsSchema = z.strictObject({
-  artefacts: bucketName.describe('Saved definitions and reports.'),
-  artefactsRegion: region.optional().describe('Region of that bucket. Default: the region of the cluster.'),
-  etcd: bucketName.optional().describe('etcd snapshots.'),
-  etcdRegion: region.optional().describe('Region of that bucket. Default: the region of the cluster.'),
+  artefacts: bucketName.describe('Bucket for saved definitions, checkpoints and reports.'),
+  artefactsRegion: region.optional().describe('Region of the artefact bucket. Default: the cluster’s region.'),
+  etcd: bucketName.optional().describe('Bucket for etcd snapshots.'),
+  etcdRegion: region.optional().describe('Region of the etcd bucket. Default: the cluster’s region.'),
   etcdEncryption: z
     .enum(['kms', 'store'])
     .default('kms')
     .describe(
-      'Snapshots of etcd hold every Secret. `kms`: they are stored only where the bucket encrypts them with a KMS key. `store`: as the store does by itself, for those without KMS.',
+      'etcd snapshots contain every Secret. `kms` requires the bucket to encrypt with a KMS key. `store` accepts the store’s own encryption, for stores without KMS.',
     ),
-  velero: bucketName.optional().describe('Velero’s backup storage location.'),
-  veleroRegion: region.optional().describe('Region of that bucket. Default: the region of the cluster.'),
-  veleroPrefix: objectKey
-    .optional()
-    .describe('Folder of that bucket, where the storage location names one (`objectStorage.prefix`).'),
+  velero: bucketName.optional().describe('Bucket of Velero’s BackupStorageLocation.'),
+  veleroRegion: region.optional().describe('Region of the Velero bucket. Default: the cluster’s region.'),
+  veleroPrefix: objectKey.optional().describe('Key prefix in the Velero bucket (`objectStorage.prefix`).'),
   account: accountId
     .optional()
-    .describe('AWS account that owns these buckets: S3 then refuses one of the same name that is somebody else’s.'),
+    .describe('AWS account that owns these buckets. S3 then rejects a bucket of the same name in another account.'),
 });
 
 const criticalNamespaceSchema = z.strictObject({
-  name: label('the name of a namespace'),
-  priority: z.number().int().min(1).max(1000).describe('1 comes back first; equal priorities come back together.'),
+  name: label('the name of a namespace').describe('Namespace name.'),
+  priority: z
+    .number()
+    .int()
+    .min(1)
+    .max(1000)
+    .describe('Restore order, from 1. Namespaces with equal priority are restored together.'),
 });
 
 const targetsSchema = z.strictObject({
-  recoveryTimeMinutes: minutes.optional().describe('RTO: longest time from the start of a recovery to its proof.'),
-  recoveryPointMinutes: minutes.optional().describe('RPO: oldest data that is acceptable after a recovery.'),
+  recoveryTimeMinutes: minutes
+    .optional()
+    .describe('Recovery time objective (RTO): maximum minutes from the start of a recovery to its verification.'),
+  recoveryPointMinutes: minutes.optional().describe('Recovery point objective (RPO): maximum data loss in minutes.'),
 });
 
 const commonFields = {
-  context: text.describe('Context of the kubeconfig.'),
-  kubeconfig: path.optional().describe('Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.'),
+  context: text.describe('Kubeconfig context.'),
+  kubeconfig: path
+    .optional()
+    .describe('Kubeconfig file. Default: KUBECONFIG, ~/.kube/config, or the pod’s service account.'),
   region: region.describe('AWS region of the cluster.'),
   roleArn: roleArn
     .optional()
@@ -108,24 +113,34 @@ const commonFields = {
     .describe('Auto Scaling groups of the worker nodes.'),
   velero: z
     .strictObject({
-      namespace: label('the name of a namespace').default('velero'),
+      namespace: label('the name of a namespace').default('velero').describe('Namespace in which Velero runs.'),
       readCredential: z
-        .strictObject({ secret: subdomain('the name of a Secret'), key: line(253).default('cloud') })
+        .strictObject({
+          secret: subdomain('the name of a Secret').describe('Secret name.'),
+          key: line(253).default('cloud').describe('Key in the Secret.'),
+        })
         .optional()
         .describe(
-          'Secret in the Velero namespace of another cluster that may only read this cluster’s bucket; default: what that Velero may.',
+          'Secret with read-only credentials for this cluster’s bucket, in the Velero namespace of the destination cluster. Default: that Velero’s own credentials.',
         ),
     })
-    .prefault({}),
-  buckets: bucketsSchema,
-  criticalNamespaces: z.array(criticalNamespaceSchema).default([]),
-  targets: targetsSchema.prefault({}),
-  consistencyChecks: z.array(consistencyCheckSchema).default([]),
+    .prefault({})
+    .describe('Velero installation.'),
+  buckets: bucketsSchema.describe('S3 buckets of this cluster.'),
+  criticalNamespaces: z
+    .array(criticalNamespaceSchema)
+    .default([])
+    .describe('Namespaces that a cluster recovery restores and that readiness checks.'),
+  targets: targetsSchema.prefault({}).describe('Recovery objectives.'),
+  consistencyChecks: z
+    .array(consistencyCheckSchema)
+    .default([])
+    .describe('Data checks for verification, drills and consistency-check.'),
   drill: z
     .boolean()
     .default(false)
     .describe(
-      'Whether drills may break this cluster on purpose (`kind` of recovery-drill). Never for one that anybody relies on.',
+      'Allow drills to inject failures into this cluster (`kind` of recovery-drill). Never set this on a production cluster.',
     ),
   allowedCustomResources: z
     .array(
@@ -144,12 +159,12 @@ const commonFields = {
     ),
   drills: drillsSchema
     .prefault({})
-    .describe('For drills that rehearse the loss of this cluster, or that happen in it.'),
+    .describe('Settings for drills that rehearse the loss of this cluster or run in it.'),
   approval: approvalSchema
     .optional()
-    .describe('This cluster’s policy; what it says, also its default, wins over the top-level policy.'),
-  contacts: z.array(contactSchema).optional().describe('Instead of the top-level contacts.'),
-  policies: policiesSchema.optional(),
+    .describe('Approval policy of this cluster. Its fields, including `default`, override the top-level policy.'),
+  contacts: z.array(contactSchema).optional().describe('Replaces the top-level contacts for this cluster.'),
+  policies: policiesSchema.optional().describe('Backup policies for cluster-backup.'),
   snapshotCopies: z
     .strictObject({
       regions: z
@@ -164,34 +179,34 @@ const commonFields = {
         .describe('Accounts that share their snapshots with the account of the cluster.'),
     })
     .optional()
-    .describe('Where else copies of EBS snapshots are looked for. volume-rebind copies one back after an approval.'),
+    .describe('Other locations to search for copies of EBS snapshots. volume-rebind copies one back after approval.'),
   configBackup: z
     .strictObject({
       recipients: z
         .array(ageRecipient)
         .min(1, 'at least one recipient')
-        .describe('Who can open the archives: age recipients, whose identities are kept elsewhere.'),
+        .describe('age recipients (public keys) that archives are encrypted to.'),
       identityFile: path
         .optional()
-        .describe('File with an age identity, mode 0600: lets the worker check archives and restore from them.'),
+        .describe('File with an age identity (mode 0600). Lets the worker verify and restore archives.'),
       keepCount: z
         .number()
-        .int('a whole number')
+        .int('an integer')
         .min(1, '1 or more')
         .max(10_000, 'at most 10000')
         .default(30)
-        .describe('Archives that are kept.'),
+        .describe('Number of archives to keep.'),
     })
     .optional()
     .describe('Backup of RBAC, network policies, and kube-system’s ConfigMaps and Secrets.'),
   readinessEveryMinutes: minutes
     .default(1_440)
     .describe(
-      'How often `/metrics` of the server has the cluster looked at: whether it could be recovered now. A look takes minutes, and costs what a dry run does.',
+      'Minutes between the readiness checks that the server’s `/metrics` triggers. A check performs dry runs and can take minutes.',
     ),
   schedules: schedulesSchema
     .default({})
-    .describe('What is started by itself, by scenario. `rekindle schedules apply` brings it to Temporal.'),
+    .describe('Schedules by scenario, or `readiness`. Apply them with `rekindle schedules apply`.'),
 };
 
 type Host = z.infer<typeof hostSchema>;
@@ -207,28 +222,31 @@ function refuseDuplicates(hosts: readonly Host[], field: keyof Host, context: z.
       context.addIssue({
         code: 'custom',
         path: [index, field],
-        message: `another ${field} than that of host ${first + 1}`,
+        message: `a unique ${field}; host ${first + 1} has the same`,
       });
   }
 }
 
 export const clusterSchema = z.discriminatedUnion('kind', [
   z.strictObject({
-    kind: z.literal('self-managed'),
-    controlPlane: z.strictObject({
-      hosts: z
-        .array(hostSchema)
-        .min(1, 'at least one host')
-        .max(99, 'at most 99 hosts')
-        .superRefine((hosts, context) => {
-          for (const field of ['name', 'instanceId'] as const) refuseDuplicates(hosts, field, context);
-        }),
-    }),
+    kind: z.literal('self-managed').describe('A cluster whose control plane and etcd you run.'),
+    controlPlane: z
+      .strictObject({
+        hosts: z
+          .array(hostSchema)
+          .min(1, 'at least one host')
+          .max(99, 'at most 99 hosts')
+          .superRefine((hosts, context) => {
+            for (const field of ['name', 'instanceId'] as const) refuseDuplicates(hosts, field, context);
+          })
+          .describe('Control-plane hosts that run etcd.'),
+      })
+      .describe('The control plane.'),
     ...commonFields,
   }),
   z
     .strictObject({
-      kind: z.literal('eks'),
+      kind: z.literal('eks').describe('An Amazon EKS cluster.'),
       eks: z
         .strictObject({ name: eksClusterName.describe('Name of the cluster in EKS, as in its AWS tags.') })
         .optional()
@@ -239,11 +257,11 @@ export const clusterSchema = z.discriminatedUnion('kind', [
       context: text
         .optional()
         .describe(
-          'Context of the kubeconfig. With `eks` and no `kubeconfig` it is optional, and only the runbook’s commands use it.',
+          'Kubeconfig context. With `eks` and no `kubeconfig` it is optional, and only the runbook’s commands use it.',
         ),
       schedules: commonFields.schedules.superRefine((schedules, context) => {
         if (schedules['etcd-backup'] === undefined) return;
-        const message = 'no schedule of etcd-backup: on EKS etcd is out of reach; AWS backs it up';
+        const message = 'no etcd-backup schedule, because AWS manages etcd on EKS';
         context.addIssue({ code: 'custom', path: ['etcd-backup'], message });
       }),
     })

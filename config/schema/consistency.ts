@@ -2,26 +2,30 @@ import { z } from 'zod';
 import { label, line, subdomain } from '../../contracts/name-schemas.ts';
 import { text } from './names.ts';
 
+const name = label('the name of the check').describe('Name of the check, shown in reports.');
+
 const timeoutSeconds = z
   .number()
-  .int('a whole number')
+  .int('an integer')
   .min(1, '1 or more')
   .max(86_400, 'at most a day')
   .default(600)
-  .describe('Longest time of one check, seconds.');
+  .describe('Timeout of the check in seconds.');
 
 const tolerancePercent = z
   .number()
   .min(0, '0 or more')
   .max(100, 'at most 100')
   .default(0)
-  .describe('How much smaller than in the last baseline a count may be, percent.');
+  .describe('Percentage by which a count may fall below the last baseline.');
 
 /** Selects the pod and container that a check runs in. */
 const inPod = {
-  namespace: label('the name of a namespace'),
-  selector: text.describe('Label selector of the pods, such as app=db; the check runs in one that is ready.'),
-  container: label('the name of a container').optional().describe('Default: the pod’s first container.'),
+  namespace: label('the name of a namespace').describe('Namespace of the target.'),
+  selector: text.describe('Pod label selector, such as `app=db`. The check runs in one ready pod.'),
+  container: label('the name of a container')
+    .optional()
+    .describe('Container name. Default: the pod’s first container.'),
   timeoutSeconds,
   tolerancePercent,
 };
@@ -30,71 +34,81 @@ const figures = z
   .record(
     label('the name of a figure'),
     line(2_000, 'a query')
-      .regex(/^select\b/i, 'one `select` that answers one number')
+      .regex(/^select\b/i, 'one `select` that returns one number')
       .refine((query) => !/;|--|\/\*/.test(query), 'one statement, without `;` or comments'),
   )
   .optional()
   .describe(
-    'Numbers to compare with the last baseline, each by a query that answers one, such as the newest order’s id. One that is called `newest-row` answers when the newest row was written, in seconds since 1970: a drill measures by it how much data is lost.',
+    'Named queries that each return one number, compared with the last baseline. `newest-row` must return the Unix time of the newest row; drills measure data loss with it.',
   );
 
 const ofService = {
-  namespace: label('the name of a namespace'),
-  service: subdomain('the name of a Service'),
-  port: z.union([z.number().int().min(1).max(65535), label('the name of a port')]),
+  namespace: label('the name of a namespace').describe('Namespace of the target.'),
+  service: subdomain('the name of a Service').describe('Service name.'),
+  port: z
+    .union([z.number().int().min(1).max(65535), label('the name of a port')])
+    .describe('Service port, by number or name.'),
   timeoutSeconds,
 };
 
 /** Data checks that run after a recovery, in a pod or against a Service. They contain no passwords. */
 export const consistencyCheckSchema = z.discriminatedUnion('kind', [
   z.strictObject({
-    kind: z.literal('postgresql'),
-    name: label('the name of the check'),
+    kind: z.literal('postgresql').describe('PostgreSQL.'),
+    name,
     ...inPod,
-    database: text.optional().describe('Default: every database that takes connections.'),
-    user: text.optional().describe('Default: what the container’s own variables say, else postgres.'),
+    database: text.optional().describe('Database to check. Default: every database that accepts connections.'),
+    user: text.optional().describe('Database user. Default: from the container’s environment, else `postgres`.'),
     figures,
   }),
   z.strictObject({
     kind: z.literal('mysql').describe('MySQL or MariaDB.'),
-    name: label('the name of the check'),
+    name,
     ...inPod,
-    database: text.optional().describe('Default: every database.'),
-    defaultsFile: text.optional().describe('Options file inside the container that holds the credentials.'),
+    database: text.optional().describe('Database to check. Default: every database.'),
+    defaultsFile: text.optional().describe('Option file with the credentials, inside the container.'),
     figures,
   }),
   z.strictObject({
     kind: z.literal('redis').describe('Redis or Valkey.'),
-    name: label('the name of the check'),
+    name,
     ...inPod,
   }),
-  z.strictObject({ kind: z.literal('mongodb'), name: label('the name of the check'), ...inPod }),
+  z.strictObject({ kind: z.literal('mongodb').describe('MongoDB.'), name, ...inPod }),
   z.strictObject({
-    kind: z.literal('http'),
-    name: label('the name of the check'),
+    kind: z.literal('http').describe('An HTTP request to a Service.'),
+    name,
     ...ofService,
-    path: line(2_048, 'a path').startsWith('/', 'a path that begins with /').default('/'),
-    expectStatus: z.number().int().min(100).max(599).default(200),
-    expectBody: line(1_000).optional().describe('Text that the answer must contain.'),
-    rejectBody: line(1_000).optional().describe('Text that it must not contain, such as that of a maintenance page.'),
-    tls: z.boolean().default(false).describe('Whether the port speaks TLS; then its certificate must not have ended.'),
+    path: line(2_048, 'a path').startsWith('/', 'a path that begins with /').default('/').describe('Request path.'),
+    expectStatus: z.number().int().min(100).max(599).default(200).describe('Expected HTTP status.'),
+    expectBody: line(1_000).optional().describe('String that the response body must contain.'),
+    rejectBody: line(1_000)
+      .optional()
+      .describe('String that the response body must not contain, such as text from a maintenance page.'),
+    tls: z.boolean().default(false).describe('Connect with TLS, and require an unexpired certificate.'),
   }),
   z.strictObject({
-    kind: z.literal('tcp'),
-    name: label('the name of the check'),
+    kind: z.literal('tcp').describe('A TCP exchange with a Service.'),
+    name,
     ...ofService,
-    send: z.string().max(1_000, 'at most 1000 characters').optional().describe('Sent first, such as "PING\\r\\n".'),
-    expectReply: line(1_000).describe('Text that the reply must contain: an open connection alone proves nothing.'),
+    send: z
+      .string()
+      .max(1_000, 'at most 1000 characters')
+      .optional()
+      .describe('String to send first, such as "PING\\r\\n".'),
+    expectReply: line(1_000).describe('String that the reply must contain. An open connection alone does not pass.'),
   }),
   z.strictObject({
-    kind: z.literal('command'),
-    name: label('the name of the check'),
+    kind: z.literal('command').describe('A command in a pod.'),
+    name,
     ...inPod,
     command: z
       .array(z.string().max(4_096, 'at most 4096 characters'))
       .max(100, 'at most 100 arguments')
       .min(1, 'at least the program')
-      .describe('Program and arguments; exit 0 proves the claim, and lines `name=number` are figures of the baseline.'),
+      .describe(
+        'Program and arguments. Exit code 0 passes, and output lines `name=number` are compared with the baseline.',
+      ),
   }),
 ]);
 

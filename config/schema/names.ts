@@ -4,9 +4,7 @@ import { line } from '../../contracts/name-schemas.ts';
 /** Field types that only the inventory uses. Names and addresses are in `contracts/name-schemas.ts`. */
 export const text = line(500);
 
-export const path = line(4_096, 'a path').describe(
-  'Path of a file; a relative path starts at the folder of this inventory.',
-);
+export const path = line(4_096, 'a path').describe('File path, relative to the inventory’s directory.');
 
 export const minutes = z
   .number()

@@ -9,8 +9,8 @@ const variable = z.string().regex(/^[A-Za-z_]\w{0,99}$/, 'the name of a variable
 /** A reference to a secret: `{ file: ... }` or `{ environment: ... }`. */
 const secret = z
   .strictObject({
-    file: path.optional().describe('File that holds it, mode 0600.'),
-    environment: variable.optional().describe('Variable in the environment of the worker that holds it.'),
+    file: path.optional().describe('File that contains the secret (mode 0600).'),
+    environment: variable.optional().describe('Environment variable of the worker that contains the secret.'),
   })
   .refine(({ file, environment }) => (file === undefined) !== (environment === undefined), {
     message: 'either file or environment',
@@ -20,54 +20,52 @@ const address = z.string().max(500, 'at most 500 characters').refine(isAllowedUr
 const email = z.email('an e-mail address').max(254, 'at most 254 characters');
 
 const commonFields = {
-  name: label('the name of a channel'),
+  name: label('the name of a channel').describe('Unique channel name.'),
   on: z
     .array(z.enum(noticeEvents))
     .default(['approval', 'operator', 'ended', 'readiness', 'drill'])
     .describe(
-      '`approval`: a plan waits. `operator`: a step waits for a decision. `ended`: any end but that of a dry run. `problem`: only ends after which somebody must act. `readiness`: a cluster could not be recovered now. `drill`: one is overdue. Whoever was asked something also hears of the answer and the end. `[]`: only for contacts that name the channel.',
+      'Events to send. `approval`: a plan awaits approval. `operator`: a step is blocked. `ended`: any result except a dry run’s. `problem`: only results that need action. `readiness`: a cluster is not recoverable. `drill`: a drill is overdue. A channel that received a request also receives its answer and the result. `[]`: only escalations to contacts that list the channel.',
     ),
 };
 
 const channelSchema = z.discriminatedUnion('kind', [
   z.strictObject({
-    kind: z.literal('slack'),
+    kind: z.literal('slack').describe('A Slack-compatible incoming webhook.'),
     ...commonFields,
-    url: secret.describe('Incoming webhook of Slack, Mattermost, Rocket.Chat: whoever knows its address may write.'),
+    url: secret.describe('Incoming webhook URL for Slack, Mattermost or Rocket.Chat. It is a secret.'),
   }),
   z.strictObject({
-    kind: z.literal('pagerduty'),
+    kind: z.literal('pagerduty').describe('PagerDuty Events API v2.'),
     ...commonFields,
     routingKey: secret.describe('Integration key of a service (Events API v2).'),
     url: address
       .default('https://events.pagerduty.com/v2/enqueue')
-      .describe('For accounts in the EU: https://events.eu.pagerduty.com/v2/enqueue'),
+      .describe('Events API URL. For EU accounts: https://events.eu.pagerduty.com/v2/enqueue'),
   }),
   z.strictObject({
-    kind: z.literal('webhook'),
+    kind: z.literal('webhook').describe('A generic signed webhook.'),
     ...commonFields,
-    url: address.describe('Gets each notice as JSON, signed as Standard Webhooks says.'),
-    secret: secret.describe('Signs what is sent: `whsec_` and base64, or a text of 20 characters and more.'),
+    url: address.describe('URL that receives each notification as JSON, signed according to Standard Webhooks.'),
+    secret: secret.describe('Signing secret: `whsec_` followed by base64, or a string of at least 20 characters.'),
   }),
   z.strictObject({
-    kind: z.literal('email'),
+    kind: z.literal('email').describe('Email over SMTP.'),
     ...commonFields,
     server: hostAndPort.describe('SMTP server, host:port.'),
     tls: z
       .enum(['starttls', 'implicit', 'none'])
       .default('starttls')
       .describe('`starttls`: ports 587 and 25. `implicit`: port 465. `none`: only for a server on the same machine.'),
-    from: email,
-    to: z.array(email).max(50, 'at most 50 addresses').default([]),
-    user: line(254).optional().describe('Default: no login.'),
-    password: secret.optional(),
+    from: email.describe('Sender address.'),
+    to: z.array(email).max(50, 'at most 50 addresses').default([]).describe('Recipient addresses.'),
+    user: line(254).optional().describe('SMTP user. Default: no authentication.'),
+    password: secret.optional().describe('SMTP password. Required with `user`.'),
   }),
 ]);
 
 export const notificationsSchema = z.strictObject({
-  consoleUrl: address
-    .optional()
-    .describe('Address of `rekindle server` for people: notices link to the recovery there.'),
+  consoleUrl: address.optional().describe('Public URL of `rekindle server`, for links in notifications.'),
   channels: z
     .array(channelSchema)
     .min(1, 'at least one channel')
@@ -77,17 +75,18 @@ export const notificationsSchema = z.strictObject({
       for (const [index, channel] of channels.entries()) {
         const issue = (field: string, message: string) =>
           context.addIssue({ code: 'custom', path: [index, field], message });
-        if (seen.has(channel.name)) issue('name', 'a name that no channel before has');
+        if (seen.has(channel.name)) issue('name', 'a unique channel name');
         seen.add(channel.name);
         if (channel.kind !== 'email') continue;
         if ((channel.user === undefined) !== (channel.password === undefined)) {
           issue('password', 'user and password together, or neither');
         }
         if (channel.tls === 'none' && !/^(127\.|localhost:|\[::1\])/.test(channel.server)) {
-          issue('tls', 'starttls or implicit: others could read along');
+          issue('tls', 'starttls or implicit; none is allowed only on loopback');
         }
       }
-    }),
+    })
+    .describe('Notification channels.'),
 });
 
 export type NotificationChannel = z.infer<typeof channelSchema>;

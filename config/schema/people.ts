@@ -6,36 +6,40 @@ import { minutes, text } from './names.ts';
 const mode = z.enum(['automatic', 'required']);
 
 export const approvalSchema = z.strictObject({
-  default: mode.optional().describe('For every scenario that `byScenario` does not name. Built-in: required.'),
-  byScenario: z.partialRecord(z.enum(slugs), mode).optional().describe('Approval by scenario.'),
+  default: mode.optional().describe('Mode for scenarios that are not in `byScenario`. Built-in default: `required`.'),
+  byScenario: z.partialRecord(z.enum(slugs), mode).optional().describe('Mode by scenario.'),
   fourEyes: z
     .boolean()
     .optional()
-    .describe('The requester of a recovery may not approve its plan: see docs/identity.md. Built-in: false.'),
+    .describe('Forbid the requester of a recovery to approve its plan. Built-in default: false.'),
   requireProof: z
     .boolean()
     .optional()
     .describe(
-      'Only `rekindle server` can approve, where people are authenticated; an approval that is sent straight to Temporal is rejected. Built-in: false.',
+      'Accept only approvals authenticated by `rekindle server`, and reject those sent directly to Temporal. Built-in default: false.',
     ),
-  timeoutMinutes: minutes.optional().describe('An unanswered plan is refused after this time. Built-in: 60.'),
+  timeoutMinutes: minutes
+    .optional()
+    .describe('Minutes after which an unapproved plan is refused. Built-in default: 60.'),
 });
 
 export const contactSchema = z
   .strictObject({
-    name: text,
-    role: text.optional().describe('For example: platform on-call, database owner.'),
-    email: z.email('an e-mail address').max(254, 'at most 254 characters').optional(),
-    phone: text.optional(),
-    chat: text.optional().describe('Channel or handle.'),
+    name: text.describe('Name of the person or team.'),
+    role: text.optional().describe('Role, such as platform on-call or database owner.'),
+    email: z.email('an e-mail address').max(254, 'at most 254 characters').optional().describe('Email address.'),
+    phone: text.optional().describe('Phone number.'),
+    chat: text.optional().describe('Chat channel or handle.'),
     escalateAfterMinutes: minutes
       .optional()
-      .describe('Call this person when the recovery has waited for somebody this long.'),
+      .describe('Notify this contact after a recovery has waited this many minutes for an operator.'),
     notify: z
       .array(label('the name of a channel'))
       .min(1, 'at least one channel')
       .optional()
-      .describe('Channels of `notifications` that reach this person. Default: those that had the question before.'),
+      .describe(
+        'Notification channels that reach this contact. Default: the channels that received the original request.',
+      ),
   })
   .refine((value) => value.email !== undefined || value.phone !== undefined || value.chat !== undefined, {
     message: 'at least one of email, phone and chat',
@@ -58,7 +62,7 @@ export function refuseUnknownChannels(
     for (const [index, { notify = [] }] of contacts.entries()) {
       for (const [at, name] of notify.entries()) {
         if (known.includes(name)) continue;
-        const message = `a channel of \`notifications\`: ${known.join(', ') || 'there is none'}`;
+        const message = `a channel from \`notifications\`: ${known.join(', ') || 'none is defined'}`;
         context.addIssue({ code: 'custom', path: [...keys, 'contacts', index, 'notify', at], message });
       }
     }
@@ -76,11 +80,11 @@ export const serverSchema = z.strictObject({
     .array(
       z
         .string()
-        .regex(/^[0-9a-f]{64}$/, 'a public Ed25519 key: 64 hexadecimal digits, as `rekindle server` prints its own'),
+        .regex(/^[0-9a-f]{64}$/, 'a public Ed25519 key as 64 hexadecimal digits, as printed by `rekindle server`'),
     )
     .min(1, 'at least one key')
     .max(20, 'at most 20 keys')
-    .describe('Public keys of the servers (REKINDLE_ACTOR_KEY) whose word on who acts recoveries believe.'),
+    .describe('Public keys of the servers (REKINDLE_ACTOR_KEY) that are trusted to authenticate actors.'),
 });
 
 interface WithApproval {
@@ -98,7 +102,7 @@ export function refuseProofWithoutKeys(
   if (inventory.server !== undefined) return;
   const look = ({ approval }: WithApproval, keys: readonly string[]) => {
     if (approval?.requireProof !== true) return;
-    const message = 'false, or `server.actorKeys` with the key of a server that can give the proof';
+    const message = 'false, unless `server.actorKeys` lists the key of a server';
     context.addIssue({ code: 'custom', path: [...keys, 'approval', 'requireProof'], message });
   };
   look(inventory, []);

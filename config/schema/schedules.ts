@@ -29,43 +29,46 @@ function isTimeZone(name: string): boolean {
 /** A run is skipped while the previous one is in progress. */
 export const scheduleSchema = z
   .strictObject({
-    cron: cron.optional().describe('When, as a cron expression. Either this or `every`.'),
-    every: interval.optional().describe('How often, counted from 1970-01-01 00:00 UTC. Either this or `cron`.'),
-    timeZone: timeZone.optional().describe('Time zone of `cron`; default UTC.'),
+    cron: cron.optional().describe('Cron expression. Set either this or `every`.'),
+    every: interval
+      .optional()
+      .describe('Interval such as `30m`, `6h` or `1d`, aligned to 1970-01-01 00:00 UTC. Set either this or `cron`.'),
+    timeZone: timeZone.optional().describe('IANA time zone of `cron`. Default: UTC.'),
     jitterMinutes: z
       .number()
-      .int('a whole number')
+      .int('an integer')
       .min(0, '0 or more')
       .max(720, 'at most 720')
       .default(0)
-      .describe('Each start is put off by a random time of at most so many minutes.'),
+      .describe('Maximum random delay of each run, in minutes.'),
     catchUpMinutes: z
       .number()
-      .int('a whole number')
+      .int('an integer')
       .min(1, '1 or more')
       .max(10_080, 'at most 10080')
       .default(60)
-      .describe('A start that was missed because Temporal was away is made up for within so many minutes.'),
+      .describe('A run missed during a Temporal outage still starts if it is at most this many minutes late.'),
     pauseOnFailure: z
       .boolean()
       .default(false)
-      .describe(
-        'Pause after a run that broke. A paused backup is no backup, so the default is to go on and try again.',
-      ),
+      .describe('Pause the schedule after a run fails with an error. A paused schedule takes no backups.'),
     blackouts: z
-      .array(z.strictObject({ from: monthAndDay, to: monthAndDay }))
-      .max(50, 'at most 50 times')
+      .array(
+        z.strictObject({
+          from: monthAndDay.describe('First day, as MM-DD.'),
+          to: monthAndDay.describe('Last day, as MM-DD.'),
+        }),
+      )
+      .max(50, 'at most 50 ranges')
       .default([])
-      .describe(
-        'Days of each year on which nothing is started, both included; from may lie after to, over the turn of the year.',
-      ),
+      .describe('Annual date ranges (inclusive) in which no run starts. A range may span the new year.'),
     input: z
       .record(z.string(), z.unknown())
       .default({})
-      .describe('Input of the scenario, without `cluster`; checked by `schedules apply`.'),
+      .describe('Scenario input without `cluster`. Validated by `schedules apply`.'),
   })
   .refine(({ cron, every }) => (cron === undefined) !== (every === undefined), 'either cron or every')
-  .refine(({ cron, timeZone }) => cron !== undefined || timeZone === undefined, 'a time zone only beside cron');
+  .refine(({ cron, timeZone }) => cron !== undefined || timeZone === undefined, 'timeZone only together with cron');
 
 /** Not a scenario: this schedule checks readiness and sends notifications. */
 export const watchSlug = 'readiness';

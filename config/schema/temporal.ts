@@ -14,8 +14,8 @@ const tls = z
   .strictObject({
     serverName: line(253)
       .optional()
-      .describe('Name to verify in the server certificate, when it is not the host of the address.'),
-    caFile: path.optional().describe('Certificate authority of the server; default: those of the system.'),
+      .describe('Name to verify in the server certificate. Default: the host in `address`.'),
+    caFile: path.optional().describe('CA certificate of the server. Default: the system’s CAs.'),
     certFile: path.optional().describe('Client certificate (mTLS); needs keyFile.'),
     keyFile: path.optional().describe('Key of the client certificate; needs certFile.'),
   })
@@ -36,14 +36,14 @@ function seconds(minMs: number, maxMs: number) {
 export const temporalSchema = z
   .strictObject({
     address: hostAndPort.default('127.0.0.1:7233').describe('Frontend of the Temporal service, host:port.'),
-    namespace: line(255).default('default').describe('Temporal namespace that holds the recoveries.'),
-    taskQueue: line(255).default('rekindle').describe('Task queue of the orchestrator.'),
+    namespace: line(255).default('default').describe('Temporal namespace.'),
+    taskQueue: line(255).default('rekindle').describe('Task queue of the workers.'),
     ownQueues: z
       .array(label('the name of a cluster'))
       .optional()
-      .describe('Clusters with a task queue of their own, <taskQueue>/<cluster>, for `rekindle worker --clusters`.'),
-    tls: tls.optional().describe('TLS towards Temporal; leave out for plain text.'),
-    apiKeyFile: path.optional().describe('File that holds the API key, mode 0600.'),
+      .describe('Clusters with a dedicated task queue, `<taskQueue>/<cluster>`, for `rekindle worker --clusters`.'),
+    tls: tls.optional().describe('TLS settings. `{}` uses the system’s CAs; omit for plain text.'),
+    apiKeyFile: path.optional().describe('File with the API key (mode 0600).'),
     heartbeatIntervalSeconds: seconds(minHeartbeatIntervalMs, maxHeartbeatIntervalMs).describe(
       'Time between the heartbeats of a running activity; at most a third of the timeout. Default: 5, or a quarter of a timeout below 20.',
     ),
@@ -71,5 +71,7 @@ export function refuseQueuesWithoutCluster(
 
 /** Without a key file, inputs, results and failures are stored in the history in plain text. */
 export const codecSchema = z.strictObject({
-  keyFile: path.describe('JSON file {"keys":[{"id","key"}]}, base64 of 32 bytes each, mode 0600; the first encrypts.'),
+  keyFile: path.describe(
+    'JSON file `{"keys":[{"id","key"}]}` (mode 0600) with base64 keys of 32 bytes. The first key encrypts.',
+  ),
 });

@@ -16,6 +16,7 @@ import { getPrincipalArn } from '../../activities/kubernetes/client/eks-login.ts
 import { describeLogin, findNativeLogin, getAwsAccess, getAwsClusterName } from '../../config/aws-access.ts';
 import type { Cluster } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { plural } from '../../lib/text.ts';
 import { backupStoresOf } from '../aws-systems.ts';
 import { checkAwsAccount, checkEksCluster } from './check-aws-access.ts';
 import { checkKmsKeys, listBucketKeys, listVolumeKeys } from './check-kms-keys.ts';
@@ -55,7 +56,7 @@ export async function checkCluster(name: string, cluster: Cluster, systems: Syst
     }
     const reached = await runCheck(`cluster ${name}: API`, reach, async (signal) => {
       const nodes = await systems.clusters.cluster(name).list(kinds.node, {}, signal);
-      return [ok(`cluster ${name}: API`, `${describeLogin(cluster)} answers, ${nodes.length} nodes`)];
+      return [ok(`cluster ${name}: API`, `${describeLogin(cluster)} is reachable, ${plural(nodes.length, 'node')}`)];
     });
     // The remaining checks would only repeat the same failure.
     if (reached.some(({ state }) => state === 'fail')) return reached;
@@ -73,10 +74,14 @@ export async function checkCluster(name: string, cluster: Cluster, systems: Syst
     const check = `cluster ${name}: permissions, ${what}`;
     return runCheck(check, reach, async () => {
       const missing = await findMissingPermissions(systems.clusters.cluster(name), rights);
-      if (missing.length === 0) return [ok(check, 'all that it needs')];
+      if (missing.length === 0) return [ok(check, 'all granted')];
       const summary = `${missing.slice(0, 5).join(', ')}${missing.length > 5 ? ', ...' : ''}`;
       return [
-        warn(check, `missing: ${summary}`, `Grant deploy/rbac/${what}.yaml to the worker where it is to do this.`),
+        warn(
+          check,
+          `missing: ${summary}`,
+          `If the worker needs these permissions, apply deploy/rbac/${what}.yaml and bind it.`,
+        ),
       ];
     });
   };
@@ -84,8 +89,14 @@ export async function checkCluster(name: string, cluster: Cluster, systems: Syst
     runCheck(`cluster ${name}: CSI snapshots`, reach, async (signal) => {
       const check = `cluster ${name}: CSI snapshots`;
       const served = await systems.clusters.cluster(name).serves(kinds.volumeSnapshot, signal);
-      if (served) return [ok(check, 'the snapshot kinds are served')];
-      return [warn(check, 'the snapshot kinds are not served', 'Install the snapshot CRDs if volumes are not on EBS.')];
+      if (served) return [ok(check, 'the VolumeSnapshot CRDs are installed')];
+      return [
+        warn(
+          check,
+          'the VolumeSnapshot CRDs are not installed',
+          'Install the snapshot CRDs if volumes are not on EBS.',
+        ),
+      ];
     });
   const volumeKeys = () =>
     checkKmsKeys(

@@ -2,6 +2,7 @@ import proto from '@temporalio/proto';
 import type { Cluster } from '../../config/schema.ts';
 import type { Settings } from '../../config/settings.ts';
 import type { Problem, RecoveryResult } from '../../contracts/recovery/result.ts';
+import { formatTime, plural } from '../../lib/text.ts';
 import { connectClient, type TemporalClient } from '../../temporal/client.ts';
 import { createTolerantClient, findUndecodable } from '../../temporal/codec/tolerant-client.ts';
 import { parseEtcdutlState } from '../agent-identity.ts';
@@ -59,17 +60,17 @@ export async function checkEtcd(
 ): Promise<readonly Finding[]> {
   if (cluster.kind !== 'self-managed') return [];
   const { hosts } = cluster.controlPlane;
-  const reach = 'Look at Temporal first: agents and backups are known through it.';
+  const reach = 'Check Temporal first: agents and backups report through it.';
   const agents = runCheck(`cluster ${name}: host agents`, reach, async () => {
     const check = `cluster ${name}: host agents`;
     const polled = await Promise.all(hosts.map((host) => witness.hasAgent(name, host.name)));
     const without = hosts.filter((_host, index) => !polled[index]).map((host) => host.name);
-    if (without.length === 0) return [ok(check, `one on each of ${hosts.length} control-plane hosts`)];
+    if (without.length === 0) return [ok(check, `running on all ${plural(hosts.length, 'control-plane host')}`)];
     return [
       warn(
         check,
         `none on ${without.join(', ')}`,
-        'Start it there (deploy/agent/README.md): etcd-restore refuses without.',
+        'Start the agent on each host (deploy/agent/README.md). etcd-restore requires it.',
       ),
     ];
   });
@@ -77,11 +78,11 @@ export async function checkEtcd(
   const check = `cluster ${name}: instances of hosts`;
   const instances =
     unnamed.length === 0
-      ? ok(check, 'all named')
+      ? ok(check, 'all hosts have an instanceId')
       : warn(
           check,
-          `not named: ${unnamed.join(', ')}`,
-          'Name `instanceId` of each: a lost host can then be stopped in EC2, and etcd restored on the others.',
+          `no instanceId: ${unnamed.join(', ')}`,
+          'Set `instanceId` for each host, so that etcd-restore can stop an unreachable host in EC2 and restore on the others.',
         );
   const backups = runCheck(`cluster ${name}: backup of etcd`, reach, async () => [
     checkLastBackup(name, await witness.lastBackup(name), now),
@@ -92,17 +93,19 @@ export async function checkEtcd(
 function checkLastBackup(name: string, last: LastBackup | null, now: number): Finding {
   const check = `cluster ${name}: backup of etcd`;
   const schedule = 'Set schedules.etcd-backup of the cluster and run `rekindle schedules apply`.';
-  if (last === null) return warn(check, 'there is none', schedule);
+  if (last === null) return warn(check, 'no backup found', schedule);
   const { endedAt, result } = last;
-  const when = endedAt.toISOString();
+  const when = formatTime(endedAt);
   if (result.status === 'partial') {
     const summary = result.problems.map(({ message }: Problem) => message).join('; ');
-    return warn(check, `of ${when}, not all in order: ${summary}`, 'Correct it now: a restore would need it.');
+    return warn(check, `the backup at ${when} has problems: ${summary}`, 'Fix them now, before a restore is needed.');
   }
   if (result.status === 'refused') return warn(check, `refused at ${when}: ${result.message}`, result.next);
-  if (result.status !== 'recovered') return warn(check, `the last one was ${result.status} at ${when}`, schedule);
-  if (now - endedAt.getTime() > oldDays * dayMs) return warn(check, `the last one is of ${when}`, schedule);
-  return ok(check, `of ${when}: tried by a restore, and the hosts are fit for one`);
+  if (result.status !== 'recovered')
+    return warn(check, `the last backup ended as ${result.status} at ${when}`, schedule);
+  if (now - endedAt.getTime() > oldDays * dayMs)
+    return warn(check, `the last backup is more than ${oldDays} days old (${when})`, schedule);
+  return ok(check, `backed up at ${when}; the test restore and the host checks passed`);
 }
 
 async function listAgents(
@@ -179,5 +182,5 @@ export function checkEtcdutl(cluster: string, agents: readonly AgentIdentity[]):
     return [fail(check, problems.join('; '), fix)];
   }
   if (unknown !== '') return [warn(check, `not checked on ${unknown}`, 'Start or upgrade the agent there.')];
-  return [ok(check, `has the flags for a snapshot restore on ${agents.length} hosts`)];
+  return [ok(check, `supports snapshot restore on ${plural(agents.length, 'host')}`)];
 }

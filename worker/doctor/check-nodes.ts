@@ -2,6 +2,7 @@ import type { AutoScalingRegion } from '../../activities/aws/autoscaling/port.ts
 import type { EksApi } from '../../activities/aws/eks/port.ts';
 import { type QuotaRegion, standardVcpus } from '../../activities/aws/quotas/port.ts';
 import { quote } from '../../lib/shell-quote.ts';
+import { plural } from '../../lib/text.ts';
 import { type Finding, fail, ok, runCheck, warn } from './finding.ts';
 
 export interface ClusterGroups {
@@ -27,14 +28,14 @@ export function checkAutoScalingGroups(
     const managed = (await eks?.listNodeGroups())?.flatMap(({ autoScalingGroups }) => autoScalingGroups) ?? [];
     const names = [...new Set([...inventoryGroups, ...managed])];
     if (names.length === 0) {
-      if (eks !== null) return [ok(check, 'none are named, and the cluster has no managed node group')];
-      const fix = `If nodes belong to groups, name them in clusters.${cluster}.autoScalingGroups to have them replaced.`;
-      return [warn(check, 'none are named', fix)];
+      if (eks !== null) return [ok(check, 'none configured, and the cluster has no managed node group')];
+      const fix = `To replace nodes in Auto Scaling groups, list the groups in clusters.${cluster}.autoScalingGroups.`;
+      return [warn(check, 'none configured', fix)];
     }
     const groups = await region.groups(names, signal);
     const unknown = names.filter((name) => !groups.some((group) => group.name === name));
     if (unknown.length > 0) {
-      return [fail(check, `unknown here: ${unknown.join(', ')}`, `Correct clusters.${cluster}.autoScalingGroups.`)];
+      return [fail(check, `not found: ${unknown.join(', ')}`, `Correct clusters.${cluster}.autoScalingGroups.`)];
     }
     const tag = `kubernetes.io/cluster/${awsName}`;
     const untagged = groups.filter(({ tags }) => tags[tag] !== 'owned').map(({ name }) => name);
@@ -56,11 +57,15 @@ export function checkAutoScalingGroups(
       ]),
     ]);
     const stopped = groups.filter(({ suspended }) => suspended.includes('Launch') || suspended.includes('Terminate'));
-    const found = `${groups.length} with ${members.length} instances; their activities, hooks and refreshes can be read`;
+    const found = `${plural(groups.length, 'group')} with ${plural(members.length, 'instance')}; activities, lifecycle hooks and instance refreshes can be read`;
     if (stopped.length === 0) return [ok(check, found)];
     const summary = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
     return [
-      warn(check, `${found}; suspended: ${summary}`, 'Resume Launch and Terminate, or node-replacement refuses.'),
+      warn(
+        check,
+        `${found}; suspended: ${summary}`,
+        'Resume the Launch and Terminate processes. node-replacement requires them.',
+      ),
     ];
   });
 }
@@ -68,7 +73,7 @@ export function checkAutoScalingGroups(
 /** Without the quota, a plan cannot warn that its launches exceed it. The recovery still runs. */
 export function checkVcpuQuota(cluster: string, region: QuotaRegion): Promise<readonly Finding[]> {
   const check = `cluster ${cluster}: vCPU quota`;
-  return runCheck(check, 'Look at the worker’s network: Service Quotas has an address of its own.', async (signal) => {
+  return runCheck(check, 'Check network access to the Service Quotas endpoint.', async (signal) => {
     try {
       return [ok(check, `${standardVcpus} can be read: ${await region.standardVcpus(signal)}`)];
     } catch (error) {

@@ -8,6 +8,7 @@ import type { Settings } from '../../config/settings.ts';
 import { adviceFor, type Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import { entryOf } from '../../errors/codes.ts';
+import { formatTime } from '../../lib/text.ts';
 import { connectClient } from '../../temporal/client.ts';
 import { createTolerantClient, findUndecodable, listWorkflows } from '../../temporal/codec/tolerant-client.ts';
 import { RunChecker } from '../../temporal/run-checker.ts';
@@ -102,7 +103,7 @@ export function checkLostRuns(
   if (codecKeyFile === null) return [];
   return Object.entries(inventory.clusters).map(([cluster, { region, buckets }]) => {
     const check = `cluster ${cluster}: lost runs`;
-    const mend = `This needs Temporal, and the right to list and read checkpoints/${cluster}/ in ${buckets.artefacts} (deploy/iam).`;
+    const mend = `This check needs Temporal, and permission to list and read checkpoints/${cluster}/ in ${buckets.artefacts} (deploy/iam).`;
     return runCheck(check, mend, async (signal) => {
       const temporal = hasTemporal ? await connectClient(settings, 5_000) : null;
       try {
@@ -127,7 +128,11 @@ export function checkLostRuns(
 
 function findingOf(check: string, found: FoundCheckpoint): Finding {
   if (found.kind === 'unreadable') {
-    return fail(check, found.reason, found.code === undefined ? 'See docs/temporal-loss.md.' : entryOf(found.code).next);
+    return fail(
+      check,
+      found.reason,
+      found.code === undefined ? 'See docs/temporal-loss.md.' : entryOf(found.code).next,
+    );
   }
   const { input }: Basis = JSON.parse(found.basis);
   const {
@@ -140,7 +145,7 @@ function findingOf(check: string, found: FoundCheckpoint): Finding {
   } = input;
   return fail(
     check,
-    `${found.workflowId} was under way at ${found.savedAt}, and this Temporal does not know it`,
-    `Start it again to take it over (docs/temporal-loss.md), with the input ${JSON.stringify(again)}`,
+    `${found.workflowId} was running at ${formatTime(found.savedAt)}, and this Temporal has no record of it`,
+    `To resume from its checkpoint (docs/temporal-loss.md), start it again with the input ${JSON.stringify(again)}`,
   );
 }

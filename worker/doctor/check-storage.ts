@@ -14,6 +14,7 @@ import { readKeyFile } from '../../config/keys/key-file.ts';
 import type { Settings } from '../../config/settings.ts';
 import type { UnreadableBackup } from '../../contracts/etcd-snapshots.ts';
 import { entryOf } from '../../errors/codes.ts';
+import { plural } from '../../lib/text.ts';
 import { checkVeleroVersion } from '../../workflows/shared/velero/health.ts';
 import { type Finding, fail, ok, runCheck, warn } from './finding.ts';
 
@@ -36,14 +37,18 @@ export function checkBucket(
   return runCheck(check, `Create the bucket or correct clusters.${cluster}.buckets.${use}.`, async (signal) => {
     await s3.list(bucket, prefix, signal);
     const { versioning, objectLock } = await s3.protection(bucket, signal);
-    const kept = objectLock ? 'versions can be locked' : versioning ? 'versions are kept' : 'no versions are kept';
+    const kept = objectLock
+      ? 'Object Lock is enabled'
+      : versioning
+        ? 'versioning is enabled'
+        : 'versioning is disabled';
     const found = `${bucket} can be listed, ${kept}`;
     if (encryptsWithKms !== undefined && !(await encryptsWithKms(signal))) {
-      const otherwise = `or set clusters.${cluster}.buckets.etcdEncryption: store where there is no KMS.`;
+      const otherwise = `or set clusters.${cluster}.buckets.etcdEncryption: store if the store has no KMS.`;
       return [
         fail(
           check,
-          `${found}, no KMS key encrypts them`,
+          `${found}, not encrypted with a KMS key`,
           `aws s3api put-bucket-encryption --bucket ${bucket} ${enableKms}, ${otherwise}`,
         ),
       ];
@@ -53,7 +58,7 @@ export function checkBucket(
     }
     if (use === 'etcd' && !objectLock) {
       return [
-        warn(check, found, 'Give it object lock, so that nobody can delete snapshots of etcd before their time.'),
+        warn(check, found, 'Enable S3 Object Lock, so that etcd snapshots cannot be deleted before they expire.'),
       ];
     }
     return [ok(check, found)];
@@ -72,11 +77,11 @@ export function checkVeleroBucket(cluster: string, s3: S3Region, store: BackupSt
     );
     const newest = records.toSorted((one, other) => one.storedAt.localeCompare(other.storedAt)).at(-1);
     if (newest === undefined) {
-      return [warn(check, `${describeStore(store)} holds no backup`, `Take a backup, or correct ${fields}.`)];
+      return [warn(check, `${describeStore(store)} contains no backup`, `Take a backup, or correct ${fields}.`)];
     }
     await s3.getText(store.bucket, newest.key, signal);
     const region = await s3.findRegion(store.bucket, folder, signal);
-    const found = `${describeStore(store)} in ${region} holds ${records.length} backups, and the newest can be read`;
+    const found = `${describeStore(store)} in ${region} contains ${plural(records.length, 'backup')}, and the newest can be read`;
     if (region === store.region) return [ok(check, found)];
     return [
       warn(
@@ -100,12 +105,12 @@ export function checkVelero(
   now: number,
 ): Promise<readonly Finding[]> {
   const check = `cluster ${name}: Velero`;
-  return runCheck(check, 'Let the worker read Velero: deploy/rbac/velero.yaml.', async (signal) => {
+  return runCheck(check, 'Grant the worker access to Velero: apply deploy/rbac/velero.yaml.', async (signal) => {
     // Also empty if the CRD is not installed.
     const found = await cluster.list<StorageLocationObject>(veleroKinds.storageLocation, { namespace }, signal);
     const locations = found.map((location) => locationSummary(location, now));
     if (locations.length === 0) {
-      const missing = `no storage location in namespace ${namespace}: it is not installed there`;
+      const missing = `no BackupStorageLocation in namespace ${namespace}: Velero is not installed there`;
       return [warn(check, missing, entryOf('velero-not-installed').next)];
     }
     const { met, detail, fix } = checkVeleroVersion(await readImageTag(cluster, namespace, signal));
@@ -161,7 +166,7 @@ export function checkStoredBackups(
         return [
           ok(
             check,
-            `${snapshots?.records.length ?? 0} of etcd snapshots and ${archives.records.length} of configuration archives read`,
+            `read ${plural(snapshots?.records.length ?? 0, 'etcd snapshot record')} and ${plural(archives.records.length, 'configuration archive record')}`,
           ),
         ];
       }

@@ -30,7 +30,7 @@ export async function checkTemporalUnused(settings: Settings): Promise<Finding |
   }
   return warn(
     'Temporal',
-    `not configured, and no answer at ${settings.inventory.temporal.address}: workers, host agents and runs were not checked`,
+    `not configured, and ${settings.inventory.temporal.address} is unreachable: workers, host agents and runs were not checked`,
     '`rekindle run` works without it. For schedules, the API and shared recoveries, set temporal.address or TEMPORAL_ADDRESS.',
   );
 }
@@ -39,7 +39,7 @@ export async function checkTemporalUnused(settings: Settings): Promise<Finding |
 export function checkTemporalService(settings: Settings): Promise<readonly Finding[]> {
   const { temporal, clusters } = settings.inventory;
   const { address, namespace } = temporal;
-  const mend = `Start Temporal, or set TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (now ${address}, ${namespace}).`;
+  const mend = `Start Temporal, or set TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (currently ${address}, ${namespace}).`;
   const ask = async (signal: AbortSignal) => {
     const { connection, close } = await connectClient(settings, 5_000);
     // A call that hangs past the time limit would keep the connection open and the process alive.
@@ -53,7 +53,7 @@ export function checkTemporalService(settings: Settings): Promise<readonly Findi
         checkWorkers(name, await service.describeTaskQueue({ namespace, taskQueue: { name }, taskQueueType })),
       );
       return [
-        ok('Temporal', `${address} answers, namespace ${namespace}`),
+        ok('Temporal', `${address} is reachable, namespace ${namespace}`),
         describeSearchAttributes(namespace, attributes),
         ...(await Promise.all(workers)),
       ];
@@ -65,14 +65,14 @@ export function checkTemporalService(settings: Settings): Promise<readonly Findi
     ask(signal).catch((error: unknown) => {
       const denial = findDenialMessage(error);
       if (denial === null) throw error;
-      return [fail('Temporal', `${address} does not allow it (${denial})`, denialAdvice)];
+      return [fail('Temporal', `${address} denied access (${denial})`, denialAdvice)];
     }),
   );
 }
 
 function describeSearchAttributes(namespace: string, { missing, isOperatorDenied }: SearchAttributeCheck): Finding {
   const check = 'search attributes';
-  if (missing.length === 0) return ok(check, 'all there');
+  if (missing.length === 0) return ok(check, 'all registered');
   const found = `missing: ${missing.map(({ name }) => name).join(', ')}`;
   if (!isOperatorDenied) return warn(check, found, 'A worker adds them when it starts.');
   return fail(check, `${found}; workers cannot create them and will not start`, explainCreation(namespace, missing));
@@ -83,7 +83,8 @@ type Polled = Pick<proto.temporal.api.workflowservice.v1.IDescribeTaskQueueRespo
 /** A versioned worker receives new recoveries only if its version is the current one. */
 export function checkWorkers(taskQueue: string, { pollers, versioningInfo }: Polled): Finding {
   const count = pollers?.length ?? 0;
-  if (count === 0) return fail('worker', `nobody polls the task queue ${taskQueue}`, 'Start one: rekindle worker');
+  if (count === 0)
+    return fail('worker', `no worker is polling the task queue ${taskQueue}`, 'Start one: rekindle worker');
   const current = versioningInfo?.currentDeploymentVersion ?? null;
   const versions = (pollers ?? []).map(({ deploymentOptions }) =>
     deploymentOptions?.workerVersioningMode === WorkerVersioningMode.WORKER_VERSIONING_MODE_VERSIONED
@@ -93,7 +94,7 @@ export function checkWorkers(taskQueue: string, { pollers, versioningInfo }: Pol
   const isCurrent = (version: (typeof versions)[number]) =>
     version?.deploymentName === current?.deploymentName && version?.buildId === current?.buildId;
   if (versions.some(isCurrent)) return ok('worker', `${count} polling the task queue ${taskQueue}`);
-  const wanted = current === null ? 'there is none' : `${current.deploymentName} ${current.buildId}`;
+  const wanted = current === null ? 'not set' : `${current.deploymentName} ${current.buildId}`;
   const first = versions.find((version) => version !== null);
   return fail(
     'worker',

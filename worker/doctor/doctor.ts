@@ -38,7 +38,7 @@ async function runChecks(): Promise<readonly Finding[]> {
     settings = loadSettings();
   } catch (error) {
     if (!(error instanceof ConfigError || error instanceof EnvironmentError)) throw error;
-    const mend = 'Correct it; `rekindle config check` shows the inventory alone.';
+    const mend = 'Fix the error, then validate the inventory with `rekindle config check`.';
     return [node, fail('inventory', error.message, mend)];
   }
   const { inventory, environment } = settings;
@@ -87,7 +87,7 @@ function checkCodecKeys(file: string | null): Finding {
   if (file === null) {
     return warn(
       'codec keys',
-      'none: Temporal stores inputs and results readable, and recoveries save no checkpoints',
+      'none: Temporal stores inputs and results unencrypted, and recoveries save no checkpoints',
       'Set codec.keyFile or REKINDLE_CODEC_KEYS.',
     );
   }

@@ -22,7 +22,7 @@ export async function runCheck(check: string, mend: string, run: (signal: AbortS
   // Many concurrent requests listen on this signal, which is not a leak.
   setMaxListeners(0, signal);
   const late = new Promise<readonly Finding[]>((resolve) => {
-    signal.addEventListener('abort', () => resolve([fail(check, `no answer within ${limitMs / 1000} s`, mend)]), {
+    signal.addEventListener('abort', () => resolve([fail(check, `no response within ${limitMs / 1000} s`, mend)]), {
       once: true,
     });
   });

@@ -42,7 +42,7 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
   ensureStateFormat(folder);
   const release = await lockDirectory(folder);
   if (release === null) {
-    const message = `another \`rekindle run\` is at work for ${environment.inventoryPath}: wait for its end, or use a Temporal server for several at once`;
+    const message = `another \`rekindle run\` is using ${environment.inventoryPath}: wait for it to finish, or use a Temporal service for concurrent recoveries`;
     throw new RekindleError('precondition-unmet', message);
   }
   const logger = createLogger(environment.logLevel, join(folder, 'worker.log'));

@@ -18,13 +18,13 @@ export async function findTemporalCli(cacheFolder: string, report: (line: string
     ...filesIn(fetched),
   ];
   for (const program of known) if (await isUsable(program)) return program;
-  report('Temporal’s development server is not on this machine: fetching it, once');
+  report('downloading Temporal’s development server (first run only)');
   mkdirSync(fetched, { recursive: true });
   const failure = await fetchInto(fetched);
   for (const program of filesIn(fetched)) if (await isUsable(program)) return program;
   const message =
-    `Temporal’s development server is neither on PATH nor in ${cacheFolder}, and could not be fetched (${failure ?? 'it does not run here'}). ` +
-    'Install the command line of Temporal: https://docs.temporal.io/cli';
+    `Temporal’s development server is neither on PATH nor in ${cacheFolder}, and could not be downloaded (${failure ?? 'it does not run on this machine'}). ` +
+    'Install the Temporal CLI: https://docs.temporal.io/cli';
   throw new RekindleError('precondition-unmet', message);
 }
 

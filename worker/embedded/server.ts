@@ -53,7 +53,7 @@ export async function startServer(program: string, folder: string): Promise<Embe
       const last = readFileSync(logFile, 'utf8').trimEnd().split('\n').at(-1) ?? '';
       throw new RekindleError(
         'precondition-unmet',
-        `Temporal’s development server does not start: ${last} (${logFile})`,
+        `Temporal’s development server failed to start: ${last} (${logFile})`,
       );
     }
     await sleep(100);
@@ -85,7 +85,7 @@ async function waitForPreviousServer(portFile: string): Promise<void> {
   }
   for (const limit = Date.now() + previousExitLimitMs; await isListening(port); await sleep(50)) {
     if (Date.now() < limit) continue;
-    const message = `something listens on port ${port}, as the Temporal of the last \`rekindle run\` did: end it, or remove ${portFile} if it is another program`;
+    const message = `port ${port}, used by the previous \`rekindle run\`, is still in use: stop that Temporal server, or delete ${portFile} if another program has the port`;
     throw new RekindleError('precondition-unmet', message);
   }
 }

@@ -15,7 +15,7 @@ export function authenticityInterceptor(hasKeys: boolean): ActivityInterceptorsF
   return ({ info: { activityType, workflowExecution } }) => {
     const refusal = (because: string) => {
       const of = `${activityType} of ${workflowExecution?.workflowId ?? 'no workflow'}`;
-      return new RekindleError('codec-payload-foreign', `${of} was refused: its input cannot be trusted, ${because}`);
+      return new RekindleError('codec-payload-foreign', `${of} was refused: its input cannot be trusted: ${because}`);
     };
     return {
       inbound: {

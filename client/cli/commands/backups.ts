@@ -24,13 +24,13 @@ interface BackupsOptions extends OutputOptions {
 export function backupsCommand(): Command {
   return new Command('backups')
     .description(
-      'Have a worker list what there is to restore from, newest first: backups of Velero, its copies of files, VolumeSnapshots, and snapshots of EBS by ' +
-        'whoever made them. It says where each lies, whether it can be used and whether it was ever restored from, and names the claims that have no usable ' +
-        'copy, or none outside of the region of the cluster.',
+      'List restore points, newest first: Velero backups, file-system backups, VolumeSnapshots and EBS snapshots. ' +
+        'Shows the location of each, whether it is usable and when it was last restored. Also lists PVCs with no usable ' +
+        'backup, or none outside the cluster’s region. Requires a worker.',
     )
-    .option('-c, --cluster <name>', 'of this cluster only; default: all of the inventory')
-    .option('-n, --namespace <name>', 'of this namespace only, which may be gone')
-    .option('--claim <name>', 'of this PersistentVolumeClaim only; needs --namespace, or is written as namespace/claim')
+    .option('-c, --cluster <name>', 'Only this cluster (default: all clusters)')
+    .option('-n, --namespace <name>', 'Only this namespace, even if it was deleted')
+    .option('--claim <name>', 'Only this PVC: <name> with --namespace, or <namespace>/<name>')
     .addOption(outputOption())
     .action(show);
 }
@@ -59,7 +59,7 @@ function parseScope({
 }: Pick<BackupsOptions, 'namespace' | 'claim'>): Omit<BackupsRequest, 'cluster'> {
   const [within, name] = claim?.includes('/') === true ? claim.split('/') : [namespace, claim];
   if (name !== undefined && within === undefined) {
-    throw new UsageError('--claim: name its namespace with --namespace, or write it as namespace/claim.');
+    throw new UsageError('--claim requires --namespace, or the form <namespace>/<name>.');
   }
   if (namespace !== undefined && within !== namespace) {
     throw new UsageError(`--claim: ${claim} is not in the namespace ${namespace}.`);

@@ -14,14 +14,16 @@ interface CodecServerCommandOptions {
 
 export function codecServerCommand(): Command {
   return new Command('codec-server')
-    .description('Serve Temporal’s remote codec protocol to the UI, behind a token or a login.')
-    .requiredOption('--token-file <file>', 'file of mode 0600 that holds the token (at least 128 bits)')
-    .option('--ui-origin <url...>', 'origin of the Temporal UI; default REKINDLE_UI_URL', [])
-    .option('--host <address>', 'where to listen', '127.0.0.1')
-    .option('--name <host...>', 'host names of this server, where others can reach it; not that of the Temporal UI', [])
-    .option('--port <number>', 'port, 0 for a free one', portNumber, 8081)
-    .option('--tls-cert <file>', 'serve TLS with this certificate')
-    .option('--tls-key <file>', 'and this key')
+    .description(
+      'Serve Temporal’s remote codec protocol, so that authenticated users of the Temporal UI can read encrypted payloads.',
+    )
+    .requiredOption('--token-file <file>', 'File with the access token (at least 128 bits, mode 0600)')
+    .option('--ui-origin <url...>', 'Origin of the Temporal UI (default: REKINDLE_UI_URL)', [])
+    .option('--host <address>', 'Address to listen on', '127.0.0.1')
+    .option('--name <host...>', 'Public host names of this server; they must differ from the Temporal UI’s', [])
+    .option('--port <number>', 'Port to listen on; 0 picks a free port', portNumber, 8081)
+    .option('--tls-cert <file>', 'TLS certificate')
+    .option('--tls-key <file>', 'TLS private key')
     .action(serve);
 }
 
@@ -33,10 +35,10 @@ async function serve(options: CodecServerCommandOptions): Promise<void> {
   const uiOrigins =
     options.uiOrigin.length > 0 ? options.uiOrigin : environment.uiUrl === null ? [] : [environment.uiUrl];
   if (uiOrigins.length === 0)
-    throw new UsageError('--ui-origin: give the address of the Temporal UI, or set REKINDLE_UI_URL.');
+    throw new UsageError('--ui-origin is required: pass the URL of the Temporal UI, or set REKINDLE_UI_URL.');
   const { tlsCert: certFile, tlsKey: keyFile, tokenFile, host, name: names, port } = options;
   if ((certFile === undefined) !== (keyFile === undefined))
-    throw new UsageError('--tls-cert and --tls-key go together.');
+    throw new UsageError('--tls-cert and --tls-key must be used together.');
   const tls = certFile === undefined || keyFile === undefined ? {} : { tls: { certFile, keyFile } };
   const { startCodecServer } = await import('../../../server/codec/server.ts');
   const server = await startCodecServer({ keyFile: codecKeyFile, tokenFile, uiOrigins, host, names, port, ...tls });

@@ -11,8 +11,8 @@ import { type OutputOptions, outputOption, printJson, printText, printWarning } 
 
 export function configCommand(): Command {
   const check = new Command('check')
-    .summary('check the inventory and say what it holds')
-    .argument('[file]', 'default: REKINDLE_CONFIG, else rekindle.yaml')
+    .summary('Validate the inventory and list its clusters')
+    .argument('[file]', 'Inventory file (default: REKINDLE_CONFIG, else rekindle.yaml)')
     .addOption(outputOption())
     .action((file: string | undefined, { output }: OutputOptions) => {
       const path = file ?? readEnvironment().inventoryPath;

@@ -6,7 +6,9 @@ import { renderFindings } from '../render/readiness.ts';
 
 export function doctorCommand(): Command {
   return new Command('doctor')
-    .description('Look at everything a recovery needs; changes nothing. Exits 1 when something must be fixed.')
+    .description(
+      'Check the configuration, connections and permissions that recoveries need. Read-only. Exits 1 if a check fails.',
+    )
     .addOption(outputOption())
     .action(async ({ output }: OutputOptions) => {
       const { runDoctor } = await import('../../../worker/doctor/doctor.ts');

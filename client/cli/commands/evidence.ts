@@ -6,6 +6,7 @@ import type { Schedule } from '../../../config/schema.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import { ClientError } from '../../recoveries/client-error.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import { buildEvidence, type CollectedRun, type Evidence } from '../../reports/evidence.ts';
@@ -27,17 +28,17 @@ interface EvidenceOptions {
 export function evidenceCommand(): Command {
   return new Command('evidence')
     .description(
-      'Write a folder with evidence.json, index.html and the report of each recovery that started in the period. Reports are read from the ' +
+      'Write evidence.json, index.html and the report of each recovery that started in the period. Reports are read from the ' +
         'artefact bucket, so the evidence also covers runs that Temporal has deleted.',
     )
-    .requiredOption('-c, --cluster <name>', 'cluster of the inventory')
-    .requiredOption('--from <date>', 'first day, such as 2026-10-01 (UTC)', parseDay)
-    .requiredOption('--to <date>', 'last day, such as 2026-12-31 (UTC)', parseDay)
-    .requiredOption('--output <folder>', 'where to write; it must be empty or not there')
-    .addOption(new Option('-o <format>', 'what to print').choices(['text', 'json']).default('text'))
+    .requiredOption('-c, --cluster <name>', 'Cluster name in the inventory')
+    .requiredOption('--from <date>', 'First day (UTC), such as 2026-10-01', parseDay)
+    .requiredOption('--to <date>', 'Last day (UTC), such as 2026-12-31', parseDay)
+    .requiredOption('--output <folder>', 'New or empty output directory')
+    .addOption(new Option('-o <format>', 'Output format').choices(['text', 'json']).default('text'))
     .action(async ({ cluster, from, to, output, o: format }: EvidenceOptions) => {
       const end = new Date(to.getTime() + 86_400_000);
-      if (end <= from) throw new UsageError('--to lies before --from: nothing could be in between. Exchange them.');
+      if (end <= from) throw new UsageError('--to is before --from. Swap the dates.');
       await requireEmptyDirectory(output);
       const settings = loadSettings();
       const known = ownValue(settings.inventory.clusters, cluster);
@@ -105,8 +106,8 @@ async function collect(
 
 function summary({ runs, drillsByQuarter, complete }: Evidence, folder: string): string {
   const gaps = drillsByQuarter.filter(({ recovered }) => recovered === 0).map(({ quarter }) => quarter);
-  const drills = gaps.length === 0 ? 'a drill recovered in every quarter' : `no drill recovered in ${gaps.join(', ')}`;
-  return `${join(folder, 'index.html')}: ${runs.length} recoveries; ${drills}${complete ? '' : '; see the warnings'}`;
+  const drills = gaps.length === 0 ? 'a drill passed in every quarter' : `no drill passed in ${gaps.join(', ')}`;
+  return `${join(folder, 'index.html')}: ${plural(runs.length, 'recovery', 'recoveries')}; ${drills}${complete ? '' : '; see the warnings'}`;
 }
 
 function formatSchedule(schedule: Schedule | undefined): string | null {
@@ -119,15 +120,15 @@ function formatSchedule(schedule: Schedule | undefined): string | null {
 async function requireEmptyDirectory(folder: string): Promise<void> {
   const there = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
-    throw new UsageError(`--output: ${error.message}. Name a folder.`);
+    throw new UsageError(`--output: ${error.message}. Pass a directory.`);
   });
-  if (there.length > 0) throw new UsageError(`--output: ${folder} is not empty. Name a folder that is, or a new one.`);
+  if (there.length > 0) throw new UsageError(`--output: ${folder} is not empty. Pass a new or empty directory.`);
 }
 
 function parseDay(text: string): Date {
   const date = new Date(`${text}T00:00:00Z`);
   if (!/^\d{4}-\d\d-\d\d$/.test(text) || Number.isNaN(date.getTime()) || !date.toISOString().startsWith(text)) {
-    throw new InvalidArgumentError('expected a day such as 2026-10-01');
+    throw new InvalidArgumentError('expected a date such as 2026-10-01');
   }
   return date;
 }

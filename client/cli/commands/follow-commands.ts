@@ -4,7 +4,7 @@ import { failureOf } from '../../recoveries/failure-of.ts';
 import type { HistorySource } from '../../recoveries/recovery-source.ts';
 import { withHistory, withRecoveries } from '../backend.ts';
 import { watchAll } from '../follow.ts';
-import { deadlineOf, timeoutOption } from '../options.ts';
+import { deadlineOf, exitCodeHelp, timeoutOption } from '../options.ts';
 import { createScreen, exitCode, followToEnd } from '../outcome.ts';
 import {
   type OutputOptions,
@@ -24,14 +24,13 @@ interface RunOptions extends OutputOptions {
   readonly run?: string;
 }
 
-export const workflowArgument = ['<workflow>', 'workflow id, as `rekindle list` shows it'] as const;
+export const workflowArgument = ['<workflow>', 'Workflow id from `rekindle list`'] as const;
 
 export function runOption(): Option {
-  const help =
-    'which recovery, where a workflow id has had several: a runId of `rekindle list -o json` (default: the last)';
+  const help = 'A runId from `rekindle list -o json` (default: the latest run)';
   return new Option('--run <run id>', help).argParser((given: string) => {
     if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(given)) {
-      throw new InvalidArgumentError('Expected a runId, as `rekindle list -o json` names it.');
+      throw new InvalidArgumentError('Expected a runId from `rekindle list -o json`.');
     }
     return given;
   });
@@ -39,7 +38,7 @@ export function runOption(): Option {
 
 export function showCommand(): Command {
   return new Command('show')
-    .description('Show a recovery as it is now. Once it is over, exits by its result, as `rekindle watch` does.')
+    .description('Show the current state of a recovery. If it has ended, the exit code is that of `rekindle watch`.')
     .argument(...workflowArgument)
     .addOption(runOption())
     .addOption(outputOption())
@@ -49,8 +48,8 @@ export function showCommand(): Command {
 export function watchCommand(): Command {
   return new Command('watch')
     .description(
-      'Follow a recovery to its end; without an id, show all that are under way: redrawn on a terminal, one line for each change elsewhere. Ctrl-C stops the watching, not ' +
-        'the recovery.\n\nExits 0 when recovered (or planned, or nothing to do), 2 refused, 3 partial, 4 cancelled, 1 failed.',
+      'Follow a recovery until it ends. Without an id, show all running recoveries. Ctrl-C stops watching and does not affect ' +
+        `the recovery.\n\n${exitCodeHelp}`,
     )
     .argument('[workflow]', workflowArgument[1])
     .addOption(runOption())
@@ -65,7 +64,7 @@ export function watchCommand(): Command {
           return followToEnd(finished ? history : recoveries, workflowId, options, options.run, { deadline });
         }
         if (options.output === 'json')
-          throw new UsageError('-o json: name the recovery; `rekindle list -o json` lists all.');
+          throw new UsageError('-o json requires a workflow id. To list all recoveries, use `rekindle list -o json`.');
         return watchAll(recoveries, createScreen(process.stdout), deadline);
       }),
     );
@@ -76,7 +75,7 @@ async function show(recoveries: HistorySource, workflowId: string, { output, run
   const progress = await recoveries.progress(workflowId, run).catch((error: unknown) => {
     // A partial answer from Temporal helps a person. A tool needs the full answer or an error.
     if (output === 'json' || !(error instanceof ClientError && error.code === 'no-worker')) throw error;
-    const ended = 'no worker answers, and only a worker knows more than Temporal itself. Start one: rekindle worker';
+    const ended = 'no worker is responding, so only Temporal’s summary is available. Start one: rekindle worker';
     printStderr(printable(`rekindle: ${listed.status === 'running' ? error.message : ended}`));
     return null;
   });

@@ -7,6 +7,7 @@ import { readKeyFile } from '../../../config/keys/key-file.ts';
 import type { Inventory } from '../../../config/schema.ts';
 import { loadSettings } from '../../../config/settings.ts';
 import * as names from '../../../contracts/names.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Archive, ArchiveAddress, ListedArchive } from '../../../worker/host-files/archive.ts';
 import type { BucketOptions } from '../../../worker/host-files/main.ts';
 import { selectClusters } from '../../readiness/readiness.ts';
@@ -34,20 +35,17 @@ export function hostFilesCommand(): Command {
       .description('List the archives, newest first. Needs no codec keys.')
       .option(
         '--bucket <name>',
-        'the artefact bucket; default: those of the inventory',
+        'Artefact bucket (default: the buckets in the inventory)',
         parseName('--bucket', names.bucket),
       )
-      .option('-c, --cluster <name>', 'only this cluster', parseName('--cluster', names.label))
+      .option('-c, --cluster <name>', 'Only this cluster', parseName('--cluster', names.label))
       .action(list),
     new Command('show').description('List the files in an archive.').argument('<uri>', uriFormat).action(show),
     new Command('extract')
       .description('Write the files of an archive into a directory. Never overwrites a file.')
       .argument('<uri>', uriFormat)
-      .requiredOption('--to <directory>', 'a new or empty directory')
-      .option(
-        '--allow-unencrypted',
-        'also extract an archive that was saved without codec keys and is not authenticated',
-      )
+      .requiredOption('--to <directory>', 'New or empty output directory')
+      .option('--allow-unencrypted', 'Allow an archive that was saved without codec keys and is not authenticated')
       .action(extract),
   ];
   const command = new Command('host-files').description(
@@ -59,10 +57,10 @@ export function hostFilesCommand(): Command {
       subcommand
         .option(
           '--region <name>',
-          'AWS region of the bucket; default: the inventory, AWS_REGION or the AWS profile',
+          'AWS region of the bucket (default: the inventory, AWS_REGION or the AWS profile)',
           parseName('--region', names.region),
         )
-        .option('--path-style', 'use path-style URLs, for S3-compatible stores')
+        .option('--path-style', 'Use path-style URLs, for S3-compatible stores')
         .addOption(outputOption()),
     );
   }
@@ -146,7 +144,7 @@ async function extract(uri: string, options: ExtractOptions): Promise<void> {
   const directory = resolve(options.to);
   extractFiles(archive.files, directory);
   if (options.output === 'json') printJson({ ...summarize(archive), directory });
-  else printText(printable(`Extracted ${archive.files.length} files of ${archive.host} into ${directory}.`));
+  else printText(printable(`Extracted ${plural(archive.files.length, 'file')} of ${archive.host} into ${directory}.`));
 }
 
 /** Everything but the content of the files. */

@@ -26,8 +26,8 @@ interface InitOptions {
 
 const introduction = [
   'Written by `rekindle init` from the cluster and the AWS account. Add the fields that cannot be discovered: criticalNamespaces, targets,',
-  'contacts, consistencyChecks, and a bucket for snapshots of etcd (buckets.etcd). rekindle.example.yaml of the package shows them all.',
-  'A cluster without control-plane nodes is written as `eks`. If you run its etcd yourself, make it `self-managed` and name the hosts.',
+  'contacts, consistencyChecks and buckets.etcd. See config/rekindle.example.yaml in the package.',
+  'A cluster without control-plane nodes is written as `eks`. If you run its etcd, change it to `self-managed` and list the hosts.',
 ];
 
 const bucketHelp = 'Existing S3 bucket for saved definitions and reports';
@@ -36,10 +36,10 @@ const parseBucket = parseName('--bucket', bucketName);
 export function initCommand(): Command {
   return new Command('init')
     .description(
-      'Write a first inventory from the kubeconfig or from EKS: clusters, control-plane hosts, node groups, Velero. Then look at ' +
-        'what is missing, as `rekindle doctor` does. Reads only; an inventory that is there is never replaced.',
+      'Discover clusters, control-plane hosts, node groups and Velero from EKS or the kubeconfig, write an inventory, and run ' +
+        '`rekindle doctor`. Changes nothing in the cluster or AWS, and never overwrites an inventory.',
     )
-    .option('--context <name...>', 'contexts of the kubeconfig; default: the only one, or you are asked')
+    .option('--context <name...>', 'Kubeconfig contexts (default: the only context, else prompt)')
     .addOption(
       new Option('--eks <name...>', 'Names of EKS clusters. Needs AWS credentials and no kubeconfig')
         .argParser((name, previous: readonly string[] = []) => [...previous, parseName('--eks', eksClusterName)(name)])
@@ -47,10 +47,10 @@ export function initCommand(): Command {
     )
     .option('--role-arn <arn>', 'With --eks: IAM role to assume for these clusters', parseName('--role-arn', roleArn))
     .option('--external-id <id>', 'External ID that the role requires', parseName('--external-id', externalId))
-    .option('--bucket <name>', `${bucketHelp}; without it you are asked`, parseBucket)
+    .option('--bucket <name>', `${bucketHelp} (default: prompt)`, parseBucket)
     .option(
       '--region <name>',
-      'AWS region, for --eks or for nodes without the label topology.kubernetes.io/region; default: AWS_REGION or the AWS profile',
+      'AWS region, for --eks or for nodes without the label topology.kubernetes.io/region (default: AWS_REGION or the AWS profile)',
       parseName('--region', region),
     )
     .action(init);
@@ -62,7 +62,7 @@ async function init(options: InitOptions): Promise<void> {
     throw new UsageError('--external-id requires --role-arn.');
   const { inventoryPath } = readEnvironment();
   if (existsSync(inventoryPath))
-    throw new UsageError(`${inventoryPath} is there already: rekindle doctor looks at it.`);
+    throw new UsageError(`${inventoryPath} already exists. To check it, run \`rekindle doctor\`.`);
   const found = options.eks === undefined ? await discoverContexts(options) : await discoverEks(options.eks, options);
   writeInventory(inventoryPath, Object.fromEntries([...found].map(([name, { entry }]) => [name, entry])));
   const notes = [...found].flatMap(([name, { notes }]) => notes.map((note) => `  ${name}: ${printable(note)}\n`));
@@ -126,14 +126,18 @@ interface Contexts {
 
 async function chooseContexts({ names, current }: Contexts): Promise<readonly string[]> {
   if (names.length === 1) return names;
-  const reply = await promptForOption('--context', `Contexts, of ${names.join(', ')}`, current ?? undefined);
+  const reply = await promptForOption(
+    '--context',
+    `Contexts to use (available: ${names.join(', ')})`,
+    current ?? undefined,
+  );
   return reply.split(/[\s,]+/).filter((name) => name !== '');
 }
 
 async function promptForOption(option: string, words: string, otherwise?: string): Promise<string> {
   const reply = await promptLine(`${words}${otherwise === undefined ? '' : ` [${otherwise}]`}: `);
   const answer = reply === '' ? otherwise : (reply ?? undefined);
-  if (answer === undefined) throw new UsageError(`${option}: this cannot be found out; give it (${words}).`);
+  if (answer === undefined) throw new UsageError(`${option} is required: ${words}.`);
   return answer;
 }
 

@@ -17,11 +17,11 @@ interface ListOptions extends OutputOptions {
 
 export function listCommand(): Command {
   return new Command('list')
-    .option('-c, --cluster <name>', 'of this cluster only')
-    .option('-s, --scenario <slug>', 'of this scenario only')
-    .option('--running', 'only those that are not over')
-    .option('--history', 'also list older runs from their reports in the artefact bucket')
-    .option('-n, --limit <count>', 'at most so many', parsePositiveInteger, 50)
+    .option('-c, --cluster <name>', 'Only this cluster')
+    .option('-s, --scenario <slug>', 'Only this scenario')
+    .option('--running', 'Only running recoveries')
+    .option('--history', 'Include older runs from the reports in the artefact bucket')
+    .option('-n, --limit <count>', 'Maximum number of results', parsePositiveInteger, 50)
     .addOption(outputOption())
     .action(async ({ output, history, ...filter }: ListOptions) => {
       const found = await (history === true
@@ -66,6 +66,6 @@ async function listHistory(filter: ListFilter): Promise<readonly ListedRecovery[
 
 export function parsePositiveInteger(text: string): number {
   const value = Number(text);
-  if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('expected a whole number from 1');
+  if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('expected a positive integer');
   return value;
 }

@@ -26,12 +26,12 @@ interface ReadinessOptions extends OutputOptions {
 export function readinessCommand(): Command {
   return new Command('readiness')
     .description(
-      'Have a worker look at whether etcd, the critical namespaces and their claims could be recovered now, how old the copies are, and when that was ' +
-        'last proved. It plans, and recovers nothing.\n\nExits 0 when ready, 2 when something cannot be recovered or could not be asked, 3 when something is ' +
-        'late, unproved, or recoverable only with problems, 1 when nobody could look.',
+      'Check whether etcd, the critical namespaces and their PVCs can be recovered now, how old their backups are, and when a restore was ' +
+        'last verified. Runs dry runs on a worker and changes nothing.\n\nExit codes: 0 ready, 2 not recoverable or not checked, 3 backups are ' +
+        'late, unverified or have problems, 1 the check could not run.',
     )
-    .option('-c, --cluster <name>', 'of this cluster only; default: all of the inventory')
-    .option('--page <file>', 'write it as an HTML page as well, in place of an older one')
+    .option('-c, --cluster <name>', 'Only this cluster (default: all clusters)')
+    .option('--page <file>', 'Also write the result to this HTML file, overwriting it')
     .addOption(outputOption())
     .action(show);
 }
@@ -49,7 +49,7 @@ async function show({ cluster, output, page }: ReadinessOptions): Promise<void> 
     const readiness = worst(found.map((one) => one.readiness));
     if (page !== undefined) {
       await writeFile(page, readinessPage(found)).catch((error: Error) => {
-        throw new UsageError(`--page: ${error.message}. Name a file that you may write.`);
+        throw new UsageError(`--page: ${error.message}. Pass a writable path.`);
       });
       printStderr(printable(`page written to ${page}`));
     }

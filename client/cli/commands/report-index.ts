@@ -2,6 +2,7 @@ import { mkdir, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { plural } from '../../../lib/text.ts';
 import { eachReport } from '../../recoveries/each-report.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import type { HistorySource } from '../../recoveries/recovery-source.ts';
@@ -22,17 +23,17 @@ interface IndexOptions {
 
 export function reportIndexCommand(): Command {
   return new Command('index')
-    .summary('a page of several recoveries, with a page for each')
+    .summary('Export an HTML index of recent recoveries and their reports')
     .description(
-      'Write index.html of the last recoveries of a cluster, and beside it the report of each: result, duration, data loss, and ' +
-        'the share of success by scenario.',
+      'Write the reports of a cluster’s recent recoveries, and an index.html with the result, duration and data loss of each and ' +
+        'the success rate per scenario.',
     )
-    .requiredOption('-c, --cluster <name>', 'whose recoveries')
-    .option('-o, --output <folder>', 'where to write, and must be given; made if it is not there')
-    .option('-n, --limit <count>', 'at most so many', parsePositiveInteger, 50)
+    .requiredOption('-c, --cluster <name>', 'Cluster name in the inventory')
+    .option('-o, --output <folder>', 'Output directory, created if missing (required)')
+    .option('-n, --limit <count>', 'Maximum number of recoveries', parsePositiveInteger, 50)
     .action(async ({ cluster, limit }: IndexOptions, command: Command) => {
       const output = getSubcommandOutput(command);
-      if (output === undefined) throw new UsageError('--output is missing: name the folder to write to.');
+      if (output === undefined) throw new UsageError('--output is required: pass the output directory.');
       await withHistory(async (history) => {
         const index = join(output, 'index.html');
         await mkdir(output, { recursive: true });
@@ -43,7 +44,9 @@ export function reportIndexCommand(): Command {
         const head = { cluster, madeAt: new Date().toISOString(), cutAt: more ? limit : null, problems };
         await writeFile(index, indexPage(head, runs));
         printText(
-          printable(`${index}: ${runs.length} recoveries, ${runs.filter(({ page }) => page !== null).length} reports`),
+          printable(
+            `${index}: ${plural(runs.length, 'recovery', 'recoveries')}, ${plural(runs.filter(({ page }) => page !== null).length, 'report')}`,
+          ),
         );
       });
     });
@@ -66,7 +69,7 @@ async function withReports(
     return report;
   };
   const warnOfMissing = ({ workflowId }: ListedRecovery, { message }: Error) =>
-    printStderr(printable(`rekindle: without the report of ${workflowId}: ${message}`));
+    printStderr(printable(`rekindle: the report of ${workflowId} is unavailable: ${message}`));
   for await (const { listed: recovery, report } of eachReport(listed, getReport, warnOfMissing)) {
     // The id comes from Temporal and becomes a file name.
     const page = report !== null && /^[0-9a-f-]{36}$/.test(recovery.runId) ? `${recovery.runId}.html` : null;
@@ -81,7 +84,7 @@ async function withReports(
 async function refuseForeignIndex(file: string): Promise<void> {
   const opened = await open(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
-    throw new UsageError(`cannot write there: ${error.message}. Name a folder of your own.`);
+    throw new UsageError(`--output: ${error.message}. Pass a writable directory.`);
   });
   if (opened === null) return;
   try {
@@ -90,5 +93,5 @@ async function refuseForeignIndex(file: string): Promise<void> {
   } finally {
     await opened.close();
   }
-  throw new UsageError(`${file} is there and was not written by Rekindle; nothing was changed. Name another folder.`);
+  throw new UsageError(`${file} exists and was not written by Rekindle; nothing was changed. Pass another directory.`);
 }

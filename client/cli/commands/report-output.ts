@@ -28,7 +28,7 @@ export function parseReportOutput(given: readonly string[] = []): ReportOutput {
   if (file === null) return { format: format ?? 'text', file };
   const chosen = format ?? formatOf(file);
   if (chosen === null) {
-    const message = `--output: got ${JSON.stringify(file)}, allowed are ${formats.join(', ')}, or a file that ends in .md, .json or .html.`;
+    const message = `--output: got ${JSON.stringify(file)}, expected ${formats.join(', ')}, or a file that ends in .md, .json or .html.`;
     throw new UsageError(message);
   }
   return { format: chosen, file };

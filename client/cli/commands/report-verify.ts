@@ -17,36 +17,34 @@ interface VerifyOptions {
 }
 
 const exits = { ours: 0, altered: 2, 'cannot-be-told': 3 } as const satisfies Record<ReportVerdict['verdict'], number>;
-const verdictLabels = { ours: 'ours', altered: 'ALTERED', 'cannot-be-told': 'cannot be verified' } as const;
+const verdictLabels = { ours: 'authentic', altered: 'ALTERED', 'cannot-be-told': 'cannot be verified' } as const;
 
 /** Far larger than any report. The file is read into memory. */
 const maxBytes = 64 * 1024 * 1024;
 
 export function reportVerifyCommand(): Command {
   return new Command('verify')
-    .summary('whether a stored report is ours or was altered')
+    .summary('Verify that a stored report is authentic')
     .description(
-      'Check the code of a report.json from the bucket with the codec keys. Exits 0 when it is ours, 2 altered, 3 cannot be verified.\n\n' +
-        'Of report.md, and of reports without a code of their own, S3 keeps the code beside the object:\n' +
+      'Verify the HMAC of a report.json with the codec keys. Exit codes: 0 authentic, 2 altered, 3 cannot be verified.\n\n' +
+        'For report.md, and for reports without an embedded HMAC, read the HMAC from the S3 object metadata:\n' +
         '  aws s3api head-object --bucket BUCKET --key KEY --query Metadata.mac --output text',
     )
-    .argument('<file>', 'report.json as it lies in the bucket')
-    .option('--mac <code>', 'the code that S3 keeps beside the object; needs --key')
-    .option('--public-key <file>', 'check the signature by this Ed25519 public key in PEM; needs no codec keys')
-    .option('--key <key>', 'key of the object in the bucket, such as reports/.../report.md')
+    .argument('<file>', 'report.json, exactly as downloaded from the bucket')
+    .option('--mac <code>', 'HMAC from the S3 object metadata; requires --key')
+    .option('--public-key <file>', 'Verify the signature with this Ed25519 public key (PEM) instead of the codec keys')
+    .option('--key <key>', 'S3 object key, such as reports/.../report.md')
     .addOption(outputOption())
     .action(async (file: string, { mac, key, publicKey }: VerifyOptions, command: Command) => {
       const output = getSubcommandOutput(command) ?? 'text';
       if (output !== 'text' && output !== 'json') {
-        throw new UsageError(`--output: got ${JSON.stringify(output)}, allowed are text and json.`);
+        throw new UsageError(`--output: got ${JSON.stringify(output)}, expected text or json.`);
       }
       if ((mac === undefined) !== (key === undefined)) {
-        throw new UsageError('--mac and --key belong together: the code holds for one place in the bucket. Give both.');
+        throw new UsageError('--mac and --key must be used together, because the HMAC covers the object key.');
       }
       if (publicKey !== undefined && mac !== undefined) {
-        throw new UsageError(
-          '--public-key checks the signature in the report, --mac a code beside it. Give one of them.',
-        );
+        throw new UsageError('--public-key and --mac cannot be combined. Pass one of them.');
       }
       const result = checkReportBytes(readReportBytes(file), (body) =>
         publicKey === undefined
@@ -74,6 +72,6 @@ function readReportBytes(file: string): Buffer {
     return readBytes(file, maxBytes);
   } catch (cause) {
     if (!(cause instanceof TextFileError)) throw cause;
-    throw new UsageError(`cannot read ${cause.message} Name a report.json that was copied from the bucket.`);
+    throw new UsageError(`cannot read ${cause.message} Pass a report.json that was downloaded from the bucket.`);
   }
 }

@@ -20,14 +20,14 @@ export function reportCommand(): Command {
   return new Command('report')
     .description(
       'Print the report of a recovery, or write it to a file. The report of a finished recovery is read from the artefact bucket and never changes.\n\n' +
-        'rekindle report <workflow> --output report.html writes one page that needs nothing else, to be read, sent or printed.',
+        'rekindle report <workflow> --output report.html writes a self-contained HTML page.',
     )
     .argument(...workflowArgument)
-    .addOption(new Option('--markdown', 'as Markdown, which is the default').conflicts('output'))
+    .addOption(new Option('--markdown', 'Print Markdown (the default)').conflicts('output'))
     .addOption(runOption())
     .option(
       '-o, --output <format or file>',
-      'text, json or html; or a file to write, whose ending (.md, .json, .html) says the format unless it is given as well',
+      'Format (text, json, html), or a file whose extension (.md, .json, .html) sets the format. May be repeated to set both',
       collectOutput,
     )
     .action(async (workflowId: string, { output, run }: ReportOptions) => {

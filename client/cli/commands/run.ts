@@ -7,6 +7,7 @@ import type { Slug } from '../../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import { leftRunning } from '../../../contracts/recovery/result.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { readPayload } from '../../../temporal/codec/tolerant-client.ts';
 import type { Embedded } from '../../../worker/embedded/main.ts';
 import type { StartableScenario } from '../../../workflows/scenarios/index.ts';
@@ -15,7 +16,7 @@ import { type ListedRecovery, toListedRecovery, visibilityQuery } from '../../re
 import { Steering } from '../../recoveries/steering.ts';
 import { openSession, type Session, withSession } from '../../session.ts';
 import { type FollowOutcome, follow } from '../follow.ts';
-import { type RecoveryOptions, readRecovery, recoveryCommand } from '../options.ts';
+import { exitCodeHelp, type RecoveryOptions, readRecovery, recoveryCommand } from '../options.ts';
 import { createScreen, describeNextStep, exitCode, removeServiceCommands, withRunCommands } from '../outcome.ts';
 import { printJson, printStderr, printText, UsageError } from '../output.ts';
 import { createPainter, type Painter } from '../painters.ts';
@@ -24,8 +25,8 @@ import { printable } from '../render/format.ts';
 import { renderResult } from '../render/progress.ts';
 
 const limits =
-  'Temporal and the worker run inside this command: on this machine alone, nobody else sees or steers the recovery, and it stands still ' +
-  'while the command does not run. The same command again goes on where it was.';
+  'Temporal and the worker run inside this command. The recovery is visible only on this machine and makes no progress ' +
+  'while the command is stopped. Run the same command again to resume.';
 
 /** The exit code that shells report for Ctrl-C. */
 const interruptedCode = 130;
@@ -33,9 +34,9 @@ const interruptedCode = 130;
 export function runCommand(): Command {
   return recoveryCommand('run')
     .description(
-      `Recover without a Temporal of your own. ${limits}\n\nFollows to the end, asks at the terminal where a person must agree, and prints the ` +
-        'report. Exits 0 when recovered (or planned, or nothing to do), 2 refused, 3 partial, 4 cancelled, 1 failed, 5 when it waits for a person ' +
-        'whom it cannot ask.',
+      `Run a recovery without a Temporal service. ${limits}\n\nPrompts for approvals and decisions, and prints the ` +
+        `report.\n\n${exitCodeHelp}` +
+        ' 5 means that an operator is needed and did not answer.',
     )
     .addOption(unfinishedOption())
     .action(run);
@@ -71,12 +72,14 @@ async function recover(
   const { runId } = before ?? (await recoveries.start(scenario, input));
   const since = before?.startedAt.toISOString();
   printStderr(
-    since === undefined ? `started ${workflowId}` : `${workflowId} goes on, begun ${since}, with its input of then`,
+    since === undefined
+      ? `started ${workflowId}`
+      : `resuming ${workflowId} with its original input (started ${formatTime(since)})`,
   );
   const interrupted = new AbortController();
   process.once('SIGINT', () => {
     printStderr(
-      '\nending once the running step has: a minute at most. Ctrl-C again ends at once, which harms nothing.',
+      '\nstopping after the current step, within a minute. Press Ctrl-C again to stop now; the recovery can still be resumed.',
     );
     process.once('SIGINT', () => process.exit(interruptedCode));
   });
@@ -123,7 +126,8 @@ async function recover(
   const result = withRunCommands(followed.result);
   process.exitCode = exitCode(result.status);
   if (json) return printJson({ workflowId, runId, result, report: await recoveries.report(workflowId) });
-  if (screen.size() === null) printText(renderResult(printable(result), screen.style).join('\n'));
+  const labelled = { slug: scenario.slug, plan: followed.last?.plan ?? null };
+  if (screen.size() === null) printText(renderResult(printable(result), screen.style, labelled).join('\n'));
   printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
 }
 
@@ -136,9 +140,9 @@ export function refuseHostScenario({ inventory }: Pick<Settings, 'inventory'>, s
   const { layers = ['control-plane'] } = input as { readonly layers?: readonly string[] };
   const controlPlane = slug === 'cluster-recovery' && layers.includes('control-plane');
   if (slug !== 'etcd-backup' && slug !== 'etcd-restore' && !controlPlane) return;
-  const otherwise = controlPlane ? ', or leave the control plane out: "layers": ["nodes", "data", "applications"]' : '';
+  const otherwise = controlPlane ? ', or exclude the control plane: "layers": ["nodes", "data", "applications"]' : '';
   throw new UsageError(
-    `${slug} acts on control-plane hosts through their agents, which \`rekindle run\` cannot reach: use a Temporal that they can${otherwise}.`,
+    `${slug} needs the agents on the control-plane hosts, which cannot connect to \`rekindle run\`. Use \`rekindle start\` with a Temporal service${otherwise}.`,
   );
 }
 
@@ -150,7 +154,9 @@ async function refuseIfRunningElsewhere(configured: Settings, workflowId: string
     const { status } = await session.recoveries.describe(workflowId).catch(() => ({ status: 'unknown' }));
     if (status !== 'running') return;
     const { address } = configured.inventory.temporal;
-    throw new UsageError(`${workflowId} runs in the Temporal at ${address}: follow it by rekindle watch ${workflowId}`);
+    throw new UsageError(
+      `${workflowId} is already running in Temporal at ${address}. Follow it: rekindle watch ${workflowId}`,
+    );
   } finally {
     await session.close();
   }
@@ -161,8 +167,8 @@ export interface UnfinishedOptions {
 }
 
 function unfinishedOption(): Option {
-  const what = 'what becomes of other recoveries that `run` began and did not end';
-  return new Option('--unfinished <what>', what).choices(['go-on', 'cancel']);
+  const what = 'Resume (go-on) or cancel other unfinished recoveries of `run`';
+  return new Option('--unfinished <action>', what).choices(['go-on', 'cancel']);
 }
 
 /**
@@ -180,12 +186,12 @@ export async function findUnfinishedRun(
     if (info.workflowId !== workflowId && !info.parentExecution) others.push(toListedRecovery(info));
   }
   if (others.length > 0 && unfinished === undefined) {
-    const named = others.map((one) => `  ${one.workflowId}, begun ${one.startedAt.toISOString()}`);
+    const named = others.map((one) => `  ${one.workflowId}, started ${formatTime(one.startedAt)}`);
     throw new UsageError(
       [
-        'these recoveries were begun by `rekindle run` and are not over; nothing was started:',
+        '`rekindle run` has other unfinished recoveries; nothing was started:',
         ...named,
-        'Say what becomes of them: --unfinished go-on, or --unfinished cancel, which takes back what may be taken back.',
+        'Pass --unfinished go-on to resume them, or --unfinished cancel to cancel them and roll back where possible.',
       ].join('\n'),
     );
   }

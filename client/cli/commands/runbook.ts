@@ -22,14 +22,14 @@ interface RunbookOptions {
 export function runbookCommand(): Command {
   return new Command('runbook')
     .description(
-      'Write the runbook of a cluster from the inventory: without --live and --store it asks neither Temporal nor a cluster. Without --output and --store its Markdown goes to ' +
+      'Generate the runbook of a cluster from the inventory. Only --live and --store need Temporal. Without --output or --store, prints Markdown to ' +
         'standard output.',
     )
-    .requiredOption('-c, --cluster <name>', 'cluster of the inventory')
-    .option('--output <folder>', 'write runbook-<cluster>.md and .html there, in place of older ones')
-    .option('--live', 'add what dry runs of the recoveries find now, if a worker answers')
-    .option('--store', 'have a worker store it beside the reports; exits 3 if the workers have another inventory')
-    .addOption(new Option('-o <format>', 'what to print').choices(['text', 'json']).default('text'))
+    .requiredOption('-c, --cluster <name>', 'Cluster name in the inventory')
+    .option('--output <folder>', 'Write runbook-<cluster>.md and .html to this directory, overwriting them')
+    .option('--live', 'Include the results of current dry runs, if a worker is available')
+    .option('--store', 'Store it in the artefact bucket; exits 3 if the workers use a different inventory')
+    .addOption(new Option('-o <format>', 'Output format').choices(['text', 'json']).default('text'))
     .action(write);
 }
 
@@ -38,7 +38,7 @@ const workers = () => import('../../runbook/through-workers.ts');
 async function write({ cluster, output, live, store, o: format }: RunbookOptions): Promise<void> {
   if (output === 'json' || output === 'text') {
     throw new UsageError(
-      `--output names a folder here. Write \`-o ${output}\` for the format, or \`--output ./${output}\` for the folder.`,
+      `--output takes a directory here. Use \`-o ${output}\` for the format, or \`--output ./${output}\` for a directory.`,
     );
   }
   const { inventoryPath } = readEnvironment();
@@ -88,7 +88,7 @@ function writeAtomically(folder: string, name: string, text: string): string {
     renameSync(part, file);
   } catch (cause) {
     throw new UsageError(
-      `--output: ${file} cannot be written (${(cause as Error).message}). Name a folder that you may write to.`,
+      `--output: ${file} cannot be written (${(cause as Error).message}). Pass a writable directory.`,
       { cause },
     );
   }

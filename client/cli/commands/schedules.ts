@@ -24,12 +24,12 @@ export function schedulesCommand(): Command {
 
 function applyCommand(): Command {
   return new Command('apply')
-    .summary('bring the schedules of the inventory to Temporal')
+    .summary('Apply the inventory’s schedules to Temporal')
     .description(
-      'Bring the schedules of the inventory to Temporal: what is missing is made, what differs is changed, what the inventory no ' +
-        'longer has is deleted if `schedules apply` made it. Doing it again changes nothing. A paused schedule stays paused.',
+      'Create and update Temporal Schedules to match the inventory, and delete schedules that this command created and the inventory no ' +
+        'longer has. Idempotent. A paused schedule stays paused.',
     )
-    .option('-c, --cluster <name>', 'of this cluster only')
+    .option('-c, --cluster <name>', 'Only this cluster')
     .addOption(outputOption())
     .action(({ cluster, output }: OutputOptions & { cluster?: string }) =>
       withSession(async ({ schedules, settings: { inventory } }) => {
@@ -46,7 +46,7 @@ function applyCommand(): Command {
           .map(formatScheduleWarning)
           .forEach(printWarning);
         if (output === 'json') printJson(changes);
-        else if (changes.length === 0) printText('no schedules in the inventory, and none of ours in Temporal');
+        else if (changes.length === 0) printText('no schedules in the inventory, and none to delete in Temporal');
         else printText(columns(changes.map(({ id, done }) => [done, id])).join('\n'));
       }),
     );
@@ -54,7 +54,7 @@ function applyCommand(): Command {
 
 function listCommand(): Command {
   return new Command('list')
-    .summary('every schedule of the inventory and of Temporal')
+    .summary('List the schedules in the inventory and in Temporal')
     .addOption(outputOption())
     .action(({ output }: OutputOptions) =>
       withSession(async ({ schedules, settings: { inventory } }) => {
@@ -67,7 +67,7 @@ function listCommand(): Command {
 }
 
 function pauseCommand(): Command {
-  return noteCommand('pause', 'start nothing until it is resumed').action((id: string, options: ActOptions) =>
+  return noteCommand('pause', 'Pause a schedule').action((id: string, options: ActOptions) =>
     withSession(async ({ schedules }) => {
       await schedules.pause(id, noteOf(options));
       answer(id, options, 'paused');
@@ -76,7 +76,7 @@ function pauseCommand(): Command {
 }
 
 function resumeCommand(): Command {
-  return noteCommand('resume', 'go on after a pause').action((id: string, options: ActOptions) =>
+  return noteCommand('resume', 'Resume a paused schedule').action((id: string, options: ActOptions) =>
     withSession(async ({ schedules }) => {
       await schedules.resume(id, noteOf(options));
       answer(id, options, 'resumed');
@@ -86,10 +86,10 @@ function resumeCommand(): Command {
 
 function triggerCommand(): Command {
   return new Command('trigger')
-    .summary('start a run of the schedule now')
-    .argument('<schedule>', '`<scenario>/<cluster>`, as `rekindle schedules list` shows it')
+    .summary('Start a run of a schedule now')
+    .argument('<schedule>', 'Schedule id: <scenario>/<cluster>')
     .addOption(
-      new Option('--overlap <policy>', 'when a run is under way: start nothing, or start after it')
+      new Option('--overlap <policy>', 'If a run is in progress: fail (skip), or start after it (buffer-one)')
         .choices(['skip', 'buffer-one'])
         .default('skip'),
     )
@@ -98,7 +98,7 @@ function triggerCommand(): Command {
       withSession(async ({ schedules }) => {
         const workflowId = await schedules.trigger(id, overlap);
         if (output === 'json') printJson({ schedule: id, workflowId });
-        else if (workflowId === null) printText(`${id}: not started yet; it starts after the run that is under way`);
+        else if (workflowId === null) printText(`${id}: not started yet; it starts after the current run`);
         else printText(`started ${workflowId}\nfollow it: rekindle watch ${workflowId}`);
       }),
     );
@@ -107,9 +107,9 @@ function triggerCommand(): Command {
 function noteCommand(name: string, summary: string): Command {
   return new Command(name)
     .summary(summary)
-    .argument('<schedule>', '`<scenario>/<cluster>`, as `rekindle schedules list` shows it')
-    .option('--actor <who>', 'who acts; default REKINDLE_ACTOR or user@host')
-    .option('--comment <text>', 'kept in the note of the schedule')
+    .argument('<schedule>', 'Schedule id: <scenario>/<cluster>')
+    .option('--actor <name>', 'Actor to record (default: REKINDLE_ACTOR or user@host)')
+    .option('--comment <text>', 'Comment for the schedule’s note')
     .addOption(outputOption());
 }
 
@@ -123,7 +123,7 @@ function answer(id: string, { output }: OutputOptions, done: string): void {
 }
 
 export function renderSchedules(schedules: readonly ScheduleStatus[]): string[] {
-  if (schedules.length === 0) return ['no schedules; write them into the inventory, then `rekindle schedules apply`'];
+  if (schedules.length === 0) return ['no schedules; add them to the inventory, then run `rekindle schedules apply`'];
   return columns([
     ['schedule', 'when', 'state', 'next (UTC)', 'last (UTC)', 'missed', 'skipped'],
     ...schedules.map(({ id, when, kept }) => [
@@ -141,7 +141,7 @@ export function renderSchedules(schedules: readonly ScheduleStatus[]): string[] 
 function stateOf(kept: StoredSchedule | null): string {
   if (kept === null) return 'not applied';
   if (kept.unreadable !== undefined) return `unreadable (${kept.unreadable.cause})`;
-  if (!kept.ours) return 'not ours';
+  if (!kept.ours) return 'unmanaged';
   if (kept.paused) return kept.note === null ? 'paused' : `paused: ${kept.note}`;
   return kept.running.length > 0 ? 'running' : 'waiting';
 }

@@ -14,14 +14,14 @@ interface ServerCommandOptions {
 export function serverCommand(): Command {
   return new Command('server')
     .description(
-      'Serve the HTTP API at REKINDLE_SERVER_ADDRESS (default 127.0.0.1:8090) to whoever shows a token of the file REKINDLE_API_TOKENS. ' +
-        'Calls that change something are written to REKINDLE_AUDIT_LOG, or to standard output.',
+      'Serve the HTTP API and console at REKINDLE_SERVER_ADDRESS (default 127.0.0.1:8090). Callers authenticate with a token from REKINDLE_API_TOKENS or with OIDC. ' +
+        'Mutating calls are logged to REKINDLE_AUDIT_LOG, or to standard output.',
     )
-    .option('--tls-cert <file>', 'serve TLS with this certificate')
-    .option('--tls-key <file>', 'and this key')
-    .option('--client-ca <file>', 'let webhooks prove by a certificate of these authorities who posts')
-    .option('--behind-proxy', 'others reach it only through a proxy that serves TLS')
-    .option('--describe', 'print the OpenAPI description and end')
+    .option('--tls-cert <file>', 'TLS certificate')
+    .option('--tls-key <file>', 'TLS private key')
+    .option('--client-ca <file>', 'CA bundle for authenticating webhooks by client certificate')
+    .option('--behind-proxy', 'The server is reachable only through a proxy that terminates TLS')
+    .option('--describe', 'Print the OpenAPI document and exit')
     .action(serve);
 }
 
@@ -37,7 +37,8 @@ async function serve({
     printText(JSON.stringify(description(), null, 2));
     return;
   }
-  if ((tlsCert === undefined) !== (tlsKey === undefined)) throw new UsageError('--tls-cert and --tls-key go together.');
+  if ((tlsCert === undefined) !== (tlsKey === undefined))
+    throw new UsageError('--tls-cert and --tls-key must be used together.');
   const tls =
     tlsCert === undefined || tlsKey === undefined
       ? null

@@ -2,10 +2,16 @@ import type { Command } from 'commander';
 import { readEnvironment } from '../../../config/environment/environment.ts';
 import { readRemoteServer } from '../../../config/environment/server-environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { scenarios } from '../../../workflows/scenarios/index.ts';
 import type { StartedRecovery } from '../../recoveries/listed-recovery.ts';
 import { withRecoveries } from '../backend.ts';
-import { deadlineOf, type RecoveryOptions, readRecovery, recoveryCommand, timeoutOption } from '../options.ts';
+import {
+  deadlineOf,
+  exitCodeHelp,
+  type RecoveryOptions,
+  readRecovery,
+  recoveryCommand,
+  timeoutOption,
+} from '../options.ts';
 import { followToEnd } from '../outcome.ts';
 import { printJson, printStderr, printText } from '../output.ts';
 
@@ -17,11 +23,11 @@ interface StartOptions extends RecoveryOptions {
 export function startCommand(): Command {
   return recoveryCommand('start')
     .description(
-      `Start a recovery.\n\nScenarios:\n${scenarios.map(({ slug, summary }) => `  ${slug}  ${summary}`).join('\n')}\n\n` +
-        'With --wait it exits 0 when recovered (or planned, or nothing to do), 2 refused, 3 partial, 4 cancelled, 1 failed, and 5 as soon as ' +
-        'it waits for a person.',
+      'Start a recovery, backup or drill.\n\n' +
+        `${exitCodeHelp} They apply with --wait,` +
+        ' which also exits 5 as soon as an operator is needed.',
     )
-    .option('--wait', 'follow it and exit by its result, or as soon as it waits for a person')
+    .option('--wait', 'Follow the recovery until it ends or needs an operator')
     .addOption(timeoutOption())
     .action(start);
 }

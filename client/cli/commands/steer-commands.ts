@@ -17,9 +17,9 @@ interface SteerOptions extends OutputOptions {
 }
 
 export function approveCommand(): Command {
-  return steeringCommand('approve', 'approve (or reject) the plan of a recovery')
-    .option('--plan <hash>', 'hash of the plan that you read; without it the plan is shown and you are asked')
-    .option('--reject', 'reject the plan: the recovery ends refused')
+  return steeringCommand('approve', 'Approve or reject a recovery plan')
+    .option('--plan <hash>', 'Hash of the plan that you reviewed (default: show the plan and prompt)')
+    .option('--reject', 'Reject the plan; the recovery ends as refused')
     .action((workflowId: string, options: SteerOptions & { plan?: string; reject?: boolean }) =>
       withRecoveries(async ({ recoveries, steering }) => {
         const by = readActor(options);
@@ -32,21 +32,21 @@ export function approveCommand(): Command {
 }
 
 export function pauseCommand(): Command {
-  return steeringCommand('pause', 'let the running step finish and hold the next one').action(
+  return steeringCommand('pause', 'Pause a recovery after its current step').action(
     (workflowId: string, options: SteerOptions) =>
       withRecoveries(({ steering }) => answer(workflowId, options, steering.pause(workflowId, readActor(options)))),
   );
 }
 
 export function resumeCommand(): Command {
-  return steeringCommand('resume', 'go on after a pause').action((workflowId: string, options: SteerOptions) =>
+  return steeringCommand('resume', 'Resume a paused recovery').action((workflowId: string, options: SteerOptions) =>
     withRecoveries(({ steering }) => answer(workflowId, options, steering.resume(workflowId, readActor(options)))),
   );
 }
 
 export function cancelCommand(): Command {
-  return steeringCommand('cancel', 'undo what may be undone and end in a declared state')
-    .option('--through-temporal', 'ask Temporal at once, as is done by itself when no worker answers')
+  return steeringCommand('cancel', 'Cancel a recovery and roll back where possible')
+    .option('--through-temporal', 'Request the cancellation directly from Temporal (automatic if no worker responds)')
     .action((workflowId: string, options: SteerOptions & { throughTemporal?: boolean }) =>
       withRecoveries(async ({ steering }) => {
         const by = readActor(options);
@@ -61,12 +61,12 @@ export function cancelCommand(): Command {
 export function terminateCommand(): Command {
   return new Command('terminate')
     .description(
-      `End a run at once. Use it only for a run that \`rekindle cancel\` cannot end.\n\n${terminationWarning}`,
+      `Terminate a run immediately. Use this only if \`rekindle cancel\` cannot stop it.\n\n${terminationWarning}`,
     )
-    .argument('<workflow>', 'workflow id, as `rekindle list` or `rekindle doctor` shows it')
-    .requiredOption('--reason <text>', 'why; recorded in the history of the run')
-    .option('--actor <who>', 'who acts; default REKINDLE_ACTOR or user@host')
-    .option('-y, --yes', 'do not ask for confirmation')
+    .argument('<workflow>', 'Workflow id from `rekindle list` or `rekindle doctor`')
+    .requiredOption('--reason <text>', 'Reason, recorded in the run’s history')
+    .option('--actor <name>', 'Actor to record (default: REKINDLE_ACTOR or user@host)')
+    .option('-y, --yes', 'Skip the confirmation prompt')
     .addOption(outputOption())
     .action(async (workflowId: string, options: SteerOptions & { reason: string; yes?: boolean }) => {
       const record = { actor: actorOf(options.actor), reason: options.reason.trim() };
@@ -88,9 +88,9 @@ async function confirmTermination(workflowId: string): Promise<void> {
 }
 
 export function decideCommand(): Command {
-  return steeringCommand('decide', 'decide about a step that ran out of retries')
-    .addArgument(new Argument('<decision>', 'what to do with the step').choices(['retry', 'skip', 'abort']))
-    .option('--step <id>', 'the step that you decide about; default: the one that waits')
+  return steeringCommand('decide', 'Retry, skip or abort a blocked step')
+    .addArgument(new Argument('<decision>', 'Action for the step').choices(['retry', 'skip', 'abort']))
+    .option('--step <id>', 'Step id (default: the blocked step)')
     .action((workflowId: string, decision: Decision, options: SteerOptions & { step?: string }) =>
       withRecoveries(async ({ recoveries, steering }) => {
         const by = readActor(options);
@@ -103,11 +103,11 @@ export function decideCommand(): Command {
 
 function steeringCommand(name: string, what: string): Command {
   return new Command(name)
-    .description(`${what[0]?.toUpperCase()}${what.slice(1)}. Who did it is kept in the report.`)
-    .argument('<workflow>', 'workflow id, as `rekindle list` shows it')
-    .option('--actor <who>', 'who acts; default REKINDLE_ACTOR or user@host')
-    .option('--comment <text>', 'kept in the report')
-    .option('--reason <text>', 'the same as --comment')
+    .description(`${what}. The report records the actor.`)
+    .argument('<workflow>', 'Workflow id from `rekindle list`')
+    .option('--actor <name>', 'Actor to record (default: REKINDLE_ACTOR or user@host)')
+    .option('--comment <text>', 'Comment for the report')
+    .option('--reason <text>', 'Alias of --comment')
     .addOption(outputOption());
 }
 
@@ -123,24 +123,24 @@ async function answer(workflowId: string, { output }: OutputOptions, update: Pro
 
 function getBlockedStep({ operatorRequest, workflowId, standstill, phase }: Progress): string {
   if (operatorRequest !== null) return operatorRequest.stepId;
-  throw new UsageError(`no step of ${workflowId} waits for a decision: it is ${standstill ?? phase}.`);
+  throw new UsageError(`no step of ${workflowId} is waiting for a decision; its state is ${standstill ?? phase}.`);
 }
 
 /** Shows the plan and prompts for confirmation. Without a terminal, `--plan` is required. */
 async function readPlan({ plan, standstill, phase, workflowId }: Progress, decision: string): Promise<string> {
   if (plan === null || standstill !== 'awaiting-approval') {
-    throw new UsageError(`${workflowId} awaits no approval: it is ${standstill ?? phase}.`);
+    throw new UsageError(`${workflowId} is not awaiting approval; its state is ${standstill ?? phase}.`);
   }
   printStderr(renderPlan(printable(plan), styleOf(process.stderr)).join('\n'));
   if (process.stdin.isTTY !== true) {
     throw new UsageError(
-      `--plan: give the hash of the plan that you read: rekindle approve ${workflowId} --plan ${plan.hash}`,
+      `--plan is required without a terminal. After reviewing the plan, run: rekindle approve ${workflowId} --plan ${plan.hash}`,
     );
   }
   const ask = createInterface({ input: process.stdin, output: process.stderr });
   try {
     const reply = await ask.question(`\n${decision} this plan? [y/N] `);
-    if (!/^y(es)?$/i.test(reply.trim())) throw new UsageError('not sent; the plan still waits for an answer.');
+    if (!/^y(es)?$/i.test(reply.trim())) throw new UsageError('nothing was sent; the plan is still awaiting approval.');
   } finally {
     ask.close();
   }

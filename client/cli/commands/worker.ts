@@ -2,10 +2,10 @@ import { Command } from 'commander';
 
 export function workerCommand(): Command {
   return new Command('worker')
-    .description('Run the worker of the recoveries. On SIGTERM or SIGINT running activities get 60 s to finish.')
+    .description('Run a recovery worker. On SIGTERM or SIGINT, running activities get 60 s to finish.')
     .option(
       '--clusters <a,b>',
-      'work only for these clusters, which temporal.ownQueues of the inventory names',
+      'Poll only the task queues of these clusters, which must be in temporal.ownQueues',
       (text) => text.split(','),
     )
     .action(async (options: { clusters?: string[] }) => {

@@ -1,5 +1,5 @@
 import { backupTools, snapshotMakers } from '../../../contracts/backup-tools.ts';
-import { duration } from '../../../lib/text.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import {
   type ClusterBackups,
   pointKinds,
@@ -20,7 +20,7 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
   const more = points.length - rows.length + pointsOmitted;
   const unusable = rows.filter(({ because }) => because !== null);
   return [
-    `${style.bold(scope)}: ${points.length} restore points, ${points.filter(({ usable }) => usable).length} usable`,
+    `${style.bold(scope)}: ${plural(points.length, 'restore point')}, ${points.filter(({ usable }) => usable).length} usable`,
     ...columns([
       ['  Velero', velero.version ?? '', velero.detail],
       ...tools.map(({ tool, version, healthy, detail }) => [
@@ -32,20 +32,23 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
     ...unread.map((line) => style.warn(`  not read: ${line}`)),
     ...exposedLines(found, style),
     '',
-    ...columns([['taken', 'age', 'kind', 'of', 'name', 'where', 'size', 'usable', 'proved (UTC)'], ...rows.map(rowOf)]),
-    ...(more > 0 ? [`and ${more} older ones`] : []),
+    ...columns([
+      ['created (UTC)', 'age', 'kind', 'contains', 'name', 'location', 'size', 'usable', 'verified (UTC)'],
+      ...rows.map(rowOf),
+    ]),
+    ...(more > 0 ? [`and ${more} older`] : []),
     ...unusable.map(({ name, because }) => `${name}: ${because}`),
   ];
 }
 
 function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style: Style): string[] {
-  if (exposed.length === 0) return claims === 0 ? [] : ['', style.good('Every claim has a copy in another region.')];
+  if (exposed.length === 0) return claims === 0 ? [] : ['', style.good('Every PVC has a copy in another region.')];
   const shown = exposed.slice(0, maxExposed);
   const more = exposed.length - shown.length + exposedOmitted;
   return [
     '',
     ...shown.map(({ claim, domain, because }) =>
-      (domain === null ? style.bad : style.warn)(`claim ${claim}: ${because}`),
+      (domain === null ? style.bad : style.warn)(`PVC ${claim}: ${because}`),
     ),
     ...(more > 0 ? [`and ${more} more`] : []),
   ];
@@ -61,7 +64,7 @@ function rowOf(point: RestorePoint): string[] {
     name,
     placeOf(point),
     sizeBytes === null ? '' : size(sizeBytes),
-    usable ? (because === null ? 'yes' : 'yes, but') : 'NO',
+    usable ? (because === null ? 'yes' : 'see note') : 'NO',
     provedAt === null ? 'never' : formatMinute(provedAt),
   ];
 }

@@ -1,3 +1,4 @@
+import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { adviceFor } from '../../../contracts/recovery/unreadable.ts';
 import { duration } from '../../../lib/text.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
@@ -12,7 +13,7 @@ export function renderListed(recovery: ListedRecovery, now: number): string[] {
     ['target', target === '' ? cluster : `${target} on ${cluster}`],
     ['state', stateOf(recovery)],
     ['started', utc(startedAt)],
-    ['took', took(recovery, now)],
+    ['duration', took(recovery, now)],
   ];
   return columns(facts);
 }
@@ -21,7 +22,7 @@ export function renderList(recoveries: readonly ListedRecovery[], now: number): 
   if (recoveries.length === 0)
     return ['no recoveries; `rekindle start <scenario>` starts one, and `rekindle list --history` includes older runs'];
   const table = columns([
-    ['workflow', 'state', 'started (UTC)', 'took', 'target'],
+    ['workflow', 'state', 'started (UTC)', 'duration', 'target'],
     ...recoveries.map((recovery) => [
       recovery.workflowId,
       recovery.unverified === undefined ? stateOf(recovery) : `${stateOf(recovery)} (not verified)`,
@@ -46,8 +47,9 @@ function took({ closedAt, startedAt }: ListedRecovery, now: number): string {
   return duration(((closedAt?.getTime() ?? now) - startedAt.getTime()) / 1000);
 }
 
-export function stateOf({ result, status, waitingFor, phase, unreadable }: ListedRecovery): string {
-  const state = result ?? (status === 'running' ? (waitingFor ?? phase ?? 'starting') : status);
+export function stateOf({ scenario, result, status, waitingFor, phase, unreadable }: ListedRecovery): string {
+  const unfinished = status === 'running' ? (waitingFor ?? phase ?? 'starting') : status;
+  const state = result === null ? unfinished : resultLabel(scenario, result).toLowerCase();
   if (unreadable === undefined) return state;
   return `${status === 'running' ? '' : `${state}, `}unreadable (${unreadable.cause})`;
 }

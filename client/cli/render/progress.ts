@@ -8,6 +8,7 @@ import {
   type StepState,
 } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';
@@ -32,14 +33,14 @@ export function renderProgress(progress: Progress, now: number, style: Style, wi
     ...evidenceLines(progress, style),
     ...listWaitsOutsideSteps(progress).map((line) => `waiting: ${line}`),
     ...renderNextActions(progress, style, withCommands),
-    ...(result === null ? [] : ['', ...renderResult(result, style)]),
+    ...(result === null ? [] : ['', ...renderResult(result, style, progress)]),
   ];
 }
 
 /** Scenario, target, state, elapsed time and estimate. */
 export function headline(progress: Progress, now: number, style: Style): string {
   const { slug, target, cluster, phase, standstill, result } = progress;
-  const state = result?.status ?? standstill ?? phase;
+  const state = result === null ? (standstill ?? phase) : resultLabel(slug, result.status, progress.plan).toLowerCase();
   const elapsed = result === null ? (now - progress.startedAt) / 1000 : progress.elapsedSeconds;
   return `${style.bold(slug)} ${target || cluster}: ${style.bold(state)}, ${duration(elapsed)}${remaining(progress)}`;
 }
@@ -50,7 +51,7 @@ function remaining({ etaSeconds, lateSeconds = 0, steps, plan }: Progress): stri
   const running = steps.find(({ state }) => state === 'running');
   const expected = plan?.steps.find(({ id }) => id === running?.id)?.expectedSeconds ?? 0;
   if (lateSeconds <= Math.max(10, expected / 2)) return `, about ${duration(etaSeconds)} left`;
-  return `, ${duration(lateSeconds)} later than planned: when it ends is not known`;
+  return `, ${duration(lateSeconds)} behind plan, remaining time unknown`;
 }
 
 function stepLines(steps: readonly StepProgress[], now: number, style: Style): string[] {
@@ -74,12 +75,14 @@ function styleStepLine(line: string, state: StepState, style: Style): string {
 
 function evidenceLines({ evidence }: Progress, style: Style): string[] {
   if (evidence.length === 0) return [];
-  const paint = { proved: style.good, disproved: style.bad, unknown: style.warn };
+  const labels = {
+    proved: style.good('verified'),
+    disproved: style.bad('failed'),
+    unknown: style.warn('inconclusive'),
+  };
   return [
     '',
-    ...evidence.map(
-      ({ claim, target, outcome, detail }) => ` ${paint[outcome](outcome)}  ${claim}  ${target}: ${detail}`,
-    ),
+    ...evidence.map(({ claim, target, outcome, detail }) => ` ${labels[outcome]}  ${claim}  ${target}: ${detail}`),
   ];
 }
 
@@ -89,7 +92,7 @@ export function renderNextActions(progress: Progress, style: Style, withCommands
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const { title, code, message, next, allowed, stepId } = operatorRequest;
     const commands = allowed.map((decision) => `next: rekindle decide ${workflowId} ${decision} --step ${stepId}`);
-    return ['', `${style.bad(`${title} stopped`)}: ${code}: ${message}`, next, ...(withCommands ? commands : [])];
+    return ['', `${style.bad(`${title} is blocked`)}: ${code}: ${message}`, next, ...(withCommands ? commands : [])];
   }
   if (!withCommands) return [];
   if (standstill === 'awaiting-approval' && plan !== null) {
@@ -103,15 +106,15 @@ export function renderPlan(plan: Plan, style: Style): string[] {
   return [
     `${style.bold('plan')} ${plan.hash}`,
     `  ${plan.summary}`,
-    `  takes about ${duration(plan.recoveryTimeSeconds)}; data loss: ${dataLoss(plan)}`,
+    `  estimated duration: ${duration(plan.recoveryTimeSeconds)}; data loss: ${dataLoss(plan)}`,
     ...(plan.recoveryPoint.losses ?? []).map((line) => `  ${style.warn('-')} ${line}`),
-    ...(plan.approvalBecause === undefined ? [] : [`  needs an approval: ${plan.approvalBecause}`]),
+    ...(plan.approvalBecause === undefined ? [] : [`  approval required: ${plan.approvalBecause}`]),
     ...plan.preconditions.map(
       (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
     ),
     ...plan.warnings.map((warning) => `  ${style.warn('!')} ${warning}`),
     ...columns([
-      ['  step', 'effect', 'target', 'undo'],
+      ['  step', 'effect', 'target', 'rollback'],
       ...plan.steps.map((step) => [`  ${step.title}`, step.effect, step.target, step.undo ?? '-']),
     ]),
     ...plan.steps
@@ -124,19 +127,24 @@ function dataLoss({ recoveryPoint: { seconds, basis } }: Plan): string {
   return seconds === null ? `unknown, ${basis}` : `${duration(seconds)}, ${basis}`;
 }
 
-export function renderResult(result: RecoveryResult, style: Style): string[] {
+export function renderResult(
+  result: RecoveryResult,
+  style: Style,
+  { slug, plan }: Pick<Progress, 'slug' | 'plan'>,
+): string[] {
+  const label = resultLabel(slug, result.status, plan).toLowerCase();
   switch (result.status) {
     case 'recovered':
-      return [`${style.good('recovered')}: ${result.summary}`];
+      return [`${style.good(label)}: ${result.summary}`];
     case 'planned':
       return [`${style.good('planned')}: ${result.summary}. Nothing was changed.`];
     case 'nothing-to-do':
-      return [`${style.good('nothing to do')} (${result.reason}): ${result.message}`, result.next];
+      return [`${style.good(label)} (${result.reason}): ${result.message}`, result.next];
     case 'refused':
-      return [`${style.warn('refused')} (${result.reason}): ${result.message}`, `next: ${result.next}`];
+      return [`${style.warn(label)} (${result.reason}): ${result.message}`, `next: ${result.next}`];
     case 'partial':
       return [
-        style.bad('partly recovered'),
+        style.bad(label),
         ...result.problems.flatMap(({ code, target, message, next }) => [
           `  ${code}  ${target}: ${message}`,
           `    next: ${next}`,
@@ -144,9 +152,9 @@ export function renderResult(result: RecoveryResult, style: Style): string[] {
       ];
     case 'cancelled':
       return [
-        `${style.warn('cancelled')}: ${result.reason}`,
-        ...result.undone.map((line) => `  undone  ${line}`),
-        ...result.left.map((line) => `  left    ${line}`),
+        `${style.warn(label)}: ${result.reason}`,
+        ...result.undone.map((line) => `  rolled back    ${line}`),
+        ...result.left.map((line) => `  left in place  ${line}`),
       ];
   }
 }
@@ -196,7 +204,7 @@ function renderNewWait(before: Progress | null, after: Progress, style: Style, w
 }
 
 function formatTotalRemaining({ etaSeconds }: Progress): string {
-  return etaSeconds === null ? '' : `, about ${duration(etaSeconds)} left in all`;
+  return etaSeconds === null ? '' : `, about ${duration(etaSeconds)} left in total`;
 }
 
 /** UTC, as in the report. */

@@ -1,4 +1,4 @@
-import { duration } from '../../../lib/text.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import type { Finding } from '../../../worker/doctor/finding.ts';
 import type {
   ClusterReadiness,
@@ -17,7 +17,7 @@ const readinessLabels: Readonly<Record<Readiness, string>> = {
   partly: 'partly ready',
   'not-ready': 'NOT READY',
 };
-const plurals: Readonly<Record<TargetKind, string>> = { etcd: 'etcd', namespace: 'namespaces', claim: 'claims' };
+const plurals: Readonly<Record<TargetKind, string>> = { etcd: 'etcd', namespace: 'namespaces', claim: 'PVCs' };
 
 /** The verdict, each problem with its fix, then each target with its recovery source. */
 export function renderReadiness(found: ClusterReadiness, style: Style): string[] {
@@ -35,7 +35,7 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
         `${part.score} of ${part.possible} points`,
       ]),
     ),
-    ...excluded.map((line) => `  not judged: ${line}`),
+    ...excluded.map((line) => `  not checked: ${line}`),
     ...(found.runbook === undefined ? [] : [`  runbook ${found.runbook.state}: ${found.runbook.detail}`]),
     ...reasons.flatMap(({ readiness: state, detail, next, targets: named, count }) => [
       '',
@@ -43,18 +43,18 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
       `  ${detail}`,
       `  ${next}`,
     ]),
-    ...(reasonsOmitted > 0 ? ['', `and ${reasonsOmitted} more reasons`] : []),
+    ...(reasonsOmitted > 0 ? ['', `and ${plural(reasonsOmitted, 'more problem')}`] : []),
     '',
-    ...columns([['', 'state', 'comes back from', 'age', 'proved (UTC)'], ...rows.map(rowOf)]),
+    ...columns([['', 'state', 'recovery source', 'age', 'verified (UTC)'], ...rows.map(rowOf)]),
     ...(more > 0 ? [`and ${more} more`] : []),
   ];
 }
 
 function rowOf({ kind, name, readiness, source, ageSeconds, provedAt }: TargetReadiness): string[] {
   return [
-    name === '' ? kind : `${kind} ${name}`,
+    name === '' ? kind : `${kind === 'claim' ? 'PVC' : kind} ${name}`,
     readinessLabels[readiness],
-    source ?? 'nothing',
+    source ?? 'none',
     ageSeconds === null ? 'unknown' : duration(ageSeconds),
     provedAt === null ? 'never' : formatMinute(provedAt),
   ];
